@@ -143,7 +143,10 @@ final class NamesLoop implements AutoCloseable {
           batch.add(first);
           queue.drainTo(batch, BATCH_MAX - 1);
         }
-        step(batch);
+        // A poll that is woken and interrupted at the same time returns work offered after close.
+        if (!closed) {
+          step(batch);
+        }
       } catch (InterruptedException e) {
         break;
       } catch (RuntimeException e) {
