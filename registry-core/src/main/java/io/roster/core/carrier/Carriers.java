@@ -30,6 +30,8 @@ public final class Carriers implements Executor {
    * needs no such thing: a carrier adds to its own queue while it runs.
    */
 
+  private static final int NEGLECTED_LOOKS_MAX = 50;
+
   /** For every process of this JVM; null where the JDK schedules them. */
   private static final @Nullable Carriers PRESENT = create();
 
@@ -49,6 +51,9 @@ public final class Carriers implements Executor {
   private int wanted;
 
   private int made;
+
+  /** Looks in a row that found nobody doing the I/O. Confined to the watch. */
+  private int neglectedLooks;
 
   Carriers(int least) {
     watch = new Watch(this, least);
@@ -176,10 +181,18 @@ public final class Carriers implements Executor {
     return io;
   }
 
-  /** Has an idle carrier do the I/O if whoever did it last is held by code that computes. */
+  /**
+   * Has an idle carrier do the I/O if the last one that did is held by code that computes. If all
+   * are held for long, the watch does it: peers expect heartbeats.
+   */
   void seeToIo() {
     var present = io;
-    if (present != null && present.isNeglected()) {
+    if (present == null || !present.isNeglected()) {
+      neglectedLooks = 0;
+    } else if (++neglectedLooks < NEGLECTED_LOOKS_MAX) {
+      wakeOne();
+    } else {
+      var _ = present.poll();
       wakeOne();
     }
   }

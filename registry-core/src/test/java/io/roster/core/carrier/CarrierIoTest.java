@@ -69,6 +69,29 @@ class CarrierIoTest {
   }
 
   @Test
+  void io_is_done_while_more_threads_compute_than_there_can_be_carriers() {
+    var carriers = new Carriers(1);
+    carriers.startWatch();
+    carriers.begin(wire);
+    var ran = new Probe<String>();
+    for (int i = 0; i < 20; i++) {
+      start(
+          carriers,
+          () -> {
+            ran.put("computes");
+            while (!over.get()) {
+              Thread.onSpinWait();
+            }
+          });
+    }
+    var _ = ran.next(CarrierRule.of(1).most());
+
+    wire.arrives(() -> ran.put("came"));
+
+    assertThat(ran.next()).isEqualTo("came");
+  }
+
+  @Test
   void threads_that_always_have_something_to_do_let_io_be_done() {
     var carriers = new Carriers(1);
     carriers.begin(wire);

@@ -2,6 +2,7 @@ package io.roster.net.wire;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import java.util.Optional;
 
 /** What passes on one connection of a link. Immutable. */
@@ -16,6 +17,7 @@ public sealed interface LinkMessage {
    * @param dialler a node or a client
    * @param seat which connection of which link this is
    * @param nonce random bytes that the proofs cover
+   * @param route how the connection reaches its node
    */
   record Hello(
       int protocolMin,
@@ -23,8 +25,21 @@ public sealed interface LinkMessage {
       String cluster,
       Dialler dialler,
       Seat seat,
-      ByteString nonce)
-      implements LinkMessage {}
+      ByteString nonce,
+      Route route)
+      implements LinkMessage {
+
+    /** A hello on a direct connection. */
+    public Hello(
+        int protocolMin,
+        int protocolMax,
+        String cluster,
+        Dialler dialler,
+        Seat seat,
+        ByteString nonce) {
+      this(protocolMin, protocolMax, cluster, dialler, seat, nonce, new Route.Direct());
+    }
+  }
 
   /**
    * The answer to a hello that may go on.
@@ -62,6 +77,9 @@ public sealed interface LinkMessage {
   /** The sender lives. */
   record Heartbeat() implements LinkMessage {}
 
+  /** The last frame on a connection whose lane continues on a {@link Route.Shortcut}. */
+  record Switch() implements LinkMessage {}
+
   /**
    * The link is closed on purpose.
    *
@@ -76,6 +94,22 @@ public sealed interface LinkMessage {
    * @param payload its message
    */
   record Data(int feature, ByteString payload) implements LinkMessage {}
+
+  /** How a connection reaches its node. */
+  sealed interface Route {
+
+    /** Without a relay. */
+    record Direct() implements Route {}
+
+    /** Through {@code relay}. */
+    record Via(NodeName relay) implements Route {}
+
+    /** Asks the receiver to be a relay to {@code target}, through at most so many further ones. */
+    record Onward(NodeName target, int relaysLeft) implements Route {}
+
+    /** Without a relay, to replace the relayed connection of the same link and lane. */
+    record Shortcut() implements Route {}
+  }
 
   /** Who dials. */
   sealed interface Dialler {

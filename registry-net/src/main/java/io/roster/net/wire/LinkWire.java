@@ -13,6 +13,7 @@ import io.roster.net.wire.LinkMessage.Heartbeat;
 import io.roster.net.wire.LinkMessage.Hello;
 import io.roster.net.wire.LinkMessage.Proof;
 import io.roster.net.wire.LinkMessage.Refused;
+import io.roster.net.wire.LinkMessage.Route;
 import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.proto.link.LinkFrame;
 import io.roster.proto.link.Role;
@@ -56,6 +57,8 @@ public final class LinkWire {
           frame.setRefused(
               io.roster.proto.link.Refused.newBuilder().setCode(code(code)).setDetail(detail));
       case Heartbeat() -> frame.setHeartbeat(io.roster.proto.link.Heartbeat.getDefaultInstance());
+      case LinkMessage.Switch() ->
+          frame.setSwitch(io.roster.proto.link.Switch.getDefaultInstance());
       case Goodbye(String detail) ->
           frame.setGoodbye(io.roster.proto.link.Goodbye.newBuilder().setDetail(detail));
       case Data(int feature, ByteString payload) ->
@@ -81,30 +84,34 @@ public final class LinkWire {
       case Dialler.Node(var id) -> proto.setRole(Role.ROLE_NODE).setNode(IdentityWire.toProto(id));
       case Dialler.Client(String label) -> proto.setRole(Role.ROLE_CLIENT).setClient(label);
     }
+    switch (hello.route()) {
+      case Route.Direct() -> {}
+      case Route.Via(var relay) -> proto.setVia(relay.value());
+      case Route.Onward(var target, int left) ->
+          proto.getOnwardBuilder().setTarget(target.value()).setRelaysLeft(left);
+      case Route.Shortcut() -> proto.setShortcut(true);
+    }
     return proto.build();
   }
 
   /**
-   * What stands before the {@code payloadBytes} of a {@link Data} frame, so that the payload need
-   * not be copied into the message first.
+   * Writes what precedes the payload of a {@link Data} frame into {@code header} at {@code from}.
    *
-   * @return bytes that, followed by the payload, are the frame
+   * @return where the payload belongs
    */
-  public static byte[] dataHeader(int feature, int payloadBytes) {
+  public static int dataHeader(int feature, int payloadBytes, byte[] header, int from) {
     int inner =
         1
             + CodedOutputStream.computeUInt32SizeNoTag(feature)
             + 1
             + CodedOutputStream.computeUInt32SizeNoTag(payloadBytes)
             + payloadBytes;
-    var header = new byte[DATA_HEADER_BYTES_MAX];
-    int at = putVarint(header, 0, DATA_TAG);
+    int at = putVarint(header, from, DATA_TAG);
     at = putVarint(header, at, inner);
     at = putVarint(header, at, FEATURE_TAG);
     at = putVarint(header, at, feature);
     at = putVarint(header, at, PAYLOAD_TAG);
-    at = putVarint(header, at, payloadBytes);
-    return java.util.Arrays.copyOf(header, at);
+    return putVarint(header, at, payloadBytes);
   }
 
   private static int putVarint(byte[] into, int at, int value) {
@@ -154,6 +161,7 @@ public final class LinkWire {
       case REFUSED ->
           new Refused(code(message.getRefused().getCode()), message.getRefused().getDetail());
       case HEARTBEAT -> new Heartbeat();
+      case SWITCH -> new LinkMessage.Switch();
       case GOODBYE -> new Goodbye(message.getGoodbye().getDetail());
       case DATA -> new Data(message.getData().getFeature(), message.getData().getPayload());
       case KIND_NOT_SET -> throw new WireException("expected a link frame, got an empty one");
@@ -201,7 +209,20 @@ public final class LinkWire {
             hello.getLane(),
             hello.getLanes(),
             Optional.of(hello.getLostLink()).filter(lost -> lost != 0)),
-        hello.getNonce());
+        hello.getNonce(),
+        route(hello));
+  }
+
+  private static Route route(io.roster.proto.link.Hello hello) throws WireException {
+    return switch (hello.getRouteCase()) {
+      case ROUTE_NOT_SET -> new Route.Direct();
+      case VIA -> new Route.Via(IdentityWire.nodeName(hello.getVia()));
+      case ONWARD ->
+          new Route.Onward(
+              IdentityWire.nodeName(hello.getOnward().getTarget()),
+              hello.getOnward().getRelaysLeft());
+      case SHORTCUT -> new Route.Shortcut();
+    };
   }
 
   private static io.roster.proto.link.RefusalCode code(RefusalCode code) {
@@ -216,6 +237,7 @@ public final class LinkWire {
       case SAME_NAME -> io.roster.proto.link.RefusalCode.REFUSAL_SAME_NAME;
       case FULL -> io.roster.proto.link.RefusalCode.REFUSAL_FULL;
       case CLOSING -> io.roster.proto.link.RefusalCode.REFUSAL_CLOSING;
+      case NO_ROUTE -> io.roster.proto.link.RefusalCode.REFUSAL_NO_ROUTE;
       case OTHER -> io.roster.proto.link.RefusalCode.REFUSAL_UNSPECIFIED;
     };
   }
@@ -232,6 +254,7 @@ public final class LinkWire {
       case REFUSAL_SAME_NAME -> RefusalCode.SAME_NAME;
       case REFUSAL_FULL -> RefusalCode.FULL;
       case REFUSAL_CLOSING -> RefusalCode.CLOSING;
+      case REFUSAL_NO_ROUTE -> RefusalCode.NO_ROUTE;
       case REFUSAL_UNSPECIFIED, UNRECOGNIZED -> RefusalCode.OTHER;
     };
   }

@@ -23,6 +23,8 @@ public enum RefusalCode {
   FULL,
   /** The node is closing. */
   CLOSING,
+  /** A relay cannot reach the target. */
+  NO_ROUTE,
   /** A code that this version does not know. */
   OTHER;
 
@@ -30,7 +32,7 @@ public enum RefusalCode {
   public boolean isLasting() {
     return switch (this) {
       case PROTOCOL, CLUSTER, COOKIE, CERTIFICATE, MALFORMED -> true;
-      case STALE, CROSSED, SAME_NAME, FULL, CLOSING, OTHER -> false;
+      case STALE, CROSSED, SAME_NAME, FULL, CLOSING, NO_ROUTE, OTHER -> false;
     };
   }
 }

@@ -11,6 +11,7 @@ import io.roster.net.transport.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Said;
 import io.roster.net.wire.ClientWire;
+import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkWire;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -138,11 +139,10 @@ class DeafNodeIT {
     /** Sends the client an answer that it does not wait for. */
     void sayToClient() throws IOException {
       var payload = ClientWire.encode(new Response(999, new Said.Delivered()));
-      var header = LinkWire.dataHeader(Feature.CLIENT.number(), payload.size());
+      var frame = LinkWire.encode(new LinkMessage.Data(Feature.CLIENT.number(), payload));
       var out = new DataOutputStream(client.element().getOutputStream());
-      out.writeInt(header.length + payload.size());
-      out.write(header);
-      out.write(payload.toByteArray());
+      out.writeInt(frame.size());
+      out.write(frame.toByteArray());
       out.flush();
     }
 

@@ -187,7 +187,7 @@ final class AcceptHandshake extends ChannelInboundHandlerAdapter {
       return;
     }
     over = true;
-    if (code == RefusalCode.CROSSED) {
+    if (code == RefusalCode.CROSSED || code == RefusalCode.NO_ROUTE) {
       LOG.debug("{}: link from {} refused: {}", self, context.channel().remoteAddress(), detail);
     } else {
       // Bytes of a peer in the reason would make each refusal another one.

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 
 /** Sets connections up at either end: TLS if there are certificates, then frames. */
@@ -59,7 +60,7 @@ final class Channels {
       InetSocketAddress address,
       Duration patience,
       ChannelHandler handshake,
-      DialHandshake.Outcome outcome) {
+      BiConsumer<RefusalCode, String> failed) {
     var _ =
         bootstrap
             .option(ChannelOption.TCP_NODELAY, true)
@@ -81,7 +82,7 @@ final class Channels {
                 (ChannelFutureListener)
                     connected -> {
                       if (!connected.isSuccess()) {
-                        outcome.onFailed(RefusalCode.OTHER, Causes.text(connected.cause()));
+                        failed.accept(RefusalCode.OTHER, Causes.text(connected.cause()));
                       }
                     });
   }

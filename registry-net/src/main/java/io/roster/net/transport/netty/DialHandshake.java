@@ -46,6 +46,14 @@ final class DialHandshake extends ChannelInboundHandlerAdapter {
     this.hello = LinkWire.encode(hello);
   }
 
+  /** A connection through a relay is active before its handshake begins. */
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    if (context.channel().isActive()) {
+      channelActive(context);
+    }
+  }
+
   @Override
   public void channelActive(ChannelHandlerContext context) {
     var _ =

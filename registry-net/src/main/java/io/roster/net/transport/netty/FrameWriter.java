@@ -4,19 +4,18 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundInvoker;
 
-/** Writes the few frames of a handshake. */
+/** Writes single frames, such as those of a handshake. */
 final class FrameWriter {
 
   private FrameWriter() {}
 
   /** The future fails if the connection does, which closes it anyway. */
   @CanIgnoreReturnValue
-  static ChannelFuture write(ChannelHandlerContext context, ByteString frame) {
-    var buffer = context.alloc().buffer(FrameDecoder.LENGTH_BYTES + frame.size());
-    buffer.writeInt(frame.size());
-    return context.writeAndFlush(
+  static ChannelFuture write(ChannelOutboundInvoker to, ByteString frame) {
+    var buffer = Unpooled.copyInt(frame.size());
+    return to.writeAndFlush(
         Unpooled.wrappedBuffer(buffer, Unpooled.wrappedBuffer(frame.asReadOnlyByteBuffer())));
   }
 }

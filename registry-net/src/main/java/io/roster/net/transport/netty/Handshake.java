@@ -2,9 +2,11 @@ package io.roster.net.transport.netty;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Challenge;
 import io.roster.net.wire.LinkMessage.Hello;
 import io.roster.net.wire.LinkMessage.Refused;
+import io.roster.net.wire.LinkMessage.Route;
 import io.roster.net.wire.RefusalCode;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -26,6 +28,10 @@ final class Handshake {
 
   static final int PROTOCOL_MIN = 1;
   static final int PROTOCOL_MAX = 2;
+
+  /** The first protocol with relays, and with heartbeats on data lanes. */
+  static final int PROTOCOL_RELAYS = 2;
+
   static final String DIALLER = "roster-dialler";
   static final String DIALLED = "roster-dialled";
   static final int NONCE_BYTES = 32;
@@ -38,6 +44,19 @@ final class Handshake {
     var bytes = new byte[NONCE_BYTES];
     random.nextBytes(bytes);
     return ByteString.copyFrom(bytes);
+  }
+
+  /** The hello of a node. */
+  static Hello hello(
+      NodeId self, String cluster, LinkMessage.Seat seat, Route route, SecureRandom random) {
+    return new Hello(
+        PROTOCOL_MIN,
+        PROTOCOL_MAX,
+        cluster,
+        new LinkMessage.Dialler.Node(self),
+        seat,
+        nonce(random),
+        route);
   }
 
   /** The newest version that both ends speak. */

@@ -1,7 +1,7 @@
 package io.roster.net.transport.netty;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,38 +16,30 @@ import io.roster.net.wire.LinkMessage.Goodbye;
 import io.roster.net.wire.LinkMessage.Heartbeat;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.WireException;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /*
- * Writing: any thread puts a frame into the queue and, if nobody has yet, asks the channel's thread
- * to drain it. The drain packs whatever has gathered into few buffers and flushes once, so a busy
+ * Writing: any thread puts a frame into the buffer and, if nobody has yet, asks the channel's thread
+ * to drain it. The drain writes whatever has gathered and flushes once, so a busy
  * lane costs one system call for many frames and an idle one sends at once. It stops while the
  * socket is full and goes on when it is not.
  *
  * Reading: frames that arrive before the link is up wait; after shut() none is handed on.
+ *
+ * Handing over: each end writes Switch as its last frame on the old connection, and hands on frames of the
+ * new one only after it has read the peer's Switch. So nothing is lost or reordered.
  */
 /**
  * One connection that has proved itself. {@link #offer} is thread-safe; the rest runs on the
  * channel's thread.
  */
 final class Lane extends ChannelInboundHandlerAdapter {
-
-  /** What a frame costs besides its payload. */
-  private static final int FRAME_OVERHEAD_BYTES = 48;
-
-  /** Payloads from here on are written without a copy. */
-  private static final int COPY_BYTES_MAX = 16 << 10;
-
-  private static final int BATCH_BYTES = 64 << 10;
 
   /** One drain packs no more, so that the other channels of its thread get their turn. */
   private static final int DRAIN_BYTES_MAX = 1 << 20;
@@ -58,10 +50,13 @@ final class Lane extends ChannelInboundHandlerAdapter {
   private final Channel channel;
   private final LinkOptions.Limits limits;
   private final int protocol;
-  private final Queue<Outgoing> queue = new ConcurrentLinkedQueue<>();
-  private final AtomicLong bufferedBytes = new AtomicLong();
-  private final AtomicBoolean drainAsked = new AtomicBoolean();
-  private volatile boolean closed;
+  private volatile SendBuffer buffer = new SendBuffer(this::drainSoon);
+
+  /** False while another connection writes the frames of {@link #buffer}. */
+  private volatile boolean isWriter = true;
+
+  /** Completes when the peer has sent its last frame here. */
+  private final CompletableFuture<Boolean> switched = new CompletableFuture<>();
 
   /** Whether bytes have arrived since the last {@link #takeHeard}. */
   private final AtomicBoolean heard = new AtomicBoolean(true);
@@ -90,8 +85,10 @@ final class Lane extends ChannelInboundHandlerAdapter {
             .closeFuture()
             .addListener(
                 _ -> {
-                  closed = true;
-                  queue.clear();
+                  if (switched.isDone() && !isWriter) {
+                    return;
+                  }
+                  buffer.close();
                   String why = farewell;
                   owner.onClosed(this, why == null ? "the connection was lost" : why);
                 });
@@ -156,7 +153,7 @@ final class Lane extends ChannelInboundHandlerAdapter {
           if (reading != Reading.SHUT) {
             reading = Reading.SHUT;
             early.clear();
-            queue.clear();
+            buffer.close();
             farewell = reason;
             if (channel.isOpen()) {
               channel.config().setOption(ChannelOption.SO_LINGER, 0);
@@ -167,6 +164,30 @@ final class Lane extends ChannelInboundHandlerAdapter {
         });
   }
 
+  /** Continues this lane on {@code next}, which has an owner and is not open, and then closes. */
+  void handOverTo(Lane next) {
+    next.isWriter = false;
+    next.buffer = buffer;
+    var _ = switched.thenRun(next::open);
+    onChannelThread(
+        () -> {
+          isWriter = false;
+          var _ =
+              FrameWriter.write(channel, LinkWire.encode(new LinkMessage.Switch()))
+                  .addListener(
+                      _ -> {
+                        var _ = switched.thenRun(this::closeNow);
+                      });
+          next.isWriter = true;
+          buffer.writeBy(next::drainSoon);
+        });
+  }
+
+  /** The connection, for those that become part of a relayed one instead of a lane. */
+  Channel channel() {
+    return channel;
+  }
+
   /** Whether anything has arrived since the last time this was asked. */
   boolean takeHeard() {
     return heard.getAndSet(false);
@@ -174,7 +195,7 @@ final class Lane extends ChannelInboundHandlerAdapter {
 
   /** Queues a message of the link's own, whatever else waits. */
   void say(LinkMessage message) {
-    enqueue(new Outgoing.Whole(LinkWire.encode(message)));
+    buffer.add(LinkWire.encode(message));
   }
 
   /**
@@ -186,24 +207,11 @@ final class Lane extends ChannelInboundHandlerAdapter {
     if (payload.size() > limits.frameBytesMax()) {
       return new Offered.TooLarge(payload.size(), limits.frameBytesMax());
     }
-    if (closed) {
-      return new Offered.Closed();
-    }
-    long cost = (long) payload.size() + FRAME_OVERHEAD_BYTES;
-    long buffered = bufferedBytes.get();
-    if (buffered + cost > limits.bufferBytesMax() + reserveBytes) {
-      return new Offered.Full(buffered);
-    }
-    enqueue(new Outgoing.OfFeature(feature, payload));
-    return new Offered.Taken();
+    return buffer.offer(feature, payload, limits.bufferBytesMax() + reserveBytes);
   }
 
-  private void enqueue(Outgoing frame) {
-    bufferedBytes.addAndGet(frame.cost());
-    queue.add(frame);
-    if (drainAsked.compareAndSet(false, true)) {
-      onChannelThread(this::drain);
-    }
+  private void drainSoon() {
+    onChannelThread(this::drain);
   }
 
   private void onChannelThread(Runnable task) {
@@ -213,87 +221,41 @@ final class Lane extends ChannelInboundHandlerAdapter {
     channel.eventLoop().execute(task);
   }
 
-  private void drain() {
-    // Cleared first: a frame that is queued from here on asks for another drain.
-    drainAsked.set(false);
-    if (!channel.isActive()) {
-      queue.clear();
-      return;
+  /** Returns whether the buffer is empty. */
+  @CanIgnoreReturnValue
+  private boolean drain() {
+    if (!isWriter || !channel.isActive()) {
+      return false;
     }
-    int packedBytes = 0;
-    while (channel.isWritable() && packedBytes < DRAIN_BYTES_MAX && !queue.isEmpty()) {
-      packedBytes += writeBatch();
+    boolean isEmpty = false;
+    for (int bytes = 0; !isEmpty && channel.isWritable() && bytes < DRAIN_BYTES_MAX; ) {
+      ByteBuf frames = buffer.take(channel.alloc());
+      if (frames == null) {
+        isEmpty = true;
+      } else {
+        bytes += write(frames);
+      }
     }
     channel.flush();
-    if (channel.isWritable() && !queue.isEmpty() && drainAsked.compareAndSet(false, true)) {
-      onChannelThread(this::drain);
+    if (!isEmpty && channel.isWritable()) {
+      drainSoon();
     }
+    return isEmpty;
   }
 
-  private int writeBatch() {
-    ByteBuf batch = channel.alloc().buffer(BATCH_BYTES / 16, Integer.MAX_VALUE);
-    long cost = 0;
-    @Nullable ByteString tail = null;
-    while (tail == null && batch.readableBytes() < BATCH_BYTES) {
-      var frame = queue.poll();
-      if (frame == null) {
-        break;
-      }
-      cost += frame.cost();
-      tail = append(frame, batch);
-    }
-    int bytes = batch.readableBytes();
-    if (tail != null) {
-      bytes += tail.size();
-      var _ = channel.write(batch, channel.voidPromise());
-      write(Unpooled.wrappedBuffer(tail.asReadOnlyByteBuffer()), cost);
-    } else {
-      write(batch, cost);
-    }
-    return bytes;
-  }
-
-  private void write(ByteBuf bytes, long cost) {
+  private int write(ByteBuf frames) {
+    int bytes = frames.readableBytes();
     var _ =
         channel
-            .write(bytes)
+            .write(frames)
             .addListener(
-                (ChannelFutureListener)
-                    done -> {
-                      bufferedBytes.addAndGet(-cost);
-                      if (!done.isSuccess()) {
-                        var _ = channel.close();
-                      }
-                    });
-  }
-
-  /** Returns the payload if it is too large to be copied into the batch. */
-  private static @Nullable ByteString append(Outgoing frame, ByteBuf batch) {
-    return switch (frame) {
-      case Outgoing.Whole(ByteString bytes) -> {
-        batch.writeInt(bytes.size());
-        copy(bytes, batch);
-        yield null;
-      }
-      case Outgoing.OfFeature(int feature, ByteString payload) -> {
-        byte[] header = LinkWire.dataHeader(feature, payload.size());
-        batch.writeInt(header.length + payload.size());
-        batch.writeBytes(header);
-        if (payload.size() > COPY_BYTES_MAX) {
-          yield payload;
-        }
-        copy(payload, batch);
-        yield null;
-      }
-    };
-  }
-
-  private static void copy(ByteString from, ByteBuf to) {
-    try {
-      UnsafeByteOperations.unsafeWriteTo(from, new Sink(to));
-    } catch (IOException e) {
-      throw new IllegalStateException("invariant: a buffer in memory takes what it is given", e);
-    }
+                done -> {
+                  buffer.written(bytes);
+                  if (!done.isSuccess()) {
+                    closeNow();
+                  }
+                });
+    return bytes;
   }
 
   private void farewell(String reason) {
@@ -304,11 +266,11 @@ final class Lane extends ChannelInboundHandlerAdapter {
     }
     channel.config().setAutoRead(true);
     say(new Goodbye(reason));
-    drain();
-    closed = true;
+    buffer.close();
+    boolean isEmpty = drain();
     var _ = channel.eventLoop().schedule(this::closeNow, FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
     // What is flushed above and fits into the socket's buffer is still sent after this.
-    if (queue.isEmpty() && channel.isWritable()) {
+    if (isEmpty && channel.isWritable()) {
       var _ =
           channel
               .writeAndFlush(Unpooled.EMPTY_BUFFER)
@@ -335,6 +297,7 @@ final class Lane extends ChannelInboundHandlerAdapter {
           owner.onBeat(this);
         }
       }
+      case LinkMessage.Switch() -> switched.complete(true);
       case Goodbye(String reason) -> {
         farewell = "the peer closed: " + reason;
         var _ = context.close();
@@ -394,53 +357,5 @@ final class Lane extends ChannelInboundHandlerAdapter {
     WAITING,
     OPEN,
     SHUT
-  }
-
-  private sealed interface Outgoing {
-
-    ByteString bytes();
-
-    default long cost() {
-      return (long) bytes().size() + FRAME_OVERHEAD_BYTES;
-    }
-
-    record Whole(ByteString bytes) implements Outgoing {}
-
-    record OfFeature(int feature, ByteString bytes) implements Outgoing {}
-  }
-
-  /** Takes a byte string's bytes without another copy. */
-  private static final class Sink extends com.google.protobuf.ByteOutput {
-
-    private final ByteBuf buffer;
-
-    Sink(ByteBuf buffer) {
-      this.buffer = buffer;
-    }
-
-    @Override
-    public void write(byte value) {
-      buffer.writeByte(value);
-    }
-
-    @Override
-    public void write(byte[] value, int offset, int length) {
-      buffer.writeBytes(value, offset, length);
-    }
-
-    @Override
-    public void writeLazy(byte[] value, int offset, int length) {
-      buffer.writeBytes(value, offset, length);
-    }
-
-    @Override
-    public void write(ByteBuffer value) {
-      buffer.writeBytes(value);
-    }
-
-    @Override
-    public void writeLazy(ByteBuffer value) {
-      buffer.writeBytes(value);
-    }
   }
 }

@@ -1,13 +1,19 @@
 package io.roster.net.transport.netty;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.net.transport.Lane.Control;
 import io.roster.net.transport.Lane.Data;
 import io.roster.net.transport.netty.OfferRule.Present;
 import io.roster.net.transport.netty.OfferRule.Stage;
+import io.roster.net.wire.LinkMessage;
+import io.roster.net.wire.LinkMessage.Route;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +24,23 @@ final class Link {
 
   private final long id;
   private final boolean dialledHere;
-  private final @Nullable Lane[] lanes;
+  private final Route route;
+
+  /** Replaced as a whole once the link is up. */
+  private volatile @Nullable Lane[] lanes;
+
+  /** The relayed connections that shortcuts have replaced, by lane. */
+  private final Map<Integer, Lane> replaced = new ConcurrentHashMap<>();
+
+  private final int[] silentBeats;
+  private boolean isDiallingShortcut;
   private NodeId peer;
   private State state = State.MAKING;
   private boolean greeted;
-  private int silentBeats;
 
-  private Link(long id, boolean dialledHere, NodeId peer, int lanes) {
+  private Link(long id, boolean dialledHere, NodeId peer, int lanes, Route route) {
+    this.route = route;
+    this.silentBeats = new int[lanes];
     this.id = id;
     this.dialledHere = dialledHere;
     this.peer = peer;
@@ -32,13 +48,13 @@ final class Link {
   }
 
   /** A link that this node dials. */
-  static Link dialled(long id, NodeId expected, int lanes) {
-    return new Link(id, true, expected, lanes);
+  static Link dialled(long id, NodeId expected, int lanes, Route route) {
+    return new Link(id, true, expected, lanes, route);
   }
 
   /** A link that the peer dialled. */
-  static Link taken(long id, NodeId peer, int lanes) {
-    return new Link(id, false, peer, lanes);
+  static Link taken(long id, NodeId peer, int lanes, Route route) {
+    return new Link(id, false, peer, lanes, route);
   }
 
   long id() {
@@ -92,9 +108,49 @@ final class Link {
     return true;
   }
 
-  /** The lanes that there are. */
+  /** The node that some of its lanes pass through. Any thread may ask. */
+  Optional<NodeName> relay() {
+    return route instanceof Route.Via(NodeName relay) && replaced.size() < lanes.length
+        ? Optional.of(relay)
+        : Optional.empty();
+  }
+
+  /**
+   * The lane to dial a shortcut for, unless one is being dialled. The end that made the link does
+   * it.
+   */
+  OptionalInt beginShortcut() {
+    if (!dialledHere || isDiallingShortcut || !takesShortcut(replaced.size())) {
+      return OptionalInt.empty();
+    }
+    isDiallingShortcut = true;
+    return OptionalInt.of(replaced.size());
+  }
+
+  void endShortcut() {
+    isDiallingShortcut = false;
+  }
+
+  boolean takesShortcut(int index) {
+    return state == State.UP
+        && relay().isPresent()
+        && index == replaced.size()
+        && protocol() >= Handshake.PROTOCOL_RELAYS;
+  }
+
+  /** Continues a relayed lane on {@code shortcut}. */
+  void replace(int index, Lane shortcut) {
+    Lane relayed = lane(index);
+    relayed.handOverTo(shortcut);
+    replaced.put(index, relayed);
+    @Nullable Lane[] next = lanes.clone();
+    next[index] = shortcut;
+    lanes = next;
+  }
+
+  /** The connections that may still hand frames on. */
   List<Lane> lanes() {
-    var present = new ArrayList<Lane>();
+    var present = new ArrayList<Lane>(replaced.values());
     for (Lane lane : lanes) {
       if (lane != null) {
         present.add(lane);
@@ -111,6 +167,10 @@ final class Link {
           // Serials of one application are often all even or all odd; mixing spreads them.
           case Data(long key) -> 1 + (int) Math.floorMod(mix(key), (long) lanes.length - 1);
         };
+    return lane(index);
+  }
+
+  private Lane lane(int index) {
     var lane = lanes[index];
     if (lane == null) {
       throw new IllegalStateException("invariant: a link that is up has all its lanes");
@@ -120,7 +180,7 @@ final class Link {
 
   /** The version that both ends speak. Any thread, once the link is up. */
   int protocol() {
-    return lane(io.roster.net.transport.Lane.control()).protocol();
+    return lane(0).protocol();
   }
 
   private static long mix(long key) {
@@ -128,11 +188,16 @@ final class Link {
     return mixed ^ (mixed >>> 32);
   }
 
-  /** How many beats have passed without a word on the control lane, this one included. */
-  int countBeat() {
-    var control = lanes[0];
-    silentBeats = control == null || control.takeHeard() ? 0 : silentBeats + 1;
-    return silentBeats;
+  /** Sends heartbeats. Returns for how many beats the quietest lane has been silent. */
+  int beat() {
+    int beating = protocol() >= Handshake.PROTOCOL_RELAYS ? lanes.length : 1;
+    int longest = 0;
+    for (int index = 0; index < beating; index++) {
+      silentBeats[index] = lane(index).takeHeard() ? 0 : silentBeats[index] + 1;
+      longest = Math.max(longest, silentBeats[index]);
+      lane(index).say(new LinkMessage.Heartbeat());
+    }
+    return longest;
   }
 
   /** How this link looks to the rule that judges offers. */
@@ -152,7 +217,9 @@ final class Link {
 
   @Override
   public String toString() {
-    return (dialledHere ? "link to " : "link from ") + peer;
+    return (dialledHere ? "link to " : "link from ")
+        + peer
+        + relay().map(relay -> " via " + relay).orElse("");
   }
 
   enum State {

@@ -11,6 +11,7 @@ import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
 import io.roster.net.wire.LinkMessage.Refused;
+import io.roster.net.wire.LinkMessage.Route;
 import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.RefusalCode;
 import java.net.InetSocketAddress;
@@ -26,9 +27,11 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /*
  * Everything that is decided about links is decided here, on one thread; channels report to it and
@@ -56,7 +59,7 @@ final class LinkTable implements AcceptHandshake.Door {
   private final NodeId self;
   private final LinkOptions options;
   private final Connector connector;
-  private final FrameSink sink;
+  private final BiConsumer<NodeId, Data> sink;
   private final DefaultEventExecutor thread;
   private final SecureRandom random = new SecureRandom();
   private final List<LinkListener> listeners = new CopyOnWriteArrayList<>();
@@ -67,10 +70,11 @@ final class LinkTable implements AcceptHandshake.Door {
   /** Why the last dial failed, by peers without a link. Written by the table's thread alone. */
   private final ConcurrentMap<NodeName, LinkProblem> problems = new ConcurrentHashMap<>();
 
+  private final Routes routes = new Routes(up);
   private final Map<NodeName, PeerSlot> slots = new HashMap<>();
   private boolean closing;
 
-  LinkTable(NodeId self, LinkOptions options, Connector connector, FrameSink sink) {
+  LinkTable(NodeId self, LinkOptions options, Connector connector, BiConsumer<NodeId, Data> sink) {
     this.self = self;
     this.options = options;
     this.connector = connector;
@@ -92,6 +96,10 @@ final class LinkTable implements AcceptHandshake.Door {
 
   Map<NodeName, LinkProblem> problems() {
     return Map.copyOf(problems);
+  }
+
+  Routes routes() {
+    return routes;
   }
 
   void listen(LinkListener listener) {
@@ -120,11 +128,15 @@ final class LinkTable implements AcceptHandshake.Door {
 
   void disconnect(NodeId peer, String reason) {
     run(
-        () ->
-            Optional.ofNullable(slots.get(peer.name()))
-                .flatMap(PeerSlot::link)
+        () -> {
+          var slot = slots.get(peer.name());
+          if (slot != null) {
+            slot.giveUp(peer);
+            slot.link()
                 .filter(link -> link.peer().incarnation() <= peer.incarnation())
-                .ifPresent(link -> close(link, reason, Lane::drop)));
+                .ifPresent(link -> close(link, reason, Lane::drop));
+          }
+        });
   }
 
   void breakLink(Link link, String reason) {
@@ -157,12 +169,15 @@ final class LinkTable implements AcceptHandshake.Door {
     if (!slot.want(peer, address)) {
       return;
     }
+    routes.learn(peer.name(), address);
     var link = slot.link();
     if (link.isEmpty()) {
       boolean polite = self.compareTo(peer) > 0;
       redialIn(slot, polite ? POLITENESS : Duration.ZERO);
     } else if (link.get().peer().incarnation() < peer.incarnation()) {
       close(link.get(), "a later start, " + peer + ", is known");
+    } else if (link.get().present().orElseThrow().stage() == OfferRule.Stage.UNANSWERED) {
+      close(link.get(), "the peer is back, and TCP may wait for seconds before it tries again");
     }
   }
 
@@ -174,6 +189,7 @@ final class LinkTable implements AcceptHandshake.Door {
     slot.forget(incarnationMax);
     if (slot.wanted().isEmpty()) {
       problems.remove(peer);
+      routes.forget(peer);
     }
     slot.link()
         .filter(link -> link.peer().incarnation() <= incarnationMax)
@@ -215,46 +231,45 @@ final class LinkTable implements AcceptHandshake.Door {
     do {
       id = random.nextLong();
     } while (id == 0);
-    var link = Link.dialled(id, wanted.get().peer(), options.limits().dataLanes() + 1);
+    var relay = slot.nextRelay().flatMap(routes::nextHop);
+    Route route = relay.isPresent() ? new Route.Via(relay.get().node()) : new Route.Direct();
+    var link = Link.dialled(id, wanted.get().peer(), options.limits().dataLanes() + 1, route);
     slot.begin(link);
-    dialLane(new Dial(slot, link, wanted.get()), 0);
+    new Dial(slot, link, relay.map(Routes.Hop::address).orElse(wanted.get().address()), route, 0)
+        .begin();
   }
 
-  private void dialLane(Dial dial, int index) {
-    var link = dial.link;
-    var hello =
-        new Hello(
-            Handshake.PROTOCOL_MIN,
-            Handshake.PROTOCOL_MAX,
-            options.cluster(),
-            new Dialler.Node(self),
-            new Seat(link.id(), index, link.laneCount(), dial.slot.lostLink()),
-            Handshake.nonce(random));
-    connector.dial(
-        dial.wanted.address(),
-        Backoff.bound(CONNECT_MIN, options.times().handshake(), dial.slot.failures()),
-        hello,
-        Optional.of(link.peer()),
-        new DialHandshake.Outcome() {
-          @Override
-          public void onGreeted() {
-            run(link::greeted);
-          }
-
-          @Override
-          public void onOpen(Lane lane, NodeId peer) {
-            run(() -> onAnswer(dial, index, lane, peer));
-          }
-
-          @Override
-          public void onFailed(RefusalCode code, String detail) {
-            run(() -> onRefusal(dial, code, detail));
-          }
-        });
+  private void dialShortcut(PeerSlot slot, Link link) {
+    slot.wanted()
+        .ifPresent(
+            wanted ->
+                link.beginShortcut()
+                    .ifPresent(
+                        index ->
+                            new Dial(slot, link, wanted.address(), new Route.Shortcut(), index)
+                                .begin()));
   }
 
-  @SuppressWarnings("ParameterNumber") // the state of one dial
-  private void onAnswer(Dial dial, int index, Lane lane, NodeId peer) {
+  private void onShortcut(Dial dial, Lane lane) {
+    dial.link.endShortcut();
+    if (dial.link.takesShortcut(dial.index)) {
+      useShortcut(dial.link, dial.index, lane);
+      dialShortcut(dial.slot, dial.link);
+    } else {
+      lane.shut("the link is not wanted any more", () -> {});
+    }
+  }
+
+  private void useShortcut(Link link, int index, Lane lane) {
+    lane.ownedBy(new LaneOwner(link));
+    link.replace(index, lane);
+    if (link.relay().isEmpty()) {
+      LOG.info("{}: {} is direct again", self, link);
+    }
+  }
+
+  private void onAnswer(Dial dial, Lane lane, NodeId peer) {
+    int index = dial.index;
     var link = dial.link;
     lane.ownedBy(new LaneOwner(link));
     if (index == 0) {
@@ -266,7 +281,7 @@ final class LinkTable implements AcceptHandshake.Door {
     }
     if (index == 0) {
       for (int next = 1; next < link.laneCount(); next++) {
-        dialLane(dial, next);
+        new Dial(dial.slot, link, dial.address, dial.route, next).begin();
       }
     }
     if (link.isComplete()) {
@@ -275,18 +290,19 @@ final class LinkTable implements AcceptHandshake.Door {
   }
 
   private void onRefusal(Dial dial, RefusalCode code, String detail) {
-    var wanted = dial.wanted;
     if (dial.link.state() != State.MAKING) {
       return;
     }
-    if (code != RefusalCode.CROSSED) {
-      problems.put(wanted.peer().name(), new LinkProblem(code.isLasting(), detail));
+    var peer = dial.link.peer();
+    boolean isProblem = code != RefusalCode.CROSSED && dial.route instanceof Route.Direct;
+    if (isProblem) {
+      problems.put(peer.name(), new LinkProblem(code.isLasting(), detail));
     }
-    if (dial.slot.isNewFailure(code + detail) && code != RefusalCode.CROSSED) {
-      LOG.warn("{}: no link to {} at {}: {}", self, wanted.peer(), wanted.address(), detail);
-    } else {
-      LOG.debug("{}: no link to {} at {}: {}", self, wanted.peer(), wanted.address(), detail);
+    if (isProblem && code == RefusalCode.OTHER) {
+      dial.slot.tryRelays(routes.candidates());
     }
+    LOG.atLevel(isProblem && dial.slot.isNewFailure(code + detail) ? Level.WARN : Level.DEBUG)
+        .log("{}: no link to {} at {}: {}", self, peer, dial.address, detail);
     close(dial.link, detail);
   }
 
@@ -298,8 +314,10 @@ final class LinkTable implements AcceptHandshake.Door {
         var slot = slot(peer.name());
         slot.whenSettled(
             () -> {
-              if (hello.seat().lane() == 0) {
-                judgeOffer(slot, peer, hello.seat(), lane, answer);
+              if (hello.route() instanceof Route.Shortcut) {
+                judgeShortcut(slot, hello.seat(), lane, answer);
+              } else if (hello.seat().lane() == 0) {
+                judgeOffer(slot, peer, hello, lane, answer);
               } else {
                 judgeLane(slot, peer, hello.seat(), lane, answer);
               }
@@ -310,8 +328,20 @@ final class LinkTable implements AcceptHandshake.Door {
     }
   }
 
+  private void judgeShortcut(
+      PeerSlot slot, Seat seat, Lane lane, Consumer<Optional<Refused>> answer) {
+    var link = slot.link().filter(up -> up.id() == seat.link() && up.takesShortcut(seat.lane()));
+    if (link.isEmpty()) {
+      refuse(answer, RefusalCode.CROSSED, "the lane that this connection replaces is gone");
+      return;
+    }
+    answer.accept(Optional.empty());
+    useShortcut(link.get(), seat.lane(), lane);
+  }
+
   private void judgeOffer(
-      PeerSlot slot, NodeId peer, Seat seat, Lane lane, Consumer<Optional<Refused>> answer) {
+      PeerSlot slot, NodeId peer, Hello hello, Lane lane, Consumer<Optional<Refused>> answer) {
+    var seat = hello.seat();
     if (closing) {
       refuse(answer, RefusalCode.CLOSING, self + " is closing");
       return;
@@ -326,18 +356,17 @@ final class LinkTable implements AcceptHandshake.Door {
     }
     var present = slot.link().flatMap(Link::present);
     switch (OfferRule.decide(self, peer, seat.lostLink(), present)) {
-      case Decision.Take() -> take(slot, peer, seat, lane, answer);
+      case Decision.Take() ->
+          take(slot, Link.taken(seat.link(), peer, seat.lanes(), hello.route()), lane, answer);
       case Decision.Refuse(RefusalCode code, String detail) -> refuse(answer, code, detail);
       case Decision.Replace(String reason) -> {
         slot.link().ifPresent(link -> close(link, reason));
-        slot.whenSettled(() -> judgeOffer(slot, peer, seat, lane, answer));
+        slot.whenSettled(() -> judgeOffer(slot, peer, hello, lane, answer));
       }
     }
   }
 
-  private void take(
-      PeerSlot slot, NodeId peer, Seat seat, Lane lane, Consumer<Optional<Refused>> answer) {
-    var link = Link.taken(seat.link(), peer, seat.lanes());
+  private void take(PeerSlot slot, Link link, Lane lane, Consumer<Optional<Refused>> answer) {
     slot.begin(link);
     link.add(0, lane);
     lane.ownedBy(new LaneOwner(link));
@@ -439,8 +468,10 @@ final class LinkTable implements AcceptHandshake.Door {
       var times = options.times();
       redialIn(
           slot,
-          Backoff.pause(
-              times.redialMin(), times.redialMax(), slot.failures(), random.nextDouble()));
+          slot.hasRelays()
+              ? Duration.ZERO
+              : Backoff.pause(
+                  times.redialMin(), times.redialMax(), slot.failures(), random.nextDouble()));
     }
     dropIfIdle(slot);
   }
@@ -457,17 +488,17 @@ final class LinkTable implements AcceptHandshake.Door {
 
   private void beat() {
     for (PeerSlot slot : List.copyOf(slots.values())) {
-      slot.link().filter(link -> link.state() == State.UP).ifPresent(this::beat);
+      slot.link().filter(link -> link.state() == State.UP).ifPresent(link -> beat(slot, link));
     }
   }
 
-  private void beat(Link link) {
-    int silent = link.countBeat();
+  private void beat(PeerSlot slot, Link link) {
+    int silent = link.beat();
     if (silent > options.times().silentBeatsMax()) {
       close(link, "silent for " + silent + " beats of " + options.times().beat(), Lane::drop);
       return;
     }
-    link.lanes().getFirst().say(new io.roster.net.wire.LinkMessage.Heartbeat());
+    dialShortcut(slot, link);
   }
 
   private void closeAll(CompletableFuture<Void> done) {
@@ -488,8 +519,57 @@ final class LinkTable implements AcceptHandshake.Door {
     }
   }
 
-  /** A link that this node dials, and to whom. */
-  private record Dial(PeerSlot slot, Link link, PeerSlot.Wanted wanted) {}
+  /** One connection that this node dials. */
+  private final class Dial implements DialHandshake.Outcome {
+
+    private final PeerSlot slot;
+    private final Link link;
+    private final InetSocketAddress address;
+    private final Route route;
+    private final int index;
+
+    Dial(PeerSlot slot, Link link, InetSocketAddress address, Route route, int index) {
+      this.slot = slot;
+      this.link = link;
+      this.address = address;
+      this.route = route;
+      this.index = index;
+    }
+
+    void begin() {
+      var seat = new Seat(link.id(), index, link.laneCount(), slot.lostLink());
+      var times = options.times();
+      connector.dial(
+          address,
+          route instanceof Route.Shortcut
+              ? times.redialMax()
+              : Backoff.bound(CONNECT_MIN, times.handshake(), slot.failures()),
+          Handshake.hello(self, options.cluster(), seat, route, random),
+          Optional.of(link.peer()),
+          this);
+    }
+
+    @Override
+    public void onGreeted() {
+      run(link::greeted);
+    }
+
+    @Override
+    public void onOpen(Lane lane, NodeId peer) {
+      run(
+          route instanceof Route.Shortcut
+              ? () -> onShortcut(this, lane)
+              : () -> onAnswer(this, lane, peer));
+    }
+
+    @Override
+    public void onFailed(RefusalCode code, String detail) {
+      run(
+          route instanceof Route.Shortcut
+              ? link::endShortcut
+              : () -> onRefusal(this, code, detail));
+    }
+  }
 
   /** Reports what happens on the lanes of one link. */
   private final class LaneOwner implements Lane.Owner {
@@ -502,7 +582,7 @@ final class LinkTable implements AcceptHandshake.Door {
 
     @Override
     public void onData(Lane lane, Data data) {
-      sink.onData(link.peer(), data);
+      sink.accept(link.peer(), data);
     }
 
     @Override
@@ -512,26 +592,5 @@ final class LinkTable implements AcceptHandshake.Door {
     public void onClosed(Lane lane, String reason) {
       run(() -> close(link, reason));
     }
-  }
-
-  /** Opens connections. */
-  @FunctionalInterface
-  interface Connector {
-
-    /** Opens one, which may take {@code patience}, and shakes hands. */
-    void dial(
-        InetSocketAddress address,
-        Duration patience,
-        Hello hello,
-        Optional<NodeId> expected,
-        DialHandshake.Outcome outcome);
-  }
-
-  /** Takes what peers send, on channels' threads. */
-  @FunctionalInterface
-  interface FrameSink {
-
-    /** Takes one message. */
-    void onData(NodeId from, Data data);
   }
 }

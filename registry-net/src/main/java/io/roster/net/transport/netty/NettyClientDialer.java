@@ -73,7 +73,7 @@ public final class NettyClientDialer implements ClientDialer {
         address,
         options.times().handshake(),
         new DialHandshake(options, hello, Optional.empty(), outcome),
-        outcome);
+        outcome::onFailed);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.roster.net.transport.netty;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -20,11 +19,11 @@ import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
 import io.roster.net.wire.LinkMessage.Refused;
+import io.roster.net.wire.LinkMessage.Route;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -67,6 +66,7 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
   private final LinkOptions options;
   private final EventLoops loops;
   private final Channels channels;
+  private final Dialer dialer;
   private final LinkTable table;
   private final ClientDoor clients;
   private final SecureRandom random = new SecureRandom();
@@ -86,7 +86,8 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
     this.options = options;
     this.channels = new Channels(options);
     this.loops = EventLoops.start(IO_THREADS, self.name().value());
-    this.table = new LinkTable(self, options, this::dial, this::onData);
+    this.dialer = new Dialer(self, options, loops, channels);
+    this.table = new LinkTable(self, options, dialer, this::onData);
     this.clients = new ClientDoor(self, options);
     for (Feature feature : Feature.values()) {
       features.put(feature.number(), feature);
@@ -205,23 +206,12 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
   private void onProven(
       Hello hello, io.roster.net.transport.netty.Lane lane, Consumer<Optional<Refused>> answer) {
     switch (hello.dialler()) {
+      case Dialler.Node _
+          when hello.route() instanceof Route.Onward onward && !hello.seat().isData() ->
+          dialer.relay(lane.channel(), onward, table.routes(), answer);
       case Dialler.Node _ -> table.onProven(hello, lane, answer);
       case Dialler.Client _ -> clients.onProven(hello, lane, answer);
     }
-  }
-
-  private void dial(
-      InetSocketAddress address,
-      Duration patience,
-      Hello hello,
-      Optional<NodeId> expected,
-      DialHandshake.Outcome outcome) {
-    channels.dial(
-        new Bootstrap().group(loops.group()).channel(loops.client()),
-        address,
-        patience,
-        new DialHandshake(options, hello, expected, outcome),
-        outcome);
   }
 
   /** Where this node listens. */
@@ -255,7 +245,7 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
 
   /**
    * Ends the link to {@code peer} or an earlier start of its name, if there is one. A peer that is
-   * wanted is dialled again.
+   * wanted is dialled again, but through relays only after the next {@link #connect}.
    *
    * @param reason why, for the log
    */
@@ -271,6 +261,11 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
   @Override
   public Set<NodeId> peers() {
     return table.allUp().stream().map(Link::peer).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** The peers that this node cannot reach directly, each with the node that relays its link. */
+  public Map<NodeName, NodeName> relays() {
+    return table.routes().relays();
   }
 
   /** Why there is no link to a peer that is dialled; without peers that have one. */

@@ -4,9 +4,11 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** What the table knows of one peer's name. Confined to the table's thread. */
@@ -21,13 +23,21 @@ final class PeerSlot {
   private @Nullable ScheduledFuture<?> redial;
   private @Nullable String lastFailure;
 
-  /** The last link that ended; zero if none. */
+  /** The last link that the peer dialled and that has ended; zero if none. */
   private long lostLink;
 
   /** The latest start that was linked or is wanted. */
   private long incarnationMax;
 
   private int failures;
+
+  /**
+   * Whether gossip takes the wanted peer for dead. It is dialled further, but not through relays.
+   */
+  private boolean isGivenUp;
+
+  /** The relays to try before the next direct dial. */
+  private final Queue<NodeName> relays = new ArrayDeque<>();
 
   /** What waits for the closing link's end. */
   private List<Runnable> unsettled = new ArrayList<>();
@@ -47,10 +57,12 @@ final class PeerSlot {
   /** Notes the wish; false if it changes nothing or names a start that is past. */
   boolean want(NodeId peer, InetSocketAddress address) {
     var wish = new Wanted(peer, address);
-    if (isStale(peer) || wish.equals(wanted)) {
+    if (isStale(peer) || (wish.equals(wanted) && !isGivenUp)) {
       return false;
     }
     wanted = wish;
+    isGivenUp = false;
+    relays.clear();
     incarnationMax = peer.incarnation();
     failures = 0;
     return true;
@@ -61,6 +73,27 @@ final class PeerSlot {
       wanted = null;
       cancelRedial();
     }
+  }
+
+  void giveUp(NodeId peer) {
+    if (!isStale(peer)) {
+      isGivenUp = true;
+      relays.clear();
+    }
+  }
+
+  void tryRelays(List<NodeName> candidates) {
+    if (!isGivenUp) {
+      relays.addAll(candidates);
+    }
+  }
+
+  boolean hasRelays() {
+    return !relays.isEmpty();
+  }
+
+  Optional<NodeName> nextRelay() {
+    return Optional.ofNullable(relays.poll());
   }
 
   boolean isStale(NodeId peer) {
@@ -83,13 +116,16 @@ final class PeerSlot {
   void wentUp(Link risen) {
     failures = 0;
     lastFailure = null;
+    relays.clear();
     incarnationMax = Math.max(incarnationMax, risen.peer().incarnation());
   }
 
   void ended(Link gone, boolean wasUp) {
     link = null;
-    lostLink = gone.id();
-    if (!wasUp) {
+    if (!gone.dialledHere()) {
+      lostLink = gone.id();
+    }
+    if (!wasUp && gone.relay().isEmpty()) {
       failures++;
     }
     var waiting = unsettled;

@@ -1,0 +1,183 @@
+package io.roster.net.transport.netty;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.roster.net.transport.Offered;
+import io.roster.net.wire.LinkWire;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** The frames of a lane that wait for its connection, as bytes. Thread-safe. */
+final class SendBuffer {
+
+  /*
+   * The lock spins: it is held for one short copy, and both virtual threads and their carriers take it. A carrier that
+   * parked for it could not run the virtual thread that is next in line.
+   */
+
+  /** Larger payloads are queued without a copy. */
+  private static final int COPY_BYTES_MAX = 16 << 10;
+
+  private static final int CHUNK_BYTES_MIN = 256;
+  private static final int CHUNK_BYTES_MAX = 64 << 10;
+  private static final int HEADER_BYTES_MAX =
+      FrameDecoder.LENGTH_BYTES + LinkWire.DATA_HEADER_BYTES_MAX;
+  private static final int SPINS_MAX = 200;
+  private static final VarHandle LENGTH =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+  private final AtomicBoolean locked = new AtomicBoolean();
+
+  /**
+   * Older than {@link #tail}. Each holds whole frames, so a lane can change its connection between
+   * two.
+   */
+  private final Queue<ByteBuf> chunks = new ArrayDeque<>();
+
+  private byte[] tail = new byte[CHUNK_BYTES_MIN];
+  private int size;
+
+  /** What waits here, or has been taken and is not written yet. */
+  private long bufferedBytes;
+
+  /** Whether the next frame has to wake the writer. */
+  private boolean isIdle = true;
+
+  private boolean closed;
+  private volatile Runnable writer;
+
+  /** An empty buffer that runs {@code writer} when there is something to {@link #take} again. */
+  SendBuffer(Runnable writer) {
+    this.writer = writer;
+  }
+
+  /** Replaces the writer and runs the new one. */
+  void writeBy(Runnable next) {
+    writer = next;
+    next.run();
+  }
+
+  /** Queues a data frame unless more than {@code bytesMax} would wait. */
+  Offered offer(int feature, ByteString payload, long bytesMax) {
+    boolean wasIdle;
+    lock();
+    try {
+      if (closed) {
+        return new Offered.Closed();
+      }
+      if (bufferedBytes + payload.size() > bytesMax) {
+        return new Offered.Full(bufferedBytes);
+      }
+      makeRoom(payload);
+      wasIdle =
+          append(
+              LinkWire.dataHeader(feature, payload.size(), tail, size + FrameDecoder.LENGTH_BYTES),
+              payload);
+    } finally {
+      unlock();
+    }
+    if (wasIdle) {
+      writer.run();
+    }
+    return new Offered.Taken();
+  }
+
+  /** Queues an encoded frame, however much waits. */
+  void add(ByteString frame) {
+    lock();
+    try {
+      if (closed) {
+        return;
+      }
+      makeRoom(frame);
+      var _ = append(size + FrameDecoder.LENGTH_BYTES, frame);
+    } finally {
+      unlock();
+    }
+    writer.run();
+  }
+
+  private void makeRoom(ByteString payload) {
+    int needed = HEADER_BYTES_MAX + (payload.size() > COPY_BYTES_MAX ? 0 : payload.size());
+    if (size + needed > CHUNK_BYTES_MAX) {
+      chunks.add(Unpooled.wrappedBuffer(tail, 0, size));
+      tail = new byte[CHUNK_BYTES_MAX];
+      size = 0;
+    } else if (size + needed > tail.length) {
+      tail = Arrays.copyOf(tail, Math.min(CHUNK_BYTES_MAX, 2 * (size + needed)));
+    }
+  }
+
+  /** Completes the frame whose header ends at {@code at}. Returns whether the writer was idle. */
+  private boolean append(int at, ByteString payload) {
+    int frameBytes = at - size + payload.size();
+    LENGTH.set(tail, size, frameBytes - FrameDecoder.LENGTH_BYTES);
+    if (payload.size() > COPY_BYTES_MAX) {
+      chunks.add(
+          Unpooled.wrappedBuffer(
+              ByteBuffer.wrap(Arrays.copyOf(tail, at)), payload.asReadOnlyByteBuffer()));
+      size = 0;
+    } else {
+      payload.copyTo(tail, at);
+      size += frameBytes;
+    }
+    bufferedBytes += frameBytes;
+    boolean wasIdle = isIdle;
+    isIdle = false;
+    return wasIdle;
+  }
+
+  /** Takes the oldest frames; null if there are none. The writer is run again only after null. */
+  @Nullable ByteBuf take(ByteBufAllocator allocator) {
+    lock();
+    try {
+      ByteBuf frames = chunks.poll();
+      if (frames == null && size > 0) {
+        frames = allocator.ioBuffer(size).writeBytes(tail, 0, size);
+        size = 0;
+      }
+      isIdle = frames == null;
+      return frames;
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Frees the room of bytes that were taken. */
+  void written(int bytes) {
+    lock();
+    bufferedBytes -= bytes;
+    unlock();
+  }
+
+  /** Refuses further frames. Those that wait can still be taken. */
+  void close() {
+    lock();
+    closed = true;
+    unlock();
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck") // the holder may have lost its core
+  private void lock() {
+    for (int spins = 1; !locked.compareAndSet(false, true); spins++) {
+      if (spins % SPINS_MAX == 0) {
+        Thread.yield();
+      } else {
+        Thread.onSpinWait();
+      }
+    }
+  }
+
+  private void unlock() {
+    locked.setRelease(false);
+  }
+}

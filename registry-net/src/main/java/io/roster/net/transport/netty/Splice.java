@@ -1,0 +1,101 @@
+package io.roster.net.transport.netty;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.roster.net.tls.Certificates;
+
+/**
+ * Passes the bytes of one connection of a relay on to the other. It reads only while the other can
+ * write, so a relay buffers little. Both connections have the same thread.
+ */
+final class Splice extends ChannelInboundHandlerAdapter {
+
+  private final Channel other;
+
+  private Splice(Channel other) {
+    this.other = other;
+  }
+
+  /**
+   * A handler that joins its own connection with {@code inbound} when it is active.
+   *
+   * @param accept ends the handshake of {@code inbound} by a task on their thread
+   */
+  static ChannelHandler onceActive(Channel inbound, Runnable accept) {
+    inbound.config().setAutoRead(false);
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void handlerAdded(ChannelHandlerContext context) {
+        if (context.channel().isActive()) {
+          channelActive(context);
+        }
+      }
+
+      @Override
+      public void channelActive(ChannelHandlerContext context) {
+        accept.run();
+        context
+            .executor()
+            .execute(
+                () -> {
+                  pass(inbound, context.channel());
+                  pass(context.channel(), inbound);
+                });
+      }
+    };
+  }
+
+  private static void pass(Channel from, Channel to) {
+    if (!from.isActive()) {
+      var _ = to.close();
+      return;
+    }
+    // Heartbeats are between the two ends; this frees the relay if both have vanished.
+    from.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+    from.pipeline().removeLast();
+    from.pipeline().replace(FrameDecoder.class, "splice", new Splice(to));
+    from.config().setAutoRead(true);
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    var _ = other.write(bytes, other.voidPromise());
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    other.flush();
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    other.config().setAutoRead(context.channel().isWritable());
+  }
+
+  /** The dialler sees the relay's certificate only, so the relay checks the target's. */
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof SslHandshakeCompletionEvent done
+        && done.isSuccess()
+        && !Certificates.isNode(context.pipeline().get(SslHandler.class).engine().getSession())) {
+      var _ = context.close();
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    var _ = other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    var _ = context.close();
+  }
+}
