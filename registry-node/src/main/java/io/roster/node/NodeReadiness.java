@@ -75,10 +75,16 @@ final class NodeReadiness {
         "linked",
         missing.isEmpty(),
         missing.isEmpty()
-            ? linked.size() + " links are up"
+            ? linked.size() + " links are up" + relays()
             : missing.stream()
                 .map(id -> "no link to " + id + reason(problems, id))
                 .collect(Collectors.joining("; ")));
+  }
+
+  private String relays() {
+    return parts.transport().relays().entrySet().stream()
+        .map(link -> ", to " + link.getKey() + " via " + link.getValue())
+        .collect(Collectors.joining());
   }
 
   private static String reason(Map<NodeName, LinkProblem> problems, NodeId id) {
@@ -97,6 +103,13 @@ final class NodeReadiness {
   }
 
   private Check healed() {
+    var missing = parts.arbiter().workingWithout();
+    if (!missing.isEmpty() && parts.arbiter().foreignMembers().isEmpty()) {
+      return new Check(
+          "healed",
+          true,
+          "Hazelcast lacks " + missing + "; its larger part stores names and workers");
+    }
     var unknown =
         StrangeMembers.of(parts.membership().members(), parts.arbiter().members()).stream()
             .map(NodeId::toString)

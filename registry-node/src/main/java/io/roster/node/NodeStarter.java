@@ -30,6 +30,7 @@ import io.roster.node.fleet.MessageCodec;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.port.MemberSecurity;
+import io.roster.node.names.ForwardingNameStore;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.LocalProcesses;
 import io.roster.node.names.NamesPorts;
@@ -95,6 +96,7 @@ final class NodeStarter {
     var messages = MessageCodec.of(types, system);
     RemoteSignals.connect(system, transport, types);
     var arbiter = stops.push("arbiter", arbiter(membership));
+    arbiter.relayed(peer -> transport.relays().containsKey(peer));
     var network = new NodeParts.Network(membership, transport, replacement);
     var names = stops.push("names", names(system, network, arbiter));
     var fleet = stops.push("fleet", fleet(system, network, arbiter, names, messages));
@@ -236,7 +238,7 @@ final class NodeStarter {
             LocalProcesses.of(system),
             network.transport(),
             network.membership(),
-            arbiter.store(),
+            ForwardingNameStore.start(arbiter.store(), network.transport()),
             time),
         options.names());
   }

@@ -10,10 +10,14 @@ public enum Feature {
   NAMES(3),
   /** Workers, their placement and hand-off: {@code node.fleet}. */
   FLEET(4),
-  /** Groups and publish/subscribe: {@code node.groups}. */
+  /** Members of groups: {@code node.groups}. */
   GROUPS(5),
   /** Questions of operators: {@code node.admin}. */
-  ADMIN(6);
+  ADMIN(6),
+  /** Messages for subscribers: {@code node.groups}. */
+  TOPICS(7),
+  /** Operations on the name store that a peer submits: {@code node.names}. */
+  NAME_STORE(8);
 
   private final int number;
 

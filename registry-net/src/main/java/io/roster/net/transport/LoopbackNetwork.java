@@ -170,6 +170,12 @@ public final class LoopbackNetwork implements AutoCloseable {
       return self;
     }
 
+    /** All nodes of one JVM run the same code. */
+    @Override
+    public int protocol(NodeName peer) {
+      return Integer.MAX_VALUE;
+    }
+
     @Override
     public Set<NodeId> peers() {
       var peers = new HashSet<NodeId>();

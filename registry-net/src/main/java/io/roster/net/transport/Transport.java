@@ -3,6 +3,7 @@ package io.roster.net.transport;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Ordered frames to named peers. Thread-safe; nothing here blocks.
@@ -69,5 +70,20 @@ public interface Transport {
 
     /** The link is down; frames from {@code peer} came before this call. */
     void onDown(NodeId peer);
+
+    /** A listener of two functions. */
+    static LinkListener of(Consumer<NodeId> up, Consumer<NodeId> down) {
+      return new LinkListener() {
+        @Override
+        public void onUp(NodeId peer) {
+          up.accept(peer);
+        }
+
+        @Override
+        public void onDown(NodeId peer) {
+          down.accept(peer);
+        }
+      };
+    }
   }
 }

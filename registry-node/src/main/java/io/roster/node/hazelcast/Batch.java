@@ -1,9 +1,7 @@
 package io.roster.node.hazelcast;
 
-import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.ExtendedMapEntry;
-import com.hazelcast.map.impl.operation.MultipleEntryOperation;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
@@ -41,13 +39,6 @@ final class Batch<V, O, A>
     operations
         .computeIfAbsent(schema.key().apply(operation).value(), _ -> new ArrayList<>())
         .add(operation);
-  }
-
-  /** The operation that carries this batch. Members of an earlier version know that of names. */
-  MultipleEntryOperation operation(String map, Set<Data> keys) {
-    return schema.isReplicated()
-        ? new ReplicatedBatch(map, keys, this)
-        : new MultipleEntryOperation(map, keys, this);
   }
 
   /** The entries that it changes. */

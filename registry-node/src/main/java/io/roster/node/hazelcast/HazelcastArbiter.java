@@ -5,6 +5,7 @@ import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
@@ -19,6 +20,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +72,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private volatile @Nullable HazelcastInstance instance;
   private volatile boolean isLeaving;
   private volatile boolean closed;
+  private volatile Predicate<NodeName> isRelayed = _ -> false;
 
   /** Written by the thread alone. */
   private volatile InetSocketAddress address;
@@ -101,11 +105,15 @@ public final class HazelcastArbiter implements AutoCloseable {
     this.sender =
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("store@" + self.name()).factory());
-    this.names = new HazelcastNameStore(HazelcastConfigs.namesMap(options), sender);
+    this.names =
+        new HazelcastNameStore(
+            HazelcastConfigs.namesMap(options),
+            new ViewGuard(membership, () -> instance, ViewGuard::decidesNames),
+            sender);
     this.records =
         new HazelcastRecordStore(
             HazelcastConfigs.recordsMap(options),
-            new ViewGuard(membership, () -> instance),
+            new ViewGuard(membership, () -> instance, ViewGuard::isMostOf),
             sender);
     this.port = new MemberPort(self.name(), options.security(), ticker);
     this.thread =
@@ -127,6 +135,28 @@ public final class HazelcastArbiter implements AutoCloseable {
     membership.subscribe(arbiter::memberEvent);
     arbiter.thread.execute(arbiter::look);
     return arbiter;
+  }
+
+  /** Says which nodes this one reaches through a relay only. Hazelcast has no relays. */
+  public void relayed(Predicate<NodeName> isRelayed) {
+    this.isRelayed = isRelayed;
+  }
+
+  /**
+   * The nodes that Hazelcast lacks, if that is all it disagrees on and names work here
+   * nevertheless.
+   */
+  public Set<String> workingWithout() {
+    var seen = members();
+    var views = Views.compare(self, membership.members(), seen);
+    boolean works = ViewGuard.decidesNames(membership.members(), seen) || cannotReach(views);
+    return works && views.gone().isEmpty() && views.strangers().isEmpty()
+        ? views.missing()
+        : Set.of();
+  }
+
+  private boolean cannotReach(Views views) {
+    return views.missing().stream().map(Views::nameOf).anyMatch(isRelayed);
   }
 
   /** The arbiter as names use it. */
@@ -404,7 +434,10 @@ public final class HazelcastArbiter implements AutoCloseable {
     var inside = new HazelcastInside(present);
     var hazelcast = inside.members();
     var views = Views.compare(self, membership.members(), hazelcast);
-    if (!views.missing().isEmpty() && search != null) {
+    if (cannotReach(views)) {
+      // If it joined, writes would stall until Hazelcast has excluded a member again.
+      repair = repair.ended(ticker.nowNanos());
+    } else if (!views.missing().isEmpty() && search != null) {
       search.begin();
     }
     var step = repair.compare(views, ticker.nowNanos());

@@ -90,11 +90,13 @@ final class HazelcastConfigs {
         .getSerializationConfig()
         .addDataSerializableFactory(Serializables.FACTORY_ID, new Serializables())
         .setJavaSerializationFilterConfig(filter());
+    // Two synchronous backups would stop every write when one node is slow.
     config.addMapConfig(
         new MapConfig(namesMap(options))
-            .setBackupCount(options.backups())
+            .setBackupCount(Math.min(1, options.backups()))
+            .setAsyncBackupCount(Math.max(0, options.backups() - 1))
             .setMergePolicyConfig(new MergePolicyConfig(NameMergePolicy.class.getName(), 500)));
-    // Two synchronous backups would stop every write when one node is slow.
+
     config.addMapConfig(
         new MapConfig(recordsMap(options))
             .setBackupCount(1)

@@ -111,7 +111,8 @@ final class HazelcastInside {
     InvocationFuture<MapEntries> future =
         engine
             .getOperationService()
-            .createInvocationBuilder(MapService.SERVICE_NAME, batch.operation(map, keys), partition)
+            .createInvocationBuilder(
+                MapService.SERVICE_NAME, new ReplicatedBatch(map, keys, batch), partition)
             .setAsync() // else Hazelcast's own threads must not call this
             .invoke();
     return future.thenApplyAsync(

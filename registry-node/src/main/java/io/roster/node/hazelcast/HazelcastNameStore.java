@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ final class HazelcastNameStore implements NameStore {
   private static final int SCAN_PORTION = 1_000;
 
   private final String mapName;
+  private final Supplier<@Nullable String> objection;
   private final BatchedMap<StoredName, StoreOperation, StoreAnswer> map;
   private final List<Runnable> repairListeners = new CopyOnWriteArrayList<>();
   private volatile @Nullable HazelcastInstance instance;
@@ -37,11 +39,13 @@ final class HazelcastNameStore implements NameStore {
   /**
    * A store that has no instance yet.
    *
+   * @param objection see {@link BatchedMap}
    * @param sender see {@link BatchedMap}
    */
-  HazelcastNameStore(String mapName, Executor sender) {
+  HazelcastNameStore(String mapName, Supplier<@Nullable String> objection, Executor sender) {
+    this.objection = objection;
     this.mapName = mapName;
-    this.map = new BatchedMap<>(Schemas.NAMES, mapName, () -> null, sender);
+    this.map = new BatchedMap<>(Schemas.NAMES, mapName, objection, sender);
   }
 
   /** Works with {@code instance} from now on; null for none. */
@@ -95,8 +99,9 @@ final class HazelcastNameStore implements NameStore {
   /* Members of an earlier version fail a batch with such an operation, so it is applied here. */
   private void find(ProcessName name, Consumer<StoreAnswer> done) {
     var present = instance;
-    if (present == null) {
-      done.accept(new StoreAnswer.Unavailable("Hazelcast has not joined yet"));
+    String reason = present == null ? "Hazelcast has not joined yet" : objection.get();
+    if (present == null || reason != null) {
+      done.accept(new StoreAnswer.Unavailable(String.valueOf(reason)));
       return;
     }
     try {

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param <O> an operation on one value
  * @param <A> the answer to an operation
  * @param batchType the number of a {@link Batch} of these operations among {@link Serializables}
- * @param isReplicated whether an answer waits for the synchronous backups
  * @param key the entry that an operation changes
  * @param size roughly how many bytes an operation has, if it can be a large one
  * @param isTombstone whether a value only tells that something is over, so that it expires
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 record Schema<V, O, A>(
     int batchType,
-    boolean isReplicated,
     Codec<V> values,
     Codec<O> operations,
     Codec<A> answers,

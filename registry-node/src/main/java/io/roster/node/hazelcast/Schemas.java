@@ -19,7 +19,6 @@ final class Schemas {
   static final Schema<StoredName, StoreOperation, StoreAnswer> NAMES =
       new Schema<>(
           Serializables.NAME_BATCH,
-          false, // owners write back what is lost
           new Codec<>(StoreCodec::encode, StoreCodec::decodeStored),
           new Codec<>(StoreCodec::encode, StoreCodec::decodeOperation),
           new Codec<>(StoreCodec::encode, StoreCodec::decodeAnswer),
@@ -36,7 +35,6 @@ final class Schemas {
   static final Schema<WorkerRecord, RecordOperation, RecordAnswer> RECORDS =
       new Schema<>(
           Serializables.RECORD_BATCH,
-          true,
           new Codec<>(RecordCodec::encode, RecordCodec::decodeRecord),
           new Codec<>(RecordCodec::encode, RecordCodec::decodeOperation),
           new Codec<>(RecordCodec::encode, RecordCodec::decodeAnswer),

@@ -7,6 +7,7 @@ import io.roster.net.membership.Membership;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,17 @@ final class ViewGuard implements Supplier<@Nullable String> {
   private final Membership membership;
   private final Supplier<@Nullable HazelcastInstance> instance;
 
-  ViewGuard(Membership membership, Supplier<@Nullable HazelcastInstance> instance) {
+  private final BiPredicate<List<Member>, Collection<String>> isEnough;
+
+  /**
+   * A guard that accepts a part of Hazelcast if {@code isEnough} does, given gossip's members and
+   * Hazelcast's.
+   */
+  ViewGuard(
+      Membership membership,
+      Supplier<@Nullable HazelcastInstance> instance,
+      BiPredicate<List<Member>, Collection<String>> isEnough) {
+    this.isEnough = isEnough;
     this.membership = membership;
     this.instance = instance;
   }
@@ -40,7 +51,7 @@ final class ViewGuard implements Supplier<@Nullable String> {
     }
     try {
       var seen = new HashSet<>(new HazelcastInside(present).members());
-      return isMostOf(membership.members(), seen) ? null : "Hazelcast does not see most nodes";
+      return isEnough.test(membership.members(), seen) ? null : "Hazelcast does not see most nodes";
     } catch (HazelcastInstanceNotActiveException e) {
       return "Hazelcast has ended";
     }
@@ -48,6 +59,24 @@ final class ViewGuard implements Supplier<@Nullable String> {
 
   /** Whether {@code seen} has more of the nodes that store something than it lacks. */
   static boolean isMostOf(List<Member> members, Collection<String> seen) {
+    return lead(members, seen) > 0;
+  }
+
+  /**
+   * As {@link #isMostOf}, and of two halves the one with the first node. That is enough for names:
+   * their owners restore what this half lacks.
+   */
+  static boolean decidesNames(List<Member> members, Collection<String> seen) {
+    int lead = lead(members, seen);
+    return lead > 0
+        || (lead == 0
+            && members.stream()
+                .filter(member -> member.isUp() && member.metadata().arbiterReady())
+                .limit(1)
+                .anyMatch(first -> seen.contains(first.id().toString())));
+  }
+
+  private static int lead(List<Member> members, Collection<String> seen) {
     int present = 0;
     int missing = 0;
     for (Member member : members) {
@@ -57,6 +86,6 @@ final class ViewGuard implements Supplier<@Nullable String> {
         missing++;
       }
     }
-    return present > missing;
+    return present - missing;
   }
 }

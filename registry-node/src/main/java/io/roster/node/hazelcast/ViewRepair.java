@@ -63,7 +63,10 @@ record ViewRepair(Duration bound, Optional<Difference> differing) {
         suspects.isEmpty() ? new Leave() : new Suspect(suspects));
   }
 
-  /** The member ended by itself, or was ended: Hazelcast sees nobody until the next one joins. */
+  /**
+   * The views differ, and the time until a repair begins anew: the member has ended, or cannot
+   * join.
+   */
   ViewRepair ended(long nowNanos) {
     return differing(differing.map(Difference::sinceNanos).orElse(nowNanos), nowNanos);
   }

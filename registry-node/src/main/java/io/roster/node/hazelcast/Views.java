@@ -83,7 +83,7 @@ record Views(
         turn(self, expected, missing, hazelcast, ghosts));
   }
 
-  private static NodeName nameOf(String node) {
+  static NodeName nameOf(String node) {
     return new NodeName(node.substring(0, node.lastIndexOf('#')));
   }
 

@@ -118,9 +118,19 @@ class GossipDrivenTest {
     }
 
     @Test
+    void names_are_decided_by_the_larger_part_or_the_half_with_the_first_node() {
+      assertThat(ViewGuard.decidesNames(members, List.of("b#1", "c#1"))).isTrue();
+      assertThat(ViewGuard.decidesNames(members, List.of("a#1"))).isFalse();
+      assertThat(ViewGuard.decidesNames(members.subList(0, 2), List.of("a#1"))).isTrue();
+      assertThat(ViewGuard.decidesNames(members.subList(0, 2), List.of("b#1"))).isFalse();
+    }
+
+    @Test
     void no_member_that_has_ended() {
       try (var cluster = new InMemoryCluster()) {
-        var guard = new ViewGuard(cluster.start("a", 1).membership(), this::endedMember);
+        var guard =
+            new ViewGuard(
+                cluster.start("a", 1).membership(), this::endedMember, ViewGuard::isMostOf);
 
         assertThat(guard.get()).isEqualTo("Hazelcast has ended");
       }

@@ -102,7 +102,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
                 HazelcastInstance.class.getClassLoader(),
                 new Class<?>[] {HazelcastInstance.class},
                 (_, called, arguments) -> called.invoke(member, arguments)));
-    try (var store = new HazelcastNameStore("earlier", Runnable::run)) {
+    try (var store = new HazelcastNameStore("earlier", () -> null, Runnable::run)) {
       store.use(without);
 
       assertThat(ask(store, new StoreOperation.Find(Claims.NAME)))

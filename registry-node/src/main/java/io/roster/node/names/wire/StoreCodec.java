@@ -145,12 +145,12 @@ public final class StoreCodec {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static MalformedNamesException unknown(String what) {
+  static MalformedNamesException unknown(String what) {
     return new MalformedNamesException(
         "expected a " + what + " of the name store, got: an unknown one");
   }
 
-  private static MalformedNamesException malformed(String what, Exception cause) {
+  static MalformedNamesException malformed(String what, Exception cause) {
     return new MalformedNamesException(
         "expected a " + what + " of the name store, got: " + cause.getMessage(), cause);
   }

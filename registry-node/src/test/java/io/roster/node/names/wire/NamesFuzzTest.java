@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.fuzz.Fuzz;
 import io.roster.node.names.claim.Claims;
 import io.roster.node.names.store.StoreAnswer;
+import io.roster.node.names.store.StoreOperation;
 import io.roster.node.names.store.StoredName;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayNameGeneration;
@@ -61,6 +62,20 @@ class NamesFuzzTest {
             .toList(),
         StoreCodec::decodeAnswer,
         StoreCodec::encode,
+        MalformedNamesException.class);
+  }
+
+  @Test
+  void forwarded_operations() {
+    Fuzz.codec(
+        Stream.of(
+                new StoreFrame.Submit(1, new StoreOperation.Find(Claims.NAME)),
+                new StoreFrame.Answer(2, new StoreAnswer.Granted(Claims.claim("a", 3, 7))),
+                new StoreFrame.Answer(3, new StoreAnswer.Unavailable("closed")))
+            .map(frame -> frame.encode().toByteArray())
+            .toList(),
+        bytes -> StoreFrame.decode(ByteString.copyFrom(bytes)),
+        frame -> frame.encode().toByteArray(),
         MalformedNamesException.class);
   }
 }

@@ -1,0 +1,163 @@
+package io.roster.node.names;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.node.names.store.NameStore;
+import io.roster.node.names.store.StoreAnswer;
+import io.roster.node.names.store.StoreOperation;
+import io.roster.node.names.store.StoredName;
+import io.roster.node.names.wire.MalformedNamesException;
+import io.roster.node.names.wire.StoreFrame;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends an operation to a peer when this node's own store is unavailable, for example because
+ * Hazelcast has excluded the node. Thread-safe.
+ */
+public final class ForwardingNameStore implements NameStore {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ForwardingNameStore.class);
+
+  /** Nodes of an earlier protocol would not answer. */
+  private static final int PROTOCOL_MIN = 2;
+
+  private final NameStore local;
+  private final Transport transport;
+  private final Executor submitter;
+  private final AtomicLong requests = new AtomicLong();
+
+  /**
+   * Each is answered by its peer, whose store answers in bounded time, or by the end of the link.
+   */
+  private final Map<Long, Forwarded> forwarded = new ConcurrentHashMap<>();
+
+  /**
+   * Selects the peer. It changes only when that peer cannot help, so operations keep their order.
+   */
+  private final AtomicInteger choice = new AtomicInteger();
+
+  private record Forwarded(NodeName peer, int choice, Consumer<StoreAnswer> done) {}
+
+  private ForwardingNameStore(NameStore local, Transport transport) {
+    this.local = local;
+    this.transport = transport;
+    // Not the threads of links, which heartbeats need.
+    this.submitter = MoreExecutors.newSequentialExecutor(Thread::startVirtualThread);
+  }
+
+  /** Wraps {@code local}, and submits the operations of peers to it from now on. */
+  public static NameStore start(NameStore local, Transport transport) {
+    var store = new ForwardingNameStore(local, transport);
+    transport.onFrames(Feature.NAME_STORE, store::receive);
+    transport.onLinks(Transport.LinkListener.of(_ -> {}, store::linkDown));
+    return store;
+  }
+
+  @Override
+  public void submit(StoreOperation operation, Consumer<StoreAnswer> done) {
+    local.submit(
+        operation,
+        answer -> {
+          if (!(answer instanceof StoreAnswer.Unavailable) || !forward(operation, done)) {
+            done.accept(answer);
+          }
+        });
+  }
+
+  /** Returns false if there is no peer to ask. */
+  private boolean forward(StoreOperation operation, Consumer<StoreAnswer> done) {
+    var peers =
+        transport.peers().stream()
+            .map(NodeId::name)
+            .filter(peer -> transport.protocol(peer) >= PROTOCOL_MIN)
+            .sorted()
+            .toList();
+    if (peers.isEmpty()) {
+      return false;
+    }
+    int chosen = choice.get();
+    NodeName peer = peers.get(Math.floorMod(chosen, peers.size()));
+    long request = requests.incrementAndGet();
+    forwarded.put(request, new Forwarded(peer, chosen, done));
+    if (!(send(peer, new StoreFrame.Submit(request, operation)) instanceof Sent.Queued)) {
+      answered(request, new StoreAnswer.Unavailable("no link to node " + peer));
+    }
+    return true;
+  }
+
+  private void receive(NodeId from, Frame frame) {
+    try {
+      switch (StoreFrame.decode(frame.payload())) {
+        case StoreFrame.Submit asked -> submitter.execute(() -> submitFor(from, asked));
+        case StoreFrame.Answer(long request, var answer) -> answered(request, answer);
+      }
+    } catch (MalformedNamesException e) {
+      LOG.warn("node {}: {}", from, e.getMessage());
+    }
+  }
+
+  private void submitFor(NodeId from, StoreFrame.Submit asked) {
+    local.submit(
+        asked.operation(),
+        answer -> {
+          // A later start of the peer uses the same request numbers.
+          if (transport.peers().contains(from)) {
+            var _ = send(from.name(), new StoreFrame.Answer(asked.request(), answer));
+          }
+        });
+  }
+
+  private Sent send(NodeName peer, StoreFrame frame) {
+    return transport.sendOrBreak(
+        peer, Lane.control(), new Frame(Feature.NAME_STORE, frame.encode()));
+  }
+
+  private void answered(long request, StoreAnswer answer) {
+    var asked = forwarded.remove(request);
+    if (asked == null) {
+      return;
+    }
+    if (answer instanceof StoreAnswer.Unavailable) {
+      choice.compareAndSet(asked.choice, asked.choice + 1);
+    }
+    asked.done.accept(answer);
+  }
+
+  private void linkDown(NodeId peer) {
+    forwarded.forEach(
+        (request, asked) -> {
+          if (asked.peer.equals(peer.name())) {
+            answered(request, new StoreAnswer.Indeterminate("lost the link to node " + peer));
+          }
+        });
+  }
+
+  @Override
+  public void scan(Consumer<List<StoredName.Held>> found) {
+    local.scan(found);
+  }
+
+  @Override
+  public void onRepair(Runnable listener) {
+    local.onRepair(listener);
+  }
+
+  @Override
+  public void close() {
+    local.close();
+  }
+}

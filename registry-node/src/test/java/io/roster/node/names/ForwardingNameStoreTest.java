@@ -1,0 +1,77 @@
+package io.roster.node.names;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.transport.LoopbackNetwork;
+import io.roster.node.names.claim.Claims;
+import io.roster.node.names.store.InMemoryNameStore;
+import io.roster.node.names.store.NameStore;
+import io.roster.node.names.store.NameStoreContract;
+import io.roster.node.names.store.StoreAnswer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayNameGeneration;
+import org.junit.jupiter.api.DisplayNameGenerator;
+import org.junit.jupiter.api.Test;
+
+@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+class ForwardingNameStoreTest implements NameStoreContract {
+
+  private final LoopbackNetwork network = new LoopbackNetwork();
+  private final NameStore outside = node("outside", unavailable());
+  private final NameStore inside = node("inside", new InMemoryNameStore());
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  @Override
+  public NameStore store() {
+    return outside;
+  }
+
+  @Override
+  public NameStore other() {
+    return inside;
+  }
+
+  @Test
+  void a_peer_that_cannot_help_is_not_asked_again() {
+    var _ = node("also-outside", unavailable());
+    var claim = Claims.claim("outside", 1, 1);
+
+    assertThat(ask(outside, take(claim))).isInstanceOf(StoreAnswer.Unavailable.class);
+    assertThat(ask(outside, take(claim))).isEqualTo(new StoreAnswer.Granted(claim));
+    assertThat(ask(outside, take(claim))).isEqualTo(new StoreAnswer.Granted(claim));
+  }
+
+  @Test
+  void the_outcome_is_unknown_if_the_link_ends_before_the_answer() {
+    var deaf = network.join(new NodeId(new NodeName("deaf"), 1)).self().name();
+    network.linkAll();
+    var answer = new CompletableFuture<StoreAnswer>();
+    outside.submit(take(Claims.claim("outside", 1, 1)), answer::complete);
+
+    network.leave(deaf);
+
+    assertThat(answer)
+        .succeedsWithin(Duration.ofSeconds(20))
+        .isInstanceOf(StoreAnswer.Indeterminate.class);
+  }
+
+  private NameStore node(String name, NameStore local) {
+    var store = ForwardingNameStore.start(local, network.join(new NodeId(new NodeName(name), 1)));
+    network.linkAll();
+    return store;
+  }
+
+  private static NameStore unavailable() {
+    var store = new InMemoryNameStore();
+    store.close();
+    return store;
+  }
+}
