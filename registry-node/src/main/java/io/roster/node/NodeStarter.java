@@ -16,6 +16,7 @@ import io.roster.net.membership.udp.NodeMemory;
 import io.roster.net.membership.udp.SeedDiscovery;
 import io.roster.net.remote.RemoteSignals;
 import io.roster.net.tls.Certificates;
+import io.roster.net.tracing.Tracings;
 import io.roster.net.transport.netty.Cookie;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyTransport;
@@ -80,7 +81,12 @@ final class NodeStarter {
                 options.name(), options.cluster(), options.network().listen().advertise()));
     var id = settle(keyring, memory, discovery);
     var system =
-        stops.push("processes", ProcessSystem.builder(id).limits(options.local().limits()).build());
+        stops.push(
+            "processes",
+            ProcessSystem.builder(id)
+                .limits(options.local().limits())
+                .tracing(Tracings.detect())
+                .build());
     var transport = stops.push("links", transport(id));
     var replacement = new Replacement();
     var gossip =

@@ -72,7 +72,7 @@ final class Inbound {
     Ref monitor = message.monitor();
     boolean isMonitored = monitor != null && system.remote().isWatched(monitor, to);
     Signal.Message known = isMonitored ? message : message.withMonitor(null);
-    return isMonitored || message.hasDeadline() ? known : message.body();
+    return isMonitored || message.hasDeadline() || message.isTraced() ? known : message.body();
   }
 
   private SendResult acceptMonitor(Ref ref, Destination to) {

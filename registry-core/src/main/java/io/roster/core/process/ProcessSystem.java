@@ -44,6 +44,7 @@ public final class ProcessSystem implements AutoCloseable {
   private final SystemTimers waits;
 
   private final Reporter reporter;
+  private final Tracing tracing;
   private final Limits limits;
   private final Threads threads;
   private final ProcessTable processes;
@@ -75,6 +76,7 @@ public final class ProcessSystem implements AutoCloseable {
     waits = new SystemTimers("timers@" + node.name());
     timers = builder.timers == null ? waits : builder.timers;
     reporter = builder.reporter;
+    tracing = builder.tracing;
     limits = builder.limits;
     threads = new Threads(node.name());
     processes = new ProcessTable(node, limits.processesMax());
@@ -99,6 +101,7 @@ public final class ProcessSystem implements AutoCloseable {
     private @Nullable Timers timers;
     private Reporter reporter = new Slf4jReporter();
     private Limits limits = Limits.DEFAULT;
+    private Tracing tracing = Tracing.NONE;
 
     private Builder(NodeId node) {
       this.node = node;
@@ -119,6 +122,12 @@ public final class ProcessSystem implements AutoCloseable {
     /** Who hears of failures; the log by default. */
     public Builder reporter(Reporter reporter) {
       this.reporter = reporter;
+      return this;
+    }
+
+    /** How messages become parts of traces; not at all by default. */
+    public Builder tracing(Tracing tracing) {
+      this.tracing = tracing;
       return this;
     }
 
@@ -157,6 +166,11 @@ public final class ProcessSystem implements AutoCloseable {
   /** The bounds. */
   public Limits limits() {
     return limits;
+  }
+
+  /** How messages become parts of traces. */
+  public Tracing tracing() {
+    return tracing;
   }
 
   /** Tells the reporter. */
@@ -440,6 +454,11 @@ public final class ProcessSystem implements AutoCloseable {
   /** Takes the news that the node of a called process has ended the monitor of the call. */
   public void forgetMonitor(Alias alias) {
     remote.ended(new Ref(alias.node(), alias.id()));
+  }
+
+  /** The message whose answer is awaited at {@code alias}. */
+  public Optional<Object> question(Alias alias) {
+    return aliases.request(alias).map(Request::body);
   }
 
   /** Takes the news that something that this node monitors has ended. */

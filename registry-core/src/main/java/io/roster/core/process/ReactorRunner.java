@@ -155,7 +155,7 @@ final class ReactorRunner implements Runner {
     Signal.Message known = call;
     return known == null
         ? new Signal.Message(message)
-        : new Signal.Message(message, known.deadlineNanos(), known.monitor());
+        : new Signal.Message(message, known.deadlineNanos(), known.monitor(), known.traceparent());
   }
 
   @Override
@@ -257,7 +257,7 @@ final class ReactorRunner implements Runner {
     }
     Object body = request.body();
     try {
-      return body == null || perform(cell, () -> react(cell, body));
+      return body == null || perform(cell, () -> react(cell, body, request.traceparent()));
     } finally {
       if (!request.isDone()) {
         request.watch(cell);
@@ -269,10 +269,16 @@ final class ReactorRunner implements Runner {
   private boolean handleCall(ProcessCell cell, Signal.Message call) {
     this.call = call;
     try {
-      return perform(cell, () -> react(cell, call.body()));
+      return perform(cell, () -> react(cell, call.body(), call.traceparent()));
     } finally {
       this.call = null;
     }
+  }
+
+  private Reaction react(ProcessCell cell, Object item, String traceparent) throws Exception {
+    return traceparent.isEmpty()
+        ? react(cell, item)
+        : cell.system().tracing().handle(item, traceparent, () -> react(cell, item));
   }
 
   private Reaction react(ProcessCell cell, Object item) throws Exception {

@@ -99,6 +99,9 @@ public final class Request {
 
   private boolean endsWithMove;
 
+  /** Written before the request is sent. */
+  private String traceparent;
+
   /**
    * The last move that the wait went along with, for which the server may have taken the request.
    */
@@ -118,6 +121,7 @@ public final class Request {
   Request(ProcessSystem system, @Nullable ProcessCell asker) {
     this.system = system;
     this.asker = asker;
+    this.traceparent = system.tracing().current();
   }
 
   /** The address for a reply from another node; revoked when the request ends. */
@@ -144,6 +148,16 @@ public final class Request {
   public Request within(Duration timeout) {
     deadlineNanos = Current.endOf(saturatedNanos(timeout));
     return this;
+  }
+
+  /** Replaces the calling thread's trace context. To be called before {@link #send}. */
+  public Request withTrace(String parent) {
+    traceparent = parent;
+    return this;
+  }
+
+  String traceparent() {
+    return traceparent;
   }
 
   /** As {@link #within}, and the request ends by itself when the time is over. */
@@ -202,7 +216,7 @@ public final class Request {
   /** Asks another node's process, or asks the process again where it has moved to. */
   void sendRemotely(Destination to, Object body) {
     Ref ref = newRemoteRef();
-    var call = new Signal.Message(body, deadlineNanos, ref);
+    var call = new Signal.Message(body, deadlineNanos, ref, traceparent);
     noteSent(
         system
             .remote()
@@ -476,7 +490,8 @@ public final class Request {
 
   /** {@code message} as if it had come from another node with this request. */
   Signal.Message envelope(Object message) {
-    return new Signal.Message(message, deadlineNanos, new Ref(system.node(), alias().id()));
+    return new Signal.Message(
+        message, deadlineNanos, new Ref(system.node(), alias().id()), traceparent);
   }
 
   /** Who asks. */

@@ -23,8 +23,10 @@ public sealed interface Signal {
    *     System#nanoTime} has it; {@link #NO_DEADLINE} for everything else
    * @param monitor for a call between nodes the caller's monitor of the server: when it is removed,
    *     the caller has given up
+   * @param traceparent the sender's W3C trace context, or empty
    */
-  record Message(Object body, long deadlineNanos, @Nullable Ref monitor) implements Signal {
+  record Message(Object body, long deadlineNanos, @Nullable Ref monitor, String traceparent)
+      implements Signal {
 
     /** The deadline of a message that never expires. */
     public static final long NO_DEADLINE = Long.MAX_VALUE;
@@ -39,7 +41,7 @@ public sealed interface Signal {
 
     /** A message without a monitor. */
     public Message(Object body, long deadlineNanos) {
-      this(body, deadlineNanos, null);
+      this(body, deadlineNanos, null, "");
     }
 
     /**
@@ -71,7 +73,17 @@ public sealed interface Signal {
 
     /** The same message with another monitor, or with none. */
     public Message withMonitor(@Nullable Ref other) {
-      return new Message(body, deadlineNanos, other);
+      return new Message(body, deadlineNanos, other, traceparent);
+    }
+
+    /** The same message as a part of a trace. */
+    public Message withTrace(String parent) {
+      return new Message(body, deadlineNanos, monitor, parent);
+    }
+
+    /** Whether it is a part of a trace. */
+    public boolean isTraced() {
+      return !traceparent.isEmpty();
     }
 
     /** Whether it expires. */

@@ -8,9 +8,12 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Request;
 import io.roster.core.process.SendResult;
+import io.roster.core.process.Tracing;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.wire.ClientMessage.Asked;
 import io.roster.net.wire.ClientMessage.FailureKind;
@@ -80,7 +83,12 @@ final class Answering {
   private CompletionStage<Said> send(Question question, Destination to) {
     SendResult result;
     try {
-      result = system.send(to, decode(question, Optional.empty()));
+      // The client would not hear of it if only the owner's node refused the type.
+      types.require(question.deliver().type());
+      var message = new Signal.Message(body(question, to, Optional.empty()));
+      result =
+          system.deliver(
+              Pid.outside(system.node()), to, message.withTrace(question.span.traceparent()));
     } catch (CodecException e) {
       return refused(e);
     }
@@ -96,10 +104,10 @@ final class Answering {
   }
 
   private CompletionStage<Said> call(Question question, Destination to) {
-    var request = system.request();
+    var request = system.request().withTrace(question.span.traceparent());
     Object message;
     try {
-      message = decode(question, Optional.of(request));
+      message = body(question, to, Optional.of(request));
     } catch (CodecException e) {
       request.cancel();
       return refused(e);
@@ -138,7 +146,7 @@ final class Answering {
       return Failures.of(outcome, wasSent);
     }
     try {
-      var encoded = types.encode(value);
+      var encoded = value instanceof Encoded bytes ? bytes : types.encode(value);
       return new Said.Reply(encoded.type(), encoded.value());
     } catch (CodecException e) {
       return Failures.of(
@@ -162,9 +170,14 @@ final class Answering {
         .thenCompose(found -> deliver(question, found.map(next -> next)));
   }
 
-  private Object decode(Question question, Optional<Request> request) throws CodecException {
+  /** A message for another node stays bytes. */
+  private Object body(Question question, Destination to, Optional<Request> request)
+      throws CodecException {
     var deliver = question.deliver();
     ByteString value = deliver.value();
+    if (!to.nodeName().equals(system.node().name())) {
+      return new Encoded(deliver.type(), value, request.map(Request::alias));
+    }
     return types.decode(
         deliver.type(),
         value,
@@ -192,11 +205,16 @@ final class Answering {
     private final Asked.Deliver deliver;
     private final long deadlineNanos;
     private final ProcessSystem system;
+    private final Tracing.Span span;
     private int attempts;
     private boolean cancelled;
     private Runnable cancel = () -> {};
 
-    Question(Asked.Deliver deliver, Duration budget, ProcessSystem system) {
+    Question(Asked.Deliver deliver, Duration budget, ProcessSystem system, String traceparent) {
+      this.span =
+          traceparent.isEmpty()
+              ? () -> ""
+              : system.tracing().sending("forward " + deliver.type(), traceparent);
       this.deliver = deliver;
       this.system = system;
       this.deadlineNanos = system.ticker().nowNanos() + budget.toNanos();
@@ -204,6 +222,10 @@ final class Answering {
 
     Asked.Deliver deliver() {
       return deliver;
+    }
+
+    Tracing.Span span() {
+      return span;
     }
 
     Duration left() {

@@ -74,7 +74,7 @@ final class ClientConversation {
     }
     var budget = Duration.ofMillis(Math.clamp(request.budgetMillis(), 1, BUDGET_MILLIS_MAX));
     switch (request.asked()) {
-      case Asked.Deliver deliver -> deliver(request.id(), deliver, budget);
+      case Asked.Deliver deliver -> deliver(request.id(), deliver, budget, request.traceparent());
       case Asked.Whereis(var name) ->
           answering
               .whereis(name, budget)
@@ -96,12 +96,12 @@ final class ClientConversation {
     }
   }
 
-  private void deliver(long id, Asked.Deliver deliver, Duration budget) {
+  private void deliver(long id, Asked.Deliver deliver, Duration budget, String traceparent) {
     if (asking.size() >= QUESTIONS_MAX) {
       respond(id, new Said.Failure(FailureKind.OVERLOADED, "", asking.size(), 0), null);
       return;
     }
-    var question = new Question(deliver, budget, answering.system());
+    var question = new Question(deliver, budget, answering.system(), traceparent);
     var expiry = answering.system().timers().after(budget, question::cancel);
     if (asking.putIfAbsent(id, new Asking(question, expiry)) != null) {
       // Otherwise its timer would hold the earlier message after the answer.
@@ -166,15 +166,13 @@ final class ClientConversation {
   }
 
   private void respond(long id, Said said, @Nullable Throwable failure) {
+    Said outcome = failure == null ? said : Failures.of(FailureKind.UNKNOWN, failure.toString());
     var asked = asking.remove(id);
     if (asked != null) {
       asked.expiry.cancel();
+      var _ = Failures.close(asked.question.span(), outcome);
     }
-    offer(
-        ClientWire.encode(
-            new Response(
-                id,
-                failure == null ? said : Failures.of(FailureKind.UNKNOWN, failure.toString()))));
+    offer(ClientWire.encode(new Response(id, outcome)));
   }
 
   private record Asking(Question question, Timers.Scheduled expiry) {}

@@ -3,6 +3,7 @@ package io.roster.net.client;
 import io.roster.core.identity.Destination;
 import io.roster.core.process.Request.Outcome;
 import io.roster.core.process.SendResult;
+import io.roster.core.process.Tracing;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.ClientMessage.FailureKind;
 import io.roster.net.wire.ClientMessage.Said;
@@ -74,5 +75,14 @@ final class Failures {
       case UNKNOWN -> new ClientFailure.Unknown(failure.detail());
       case STATE_UNREACHABLE -> new ClientFailure.StateUnreachable(failure.detail());
     };
+  }
+
+  /** Ends {@code span}, as failed if {@code said} is a failure, and returns {@code said}. */
+  static Said close(Tracing.Span span, Said said) {
+    if (said instanceof Said.Failure failure) {
+      span.fail(toClient(failure).toString());
+    }
+    span.close();
+    return said;
   }
 }

@@ -6,9 +6,11 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.Tracing;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.tracing.Tracings;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyClientDialer;
@@ -39,6 +41,8 @@ import java.util.function.Supplier;
  * <p>Messages of one thread to one process keep their order while the connection lasts.
  */
 public final class RosterClient implements AutoCloseable {
+
+  private static final Tracing TRACING = Tracings.detect();
 
   private final MessageTypes types;
   private final ProcessSystem handles;
@@ -166,10 +170,15 @@ public final class RosterClient implements AutoCloseable {
       ClientTarget to, Object message, Duration timeout, boolean awaitsAnswer) {
     try {
       var encoded = types.encode(message);
-      return connection.ask(
-          new Asked.Deliver(ClientTarget.toWire(to), encoded.type(), encoded.value(), awaitsAnswer),
-          timeout,
-          traceparent.get());
+      var span =
+          TRACING.sending((awaitsAnswer ? "call " : "send ") + encoded.type(), traceparent.get());
+      return connection
+          .ask(
+              new Asked.Deliver(
+                  ClientTarget.toWire(to), encoded.type(), encoded.value(), awaitsAnswer),
+              timeout,
+              span.traceparent())
+          .thenApply(said -> Failures.close(span, said));
     } catch (CodecException e) {
       return CompletableFuture.completedFuture(
           Failures.of(
@@ -212,7 +221,7 @@ public final class RosterClient implements AutoCloseable {
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     private MessageTypes types = MessageTypes.standard();
     private String label = "client";
-    private Supplier<String> traceparent = () -> "";
+    private Supplier<String> traceparent = TRACING::current;
 
     private Builder(LinkOptions options) {
       this.options = options;
@@ -249,7 +258,10 @@ public final class RosterClient implements AutoCloseable {
       return this;
     }
 
-    /** Where the W3C trace context of the calling thread comes from; empty text for none. */
+    /**
+     * Where the W3C trace context of the calling thread comes from; empty text for none. By default
+     * from OpenTelemetry, if it is on the class path.
+     */
     public Builder traceparent(Supplier<String> traceparent) {
       this.traceparent = traceparent;
       return this;

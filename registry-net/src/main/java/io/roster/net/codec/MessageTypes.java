@@ -114,6 +114,11 @@ public final class MessageTypes {
         });
   }
 
+  /** Throws unless {@code alias} is registered. */
+  public void require(String alias) throws CodecException {
+    var _ = entryOf(alias);
+  }
+
   Entry entryOf(String alias) throws CodecException {
     var entry = byAlias.get(alias);
     if (entry == null) {

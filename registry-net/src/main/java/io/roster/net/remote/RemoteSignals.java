@@ -1,5 +1,6 @@
 package io.roster.net.remote;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeId;
@@ -12,7 +13,9 @@ import io.roster.core.process.SendResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.codec.ReplyAddresses;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -44,15 +47,20 @@ public final class RemoteSignals implements RemoteRouter {
   /** The protocol from which on the monitor of a call need not be a signal of its own. */
   private static final int CALLS_CARRY_MONITORS = 2;
 
+  /** The protocol from which on a client's message can be passed on unread. */
+  private static final int FORWARDS_BYTES = 2;
+
   private final ProcessSystem system;
   private final Transport transport;
   private final MessageTypes types;
   private final CrashDetails details;
+  private final ReplyAddresses replies;
 
   private RemoteSignals(ProcessSystem system, Transport transport, MessageTypes types) {
     this.system = system;
     this.transport = transport;
     this.types = types;
+    this.replies = alias -> ReplyTo.of(system, alias);
     this.details = new CrashDetails(system, types);
   }
 
@@ -70,16 +78,7 @@ public final class RemoteSignals implements RemoteRouter {
     }
     var signals = new RemoteSignals(system, transport, types);
     system.connect(signals);
-    transport.onLinks(
-        new Transport.LinkListener() {
-          @Override
-          public void onUp(NodeId peer) {}
-
-          @Override
-          public void onDown(NodeId peer) {
-            system.nodeDown(peer);
-          }
-        });
+    transport.onLinks(Transport.LinkListener.of(_ -> {}, system::nodeDown));
     transport.onFrames(Feature.SIGNALS, signals::onFrame);
     return signals;
   }
@@ -130,20 +129,32 @@ public final class RemoteSignals implements RemoteRouter {
       Pid from, Destination to, Signal.Message message, CallMonitor monitor) {
     Content.Body body;
     try {
-      var encoded = types.encode(message.body());
+      Object content = message.body();
+      if (content instanceof Encoded bytes && transport.protocol(to.nodeName()) < FORWARDS_BYTES) {
+        content = decodeOfClient(bytes.type(), bytes.value(), bytes.replyTo());
+      }
+      var encoded = content instanceof Encoded bytes ? bytes : types.encode(content);
       body =
           new Content.Body(
               encoded.type(),
               encoded.value(),
               encoded.replyTo(),
               message.budgetMillis(),
-              carriedMonitor(from, to, message, monitor, encoded.replyTo()));
+              carriedMonitor(from, to, message, monitor, encoded.replyTo()),
+              content instanceof Encoded);
     } catch (CodecException e) {
       var why = new SendResult.NotEncodable(String.valueOf(e.getMessage()));
       tellWhoWaits(from, to, why, typeOf(message.body()));
       return why;
     }
-    var result = send(from, to.nodeName(), Optional.of(to), body, to instanceof Alias);
+    boolean isAnswer = to instanceof Alias;
+    String traceparent =
+        isAnswer || message.isTraced() ? message.traceparent() : system.tracing().current();
+    var result =
+        send(
+            to.nodeName(),
+            new SignalEnvelope(from.serial(), Optional.of(to), body, traceparent),
+            isAnswer);
     if (result instanceof SendResult.TooLarge) {
       tellWhoWaits(from, to, result, body.type());
     }
@@ -186,17 +197,21 @@ public final class RemoteSignals implements RemoteRouter {
 
   private SendResult send(
       Pid from, NodeName node, Optional<Destination> to, Content content, boolean orBreak) {
-    var frame =
-        new Frame(
-            Feature.SIGNALS, SignalWire.encode(new SignalEnvelope(from.serial(), to, content, "")));
-    var lane = Lane.data(from.serial());
+    return send(node, new SignalEnvelope(from.serial(), to, content, ""), orBreak);
+  }
+
+  private SendResult send(NodeName node, SignalEnvelope envelope, boolean orBreak) {
+    var frame = new Frame(Feature.SIGNALS, SignalWire.encode(envelope));
+    var lane = Lane.data(envelope.from());
     var sent =
         orBreak ? transport.sendOrBreak(node, lane, frame) : transport.send(node, lane, frame);
     return switch (sent) {
       case Sent.Queued() -> SendResult.delivered();
       case Sent.NotConnected(NodeName peer) -> new SendResult.ConnectionLost(peer);
       case Sent.Overloaded(var _, long buffered) ->
-          to.<SendResult>map(whom -> new SendResult.Overloaded(whom, buffered))
+          envelope
+              .to()
+              .<SendResult>map(whom -> new SendResult.Overloaded(whom, buffered))
               .orElseGet(() -> new SendResult.ConnectionLost(node));
       case Sent.TooLarge(long bytes, long bytesMax) -> new SendResult.TooLarge(bytes, bytesMax);
     };
@@ -214,7 +229,8 @@ public final class RemoteSignals implements RemoteRouter {
   private void take(NodeId peer, SignalEnvelope envelope) throws WireException {
     var from = new Pid(peer, envelope.from());
     switch (envelope.content()) {
-      case Content.Body body -> takeMessage(from, addressee(envelope), body);
+      case Content.Body body ->
+          takeMessage(from, addressee(envelope), body, envelope.traceparent());
       case Content.Plain(Signal signal) -> takeSignal(from, envelope, details.inbound(signal));
       case Content.Refusal refusal -> takeRefusal(peer, refusal);
     }
@@ -244,10 +260,27 @@ public final class RemoteSignals implements RemoteRouter {
         .orElseThrow(() -> new WireException("expected whom the signal is for, got nobody"));
   }
 
-  private void takeMessage(Pid from, Destination to, Content.Body body) {
+  private Object decode(Destination to, Content.Body body) throws CodecException {
+    if (body.isFromClient()) {
+      return decodeOfClient(body.type(), body.value(), body.replyTo());
+    }
+    if (to instanceof Alias alias && system.question(alias).orElse(null) instanceof Encoded) {
+      return new Encoded(body.type(), body.value(), body.replyTo());
+    }
+    return types.decode(body.type(), body.value(), replies);
+  }
+
+  /** The addresses in the message are the client's claim, and may be those of other callers. */
+  private Object decodeOfClient(String type, ByteString value, Optional<Alias> replyTo)
+      throws CodecException {
+    return types.decode(
+        type, value, _ -> replies.replyTo(replyTo.orElseGet(() -> new Alias(system.node(), 0))));
+  }
+
+  private void takeMessage(Pid from, Destination to, Content.Body body, String traceparent) {
     Object message;
     try {
-      message = types.decode(body.type(), body.value(), alias -> ReplyTo.of(system, alias));
+      message = decode(to, body);
     } catch (CodecException e) {
       refuse(from, to, body, new SendResult.NotEncodable(String.valueOf(e.getMessage())));
       return;
@@ -259,7 +292,10 @@ public final class RemoteSignals implements RemoteRouter {
     } else if (body.monitor() == CallMonitor.ENDED && to instanceof Alias answered) {
       system.forgetMonitor(answered);
     }
-    var arrived = Signal.Message.withBudget(message, body.budgetMillis()).withMonitor(monitor);
+    var arrived =
+        Signal.Message.withBudget(message, body.budgetMillis())
+            .withMonitor(monitor)
+            .withTrace(traceparent);
     switch (system.deliver(from, to, arrived)) {
       case SendResult.Delivered _ -> {}
       // A dead process takes no messages and nobody is told; a call has its monitor.

@@ -141,8 +141,10 @@ final class MessageReader {
     }
     long budgetMillis = readNumber(Body.BUDGET_MILLIS_FIELD_NUMBER);
     long monitor = readNumber(Body.MONITOR_FIELD_NUMBER);
+    boolean isFromClient = readNumber(Body.FROM_CLIENT_FIELD_NUMBER) != 0;
     return tag == 0
-        ? new Content.Body(type, value, replyTo, budgetMillis, SignalWire.monitor((int) monitor))
+        ? new Content.Body(
+            type, value, replyTo, budgetMillis, SignalWire.monitor((int) monitor), isFromClient)
         : null;
   }
 

@@ -116,6 +116,9 @@ final class MessageWriter {
     if (body.monitor() != CallMonitor.NONE) {
       size += CodedOutputStream.computeEnumSize(Body.MONITOR_FIELD_NUMBER, number(body.monitor()));
     }
+    if (body.isFromClient()) {
+      size += CodedOutputStream.computeBoolSize(Body.FROM_CLIENT_FIELD_NUMBER, true);
+    }
     return size;
   }
 
@@ -132,6 +135,9 @@ final class MessageWriter {
     }
     if (body.monitor() != CallMonitor.NONE) {
       out.writeEnum(Body.MONITOR_FIELD_NUMBER, number(body.monitor()));
+    }
+    if (body.isFromClient()) {
+      out.writeBool(Body.FROM_CLIENT_FIELD_NUMBER, true);
     }
   }
 

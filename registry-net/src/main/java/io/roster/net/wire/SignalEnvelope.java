@@ -39,14 +39,28 @@ public record SignalEnvelope(
      * @param replyTo where an answer is awaited
      * @param budgetMillis of a call: how long its caller still waits; zero if there is no limit
      * @param monitor what it says of the caller's monitor
+     * @param isFromClient whether {@code value} is passed on unread, so that every reply handle in
+     *     it stands for {@code replyTo}
      */
     record Body(
         String type,
         ByteString value,
         Optional<Alias> replyTo,
         long budgetMillis,
-        CallMonitor monitor)
-        implements Content {}
+        CallMonitor monitor,
+        boolean isFromClient)
+        implements Content {
+
+      /** A message that a node has encoded. */
+      public Body(
+          String type,
+          ByteString value,
+          Optional<Alias> replyTo,
+          long budgetMillis,
+          CallMonitor monitor) {
+        this(type, value, replyTo, budgetMillis, monitor, false);
+      }
+    }
 
     /**
      * A signal other than a message.

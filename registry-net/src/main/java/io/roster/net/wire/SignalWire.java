@@ -165,7 +165,8 @@ public final class SignalWire {
             body.getValue(),
             replyTo,
             body.getBudgetMillis(),
-            monitor(body.getMonitorValue()));
+            monitor(body.getMonitorValue()),
+            body.getFromClient());
       }
       case EXIT -> new Content.Plain(decode(message.getExit()));
       case LINK -> new Content.Plain(new Signal.Link(IdentityWire.fromProto(message.getLink())));

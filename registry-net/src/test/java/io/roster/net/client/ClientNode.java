@@ -7,6 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
+import io.roster.net.codec.MessageTypes;
 import io.roster.net.remote.RemoteSignals;
 import io.roster.net.transport.netty.Cookie;
 import io.roster.net.transport.netty.LinkOptions;
@@ -38,13 +39,18 @@ final class ClientNode implements AutoCloseable {
   final ClientAcceptor acceptor;
 
   ClientNode(String name, long incarnation, NameResolver names) throws BindException {
+    this(name, incarnation, names, ClientMessages.TYPES);
+  }
+
+  ClientNode(String name, long incarnation, NameResolver names, MessageTypes types)
+      throws BindException {
     var id = new NodeId(new NodeName(name), incarnation);
     system = ProcessSystem.builder(id).reporter(_ -> {}).build();
     links =
         NettyTransport.start(
             id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OPTIONS);
-    RemoteSignals.connect(system, links, ClientMessages.TYPES);
-    acceptor = ClientAcceptor.start(system, links, ClientMessages.TYPES, names);
+    RemoteSignals.connect(system, links, types);
+    acceptor = ClientAcceptor.start(system, links, types, names);
   }
 
   InetSocketAddress address() {

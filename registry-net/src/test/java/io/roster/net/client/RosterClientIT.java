@@ -103,6 +103,18 @@ class RosterClientIT {
   }
 
   @Test
+  void the_entry_node_forwards_a_call_without_decoding_it() throws Exception {
+    var entry = new ClientNode("a", 1, NameResolver.of(names), MessageTypes.standard());
+    opened.add(entry);
+    var owner = node("b", 1);
+    link(entry, owner);
+    log(owner);
+
+    assertThat(client(entry).<String>call(LOG, to -> new ClientMessages.Echo("far", to), PATIENCE))
+        .isEqualTo(new ClientResult.Answered<>("far"));
+  }
+
+  @Test
   void a_name_on_a_node_is_found_there() throws Exception {
     var a = node("a", 1);
     var b = node("b", 1);

@@ -171,6 +171,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     return take(signal);
   }
 
+  @SuppressWarnings("ReferenceEquality") // two messages may be equal
   private Next<Object> take(Object item) throws Exception {
     try (var _ = MDC.putCloseable(LOG_KEY, name().value())) {
       switch (item) {
@@ -191,7 +192,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
         if (next == null) {
           break;
         }
-        give(next);
+        give(next, next == item);
         hearAnswers();
       }
     }
@@ -245,11 +246,21 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
 
   // The server
 
-  private void give(Object item) {
+  /**
+   * Handles {@code item}; unless it {@code isFresh} from the mailbox, its span has ended and it
+   * needs another.
+   */
+  private void give(Object item, boolean isFresh) {
     output.begin(handled + 1);
     Next<S> next;
     try {
-      next = react(item, state());
+      next =
+          !isFresh && item instanceof Signal.Message late && late.isTraced()
+              ? self()
+                  .system()
+                  .tracing()
+                  .handle(late.body(), late.traceparent(), () -> react(item, state()))
+              : react(item, state());
       while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
           && self().system().isAlive(self().pid())) {
         state = after;
@@ -278,9 +289,10 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
       throw new IllegalStateException("invariant: a worker that acts has a server");
     }
     return switch (item) {
-      case Signal.Message(Object body, long _, var _) when type.messages().isInstance(body) ->
+      case Signal.Message(Object body, long _, var _, var _)
+          when type.messages().isInstance(body) ->
           known.handle(type.messages().cast(body), present);
-      case Signal.Message(Object body, long _, var _) ->
+      case Signal.Message(Object body, long _, var _, var _) ->
           known.handleSignal(new ServerSignal.Stray(body), present);
       case ServerSignal signal -> known.handleSignal(signal, present);
       default -> throw new IllegalStateException("invariant: not a message or signal: " + item);

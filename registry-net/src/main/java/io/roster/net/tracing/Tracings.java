@@ -1,0 +1,21 @@
+package io.roster.net.tracing;
+
+import io.roster.core.process.Tracing;
+
+/** Finds the application's tracing library. */
+public final class Tracings {
+
+  private Tracings() {}
+
+  /**
+   * Tracing by the global OpenTelemetry instance if its API is on the class path; otherwise none.
+   */
+  public static Tracing detect() {
+    try {
+      var _ = Class.forName("io.opentelemetry.api.GlobalOpenTelemetry");
+      return new OpenTelemetryTracing();
+    } catch (ClassNotFoundException _) {
+      return Tracing.NONE;
+    }
+  }
+}

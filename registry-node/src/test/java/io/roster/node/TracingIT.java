@@ -1,0 +1,84 @@
+package io.roster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.sdk.testing.junit5.OpenTelemetryExtension;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.roster.net.client.ClientTarget;
+import io.roster.net.client.RosterClient;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.transport.netty.Cookie;
+import io.roster.net.transport.netty.LinkOptions;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.config.Secret;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.DisplayNameGeneration;
+import org.junit.jupiter.api.DisplayNameGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+class TracingIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @RegisterExtension
+  static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
+
+  @Test
+  void a_call_is_one_trace_over_client_entry_node_and_owner() throws Exception {
+    try (var a = start("a");
+        var b = start("b", HostPort.of(a.gossipAddress()));
+        var client =
+            RosterClient.builder(LinkOptions.of("roster", Cookie.of(Secret.DEVELOPMENT.text())))
+                .address(a.linkAddress())
+                .types(
+                    MessageTypes.builder().register("counter", CounterModule.Message.class).build())
+                .open()) {
+      await().atMost(PATIENCE).until(() -> a.transport().peers().contains(b.id()));
+
+      for (var owner : List.of(a, b)) {
+        var counter = owner.system().start(new CounterModule.Counter(0)).pid().orElseThrow();
+        var root = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
+        try (var _ = root.makeCurrent()) {
+          client.call(ClientTarget.at(counter), CounterModule.Get::new, PATIENCE).orElseThrow();
+        }
+
+        await()
+            .atMost(PATIENCE)
+            .untilAsserted(
+                () ->
+                    assertThat(descendants(root.getSpanContext().getSpanId()))
+                        .containsExactly("call counter", "forward counter", "handle Get"));
+      }
+
+      TELEMETRY.clearSpans();
+      var _ = client.call(ClientTarget.global("nobody"), CounterModule.Get::new, PATIENCE);
+      assertThat(TELEMETRY.getSpans())
+          .extracting(span -> span.getStatus().getStatusCode())
+          .containsExactly(StatusCode.ERROR, StatusCode.ERROR);
+    }
+  }
+
+  private static List<String> descendants(String parent) {
+    var names = new ArrayList<String>();
+    for (SpanData span : TELEMETRY.getSpans()) {
+      if (span.getParentSpanId().equals(parent)) {
+        names.add(span.getName());
+        names.addAll(descendants(span.getSpanId()));
+      }
+    }
+    return names;
+  }
+
+  private static RosterNode start(String name, HostPort... seeds) throws Exception {
+    return RosterNode.builder(NodeOptions.loopback(name, seeds))
+        .module(new CounterModule())
+        .start();
+  }
+}
