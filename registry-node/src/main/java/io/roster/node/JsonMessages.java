@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -181,6 +182,28 @@ final class JsonMessages {
       } catch (DateTimeException e) {
         throw new JsonSyntaxException(e.getMessage(), e);
       }
+    }
+  }
+
+  /** The argument of the function {@code name}. */
+  static <T> T argument(String name, Class<T> type, String json) {
+    try {
+      var parsed = JsonParser.parseString(json);
+      if (type.isRecord()) {
+        requireComponents(name, type, parsed.getAsJsonObject(), false);
+      }
+      return Objects.requireNonNull(gson(Optional.empty()).fromJson(parsed, type), "null");
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException(
+          "expected a %s as JSON, got: %s (%s)"
+              .formatted(
+                  type.getSimpleName(),
+                  json,
+                  String.valueOf(Throwables.getRootCause(e).getMessage())
+                      .lines()
+                      .findFirst()
+                      .orElse("")),
+          e);
     }
   }
 

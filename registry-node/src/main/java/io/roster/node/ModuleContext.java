@@ -1,5 +1,8 @@
 package io.roster.node;
 
+import io.roster.core.process.Startable;
+import io.roster.net.rpc.ProcessType;
+import io.roster.net.rpc.RemoteFunction;
 import io.roster.node.admin.AdminRoutes;
 import io.roster.node.fleet.WorkerContext;
 import io.roster.node.fleet.WorkerType;
@@ -25,6 +28,21 @@ public interface ModuleContext {
    * @return this
    */
   ModuleContext worker(WorkerType<?, ?, ?> type);
+
+  /**
+   * Registers a function that all nodes can run here through {@link RosterNode#rpc}.
+   *
+   * @return this
+   */
+  <A, R> ModuleContext function(RemoteFunction<A, R> function, RemoteFunction.Body<A, R> body);
+
+  /**
+   * Registers a type of process that all nodes can start here through {@link RosterNode#rpc}.
+   *
+   * @param factory makes a server, a supervisor or a {@code PlainProcess} from the argument
+   * @return this
+   */
+  <A> ModuleContext process(ProcessType<A> type, RemoteFunction.Body<A, Startable<?>> factory);
 
   /**
    * Provides an object, such as a {@code DataSource}, to the factories of this node's workers. See

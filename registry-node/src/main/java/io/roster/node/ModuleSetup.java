@@ -1,6 +1,11 @@
 package io.roster.node;
 
+import io.roster.core.process.Startable;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.rpc.Exports;
+import io.roster.net.rpc.ProcessType;
+import io.roster.net.rpc.RemoteFunction;
+import io.roster.net.rpc.Rpc;
 import io.roster.node.admin.AdminRoutes;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.fleet.WorkerType;
@@ -14,7 +19,8 @@ import java.util.Map;
 final class ModuleSetup implements ModuleContext {
 
   private final RouteTable routes = new RouteTable();
-  private final MessageTypes.Builder types = MessageTypes.builder();
+  private final MessageTypes.Builder types = Rpc.withMessages(MessageTypes.builder());
+  private final Exports exports = new Exports();
   private final Map<String, Class<?>> classes = new LinkedHashMap<>();
   private final List<WorkerType<?, ?, ?>> workers = new ArrayList<>();
   private final Map<Class<?>, Object> provided = new HashMap<>();
@@ -68,6 +74,20 @@ final class ModuleSetup implements ModuleContext {
   }
 
   @Override
+  public <A, R> ModuleContext function(
+      RemoteFunction<A, R> function, RemoteFunction.Body<A, R> body) {
+    exports.function(function, body);
+    return this;
+  }
+
+  @Override
+  public <A> ModuleContext process(
+      ProcessType<A> type, RemoteFunction.Body<A, Startable<?>> factory) {
+    exports.process(type, factory);
+    return this;
+  }
+
+  @Override
   public <T> ModuleContext provide(Class<T> type, T object) {
     if (provided.putIfAbsent(type, object) != null) {
       throw new IllegalArgumentException(type.getName() + ": already provided, got: " + object);
@@ -84,6 +104,10 @@ final class ModuleSetup implements ModuleContext {
   public ModuleContext onStart(StartAction action) {
     actions.add(action);
     return this;
+  }
+
+  Exports exports() {
+    return exports;
   }
 
   RouteTable routeTable() {

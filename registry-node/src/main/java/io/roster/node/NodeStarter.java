@@ -14,7 +14,9 @@ import io.roster.net.membership.udp.Incarnations;
 import io.roster.net.membership.udp.Keyring;
 import io.roster.net.membership.udp.NodeMemory;
 import io.roster.net.membership.udp.SeedDiscovery;
+import io.roster.net.nodes.Nodes;
 import io.roster.net.remote.RemoteSignals;
+import io.roster.net.rpc.Rpc;
 import io.roster.net.tls.Certificates;
 import io.roster.net.tracing.Tracings;
 import io.roster.net.transport.netty.Cookie;
@@ -28,13 +30,17 @@ import io.roster.node.fleet.FleetOptions;
 import io.roster.node.fleet.FleetPorts;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.MessageCodec;
+import io.roster.node.groups.Groups;
+import io.roster.node.groups.Topics;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.port.MemberSecurity;
+import io.roster.node.locks.Locks;
 import io.roster.node.names.ForwardingNameStore;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.LocalProcesses;
 import io.roster.node.names.NamesPorts;
+import io.roster.node.toolbox.Toolbox;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -105,6 +111,14 @@ final class NodeStarter {
     arbiter.relayed(peer -> transport.relays().containsKey(peer));
     var network = new NodeParts.Network(membership, transport, replacement);
     var names = stops.push("names", names(system, network, arbiter));
+    var toolbox =
+        new Toolbox(
+            Nodes.start(system, transport, network),
+            Rpc.serve(system, types, modules.exports()),
+            Groups.start(system, transport),
+            Topics.start(system, transport, types),
+            new Locks(system, names));
+    var _ = system.part(Toolbox.class, () -> toolbox);
     var fleet = stops.push("fleet", fleet(system, network, arbiter, names, messages));
     modules.workerTypes().forEach(fleet::register);
     var clients = ClientAcceptor.start(system, transport, types, new WorkerResolver(names, fleet));
@@ -113,7 +127,7 @@ final class NodeStarter {
     var keptStates =
         new KeptStates(arbiter.records(), messages, fleet::workers, modules.workerTypes());
     return new NodeParts(
-        system, network, arbiter, names, new NodeParts.Served(fleet, keptStates, clients));
+        system, network, arbiter, names, new NodeParts.Served(fleet, keptStates, clients, toolbox));
   }
 
   /**

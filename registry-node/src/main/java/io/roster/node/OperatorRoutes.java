@@ -50,22 +50,28 @@ final class OperatorRoutes {
   private Object call(Request request) {
     var name = new ProcessName(request.segment("name"));
     var type = request.required("type");
-    long timeoutMs = request.number("timeout", CALL_TIMEOUT_MS);
-    if (timeoutMs < 1 || timeoutMs > CALL_TIMEOUT_MS_MAX) {
-      throw new IllegalArgumentException(
-          "expected a timeout from 1 to " + CALL_TIMEOUT_MS_MAX + " ms, got: " + timeoutMs);
-    }
+
     CallResult<Object> result =
         ServerRef.<Object>of(parts.system(), new Via(parts.names(), name))
             .call(
                 (ReplyTo<Object> replyTo) ->
                     messages.read(type, request.body(), Optional.of(replyTo)),
-                Duration.ofMillis(timeoutMs));
+                timeout(request));
     return switch (result) {
       case CallResult.Replied<Object>(Object value) -> Map.of("reply", JsonMessages.write(value));
       case CallResult.Failed<Object>(var failure) ->
           Answer.conflict("call " + name + ": " + failure);
     };
+  }
+
+  /** How long {@code request} may wait. */
+  static Duration timeout(Request request) {
+    long timeoutMs = request.number("timeout", CALL_TIMEOUT_MS);
+    if (timeoutMs < 1 || timeoutMs > CALL_TIMEOUT_MS_MAX) {
+      throw new IllegalArgumentException(
+          "expected a timeout from 1 to " + CALL_TIMEOUT_MS_MAX + " ms, got: " + timeoutMs);
+    }
+    return Duration.ofMillis(timeoutMs);
   }
 
   private Object send(Request request) {

@@ -5,6 +5,8 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.nodes.Nodes;
+import io.roster.net.rpc.Rpc;
 import io.roster.net.transport.Transport;
 import io.roster.node.admin.AdminServer;
 import io.roster.node.admin.NodeMetrics;
@@ -13,6 +15,9 @@ import io.roster.node.admin.StandardRoutes;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
+import io.roster.node.groups.Groups;
+import io.roster.node.groups.Topics;
+import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -167,6 +172,7 @@ public final class RosterNode implements AutoCloseable {
       metrics.install(parts.system()::stats);
       GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
       new OperatorRoutes(parts, setup.jsonMessages()).install(routes, view);
+      new ToolboxRoutes(parts, setup.jsonMessages()).install(routes);
       new KeyRoutes(parts.membership().keyRotation()).install(routes);
       return stops.push("admin", AdminServer.start(options, routes));
     }
@@ -205,6 +211,31 @@ public final class RosterNode implements AutoCloseable {
   /** The workers of the cluster. */
   public Fleet fleet() {
     return parts.fleet();
+  }
+
+  /** The nodes that it is connected to. */
+  public Nodes nodes() {
+    return parts.toolbox().nodes();
+  }
+
+  /** Functions and processes on a given node. */
+  public Rpc rpc() {
+    return parts.toolbox().rpc();
+  }
+
+  /** The process groups of the cluster. */
+  public Groups groups() {
+    return parts.toolbox().groups();
+  }
+
+  /** Publish and subscribe. */
+  public Topics topics() {
+    return parts.toolbox().topics();
+  }
+
+  /** The locks of the cluster. */
+  public Locks locks() {
+    return parts.toolbox().locks();
   }
 
   /** States of workers that could not be merged after a split. */

@@ -2,8 +2,11 @@ package io.roster.core.process;
 
 import io.roster.core.signal.ExitReason;
 
-/** Unwinds the stack of a process that asked for its own end. Never leaves the process's loop. */
-final class ProcessExit extends RuntimeException {
+/**
+ * Unwinds the stack of a process that asked for its own end. Code that catches it has to throw it
+ * again.
+ */
+public final class ProcessExit extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 

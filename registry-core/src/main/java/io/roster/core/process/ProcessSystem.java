@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -278,6 +279,9 @@ public final class ProcessSystem implements AutoCloseable {
     if (starter != null) {
       ties.tie(starter, cell.pid(), wanted);
     }
+    if (wanted.partner().isPresent()) {
+      ties.link(cell, wanted.partner().get());
+    }
     return cell;
   }
 
@@ -291,6 +295,19 @@ public final class ProcessSystem implements AutoCloseable {
 
   SendResult send(Pid from, Destination to, Object message) {
     return sending.send(from, to, message);
+  }
+
+  /**
+   * Sends an event to a process of this node that has asked for it. Like a {@code Down}, it is
+   * never refused.
+   */
+  public void inform(Pid to, Object event) {
+    find(to).ifPresent(cell -> cell.offerSystem(event));
+  }
+
+  /** What the calling process has set by {@link ProcessContext#sendThrough}, if anything. */
+  public Optional<Executor> sendsThrough() {
+    return Optional.ofNullable(current.livingOrNull()).map(ProcessCell::executor);
   }
 
   /** Begins a question in the name of the calling process, or of nobody. */
@@ -393,6 +410,13 @@ public final class ProcessSystem implements AutoCloseable {
   /** Begins to wait for the end of a process. */
   public ExitWatch watchExit(Pid pid) {
     return new ExitWatch(this, pid, request().watch(pid));
+  }
+
+  /** Throws {@link IllegalArgumentException} unless {@code pid} belongs to this node. */
+  public void requireHere(Pid pid) {
+    if (!pid.node().equals(node)) {
+      throw new IllegalArgumentException("expected a process of " + node + ", got: " + pid);
+    }
   }
 
   /** Whether {@code pid} is a living process of this node. */
@@ -618,12 +642,6 @@ public final class ProcessSystem implements AutoCloseable {
       case Alias(NodeId of, long _) -> of.name().equals(node.name());
       case Named(ProcessName _, NodeName of) -> of.equals(node.name());
     };
-  }
-
-  void requireHere(Pid pid) {
-    if (!pid.node().equals(node)) {
-      throw new IllegalArgumentException("expected a process of " + node + ", got: " + pid);
-    }
   }
 
   Optional<ProcessCell> find(Destination to) {

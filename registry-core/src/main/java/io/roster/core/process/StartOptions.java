@@ -1,5 +1,6 @@
 package io.roster.core.process;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
 import io.roster.core.naming.Via;
@@ -60,7 +61,7 @@ public record StartOptions(
 
   /** These options with a link to the starting process. */
   public StartOptions withLink() {
-    return withTies(new StartTies(true, ties.monitor(), ties.awaited()));
+    return withTies(new StartTies(true, ties.monitor(), ties.awaited(), ties.partner()));
   }
 
   /**
@@ -68,12 +69,19 @@ public record StartOptions(
    * ProcessSystem#isAwaitedBy}.
    */
   public StartOptions awaited() {
-    return withTies(new StartTies(ties.linked(), ties.monitor(), true));
+    return withTies(new StartTies(ties.linked(), ties.monitor(), true, ties.partner()));
+  }
+
+  /** These options with a link to {@code partner}, which may be on another node. */
+  public StartOptions withLinkTo(Pid partner) {
+    return withTies(
+        new StartTies(ties.linked(), ties.monitor(), ties.awaited(), Optional.of(partner)));
   }
 
   /** These options for one start, with a monitor of the starting process. */
   StartOptions withMonitor(Ref monitor) {
-    return withTies(new StartTies(ties.linked(), Optional.of(monitor), ties.awaited()));
+    return withTies(
+        new StartTies(ties.linked(), Optional.of(monitor), ties.awaited(), ties.partner()));
   }
 
   private StartOptions withTies(StartTies ties) {

@@ -1,5 +1,6 @@
 package io.roster.core.process;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import java.util.Optional;
 
@@ -9,10 +10,12 @@ import java.util.Optional;
  * @param linked whether the two are linked
  * @param monitor what the starter monitors it by, if it does
  * @param awaited whether the starter is blocked until the process has started
+ * @param partner another process, of any node, that it is linked to
  */
-public record StartTies(boolean linked, Optional<Ref> monitor, boolean awaited) {
+public record StartTies(
+    boolean linked, Optional<Ref> monitor, boolean awaited, Optional<Pid> partner) {
 
-  static final StartTies NONE = new StartTies(false, Optional.empty(), false);
+  static final StartTies NONE = new StartTies(false, Optional.empty(), false, Optional.empty());
 
-  static final StartTies LINK = new StartTies(true, Optional.empty(), false);
+  static final StartTies LINK = new StartTies(true, Optional.empty(), false, Optional.empty());
 }

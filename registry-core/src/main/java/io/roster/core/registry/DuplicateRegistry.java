@@ -273,13 +273,20 @@ public final class DuplicateRegistry<K, V> {
 
   /** Sends {@code message} to every process under {@code key}; returns to how many. */
   public int publish(K key, Object message) {
+    return publish(key, message, Pid.outside(system.node()));
+  }
+
+  /** As {@link #publish(Object, Object)}, but not to {@code except}. */
+  public int publish(K key, Object message, Pid except) {
     int[] sent = {0};
     for (Holders<K, V> partition : partitions) {
       partition.forEach(
           key,
           (pid, _) -> {
-            var _ = system.send(pid, message);
-            sent[0]++;
+            if (!pid.equals(except)) {
+              var _ = system.send(pid, message);
+              sent[0]++;
+            }
           });
     }
     return sent[0];

@@ -1,5 +1,6 @@
 package io.roster.net.wire;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.signal.ExitReason;
 import io.roster.proto.signals.Detail;
 import io.roster.proto.signals.Nothing;
@@ -39,6 +40,20 @@ public final class ExitReasonWire {
       case ExitReason.StateUnreachable(var worker) -> proto.setStateUnreachable(worker.value());
     }
     return proto.build();
+  }
+
+  /** {@code reason} as bytes. */
+  public static byte[] encode(ExitReason reason) {
+    return toProto(reason).toByteArray();
+  }
+
+  /** The reason in {@code bytes}, or a {@code Crashed} that says why it cannot be read. */
+  public static ExitReason decode(byte[] bytes) {
+    try {
+      return fromProto(io.roster.proto.signals.ExitReason.parseFrom(bytes));
+    } catch (InvalidProtocolBufferException | WireException e) {
+      return new ExitReason.Crashed("expected an exit reason, got: " + e.getMessage());
+    }
   }
 
   private static String bounded(String text) {

@@ -1,9 +1,12 @@
 package io.roster.node.cli;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import io.roster.node.admin.Json;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -14,6 +17,9 @@ import picocli.CommandLine.Spec;
  */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before use
 public final class Listing {
+
+  /** Longer than any time limit that a node accepts. */
+  private static final Duration POST_WAIT = Duration.ofSeconds(65);
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -48,9 +54,25 @@ public final class Listing {
     return RosterCommand.OK;
   }
 
+  /** Prints rows as a table of these keys, or as the JSON that came. */
+  int print(String path, String... keys) {
+    return print(
+        path,
+        JsonObject.class,
+        List.of(keys),
+        row -> Stream.of(keys).map(key -> row.get(key).getAsString()).toArray());
+  }
+
   /** Prints a table. */
   void print(Table table) {
     table.print(spec.commandLine().getOut());
+  }
+
+  /** Posts {@code body}, and prints the answer as {@code text} has it, or as JSON. */
+  int post(String path, String body, Function<JsonObject, String> text) {
+    var answer = client().post(path, body, POST_WAIT);
+    line(json.isOn() ? answer.toString() : text.apply(answer.getAsJsonObject()));
+    return RosterCommand.OK;
   }
 
   /** Prints JSON on one line. */

@@ -187,13 +187,18 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** All names and their owners, as this node knows them. */
   public SortedMap<ProcessName, Pid> names() {
     var names = new TreeMap<ProcessName, Pid>();
-    shell.replica().claims().forEach(claim -> names.put(claim.name(), claim.owner()));
+    claims().forEach(claim -> names.put(claim.name(), claim.owner()));
     return names;
   }
 
   /** All claims that stand, as this node knows them, in no order. */
   public List<Claim> claims() {
-    return shell.replica().claims();
+    return shell.replica().claims().stream().filter(claim -> !Claim.isLock(claim.name())).toList();
+  }
+
+  /** The claims that stand for locks, which the other lists leave out. */
+  public List<Claim> lockClaims() {
+    return shell.replica().claims().stream().filter(claim -> Claim.isLock(claim.name())).toList();
   }
 
   /** Sends {@code message} to whoever holds {@code name}. Does not block. */

@@ -37,6 +37,9 @@ public sealed interface Input {
   /** Discovery found these seeds; they replace the earlier ones. */
   record Seeds(List<InetSocketAddress> seeds) implements Input {}
 
+  /** Exchange views once with the node at {@code address}. */
+  record Meet(InetSocketAddress address) implements Input {}
+
   /** This node says something new of itself. */
   record Publish(NodeMetadata metadata) implements Input {}
 

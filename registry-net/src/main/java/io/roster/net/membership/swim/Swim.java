@@ -187,6 +187,7 @@ public final class Swim {
       case Input.StreamAccepted(long stream) -> accepted(stream);
       case Input.StreamFailed(long stream, boolean refused) -> failed(stream, refused);
       case Input.Seeds(List<InetSocketAddress> seeds) -> join(seeds);
+      case Input.Meet(InetSocketAddress address) -> sync.with(address);
       case Input.Publish(NodeMetadata metadata) -> local.publish(metadata);
       case Input.Check(NodeName name) -> prober.check(name, Prober.Check.URGENT);
       case Input.Leave() -> local.leave();

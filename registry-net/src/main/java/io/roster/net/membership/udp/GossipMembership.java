@@ -18,6 +18,7 @@ import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.swim.Swim;
 import io.roster.net.membership.wire.KeyOrder;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -190,6 +191,14 @@ public final class GossipMembership implements Membership, AutoCloseable {
       return;
     }
     loop.execute(() -> step(new Input.Check(name)));
+  }
+
+  /** Tries once to join the cluster of the node that gossips at {@code address}. */
+  public void meet(InetSocketAddress address) {
+    if (closed.get()) {
+      return;
+    }
+    loop.execute(() -> step(new Input.Meet(address)));
   }
 
   /** The keys in use. */

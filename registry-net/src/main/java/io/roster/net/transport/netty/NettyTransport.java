@@ -253,6 +253,16 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
     table.disconnect(peer, reason);
   }
 
+  /**
+   * Ends the link to {@code peer}, which is then dialled as after any loss. Returns whether there
+   * was one.
+   */
+  public boolean reset(NodeName peer) {
+    var link = table.up(peer);
+    link.ifPresent(up -> table.breakLink(up, "disconnected on request"));
+    return link.isPresent();
+  }
+
   @Override
   public NodeId self() {
     return self;

@@ -2,6 +2,7 @@ package io.roster.node.names.claim;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.time.HybridClock;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public record Claim(
    * its place cannot take the name back.
    */
   public static final String FENCE = "fence";
+
+  /** How the names begin that stand for locks. */
+  public static final String LOCK_PREFIX = "$lock/";
 
   /** The claim that stands comes first: the longer tenure, and within it the latest owner. */
   public static final Comparator<Claim> OLDER_FIRST =
@@ -83,7 +87,15 @@ public record Claim(
   /** The first registration of a tenure that begins at {@code since}. */
   public static Claim first(
       ProcessName name, long since, Pid owner, RegistrationId id, Map<String, String> metadata) {
-    return new Claim(name, 1, since, owner, id, Optional.empty(), metadata);
+    // The epoch of a lock must grow even if the store has lost the last one, so it is at least the
+    // time in microseconds.
+    long epoch = isLock(name) ? 1 + HybridClock.millis(since) * 1_000 : 1;
+    return new Claim(name, epoch, since, owner, id, Optional.empty(), metadata);
+  }
+
+  /** Whether {@code name} stands for a lock. */
+  public static boolean isLock(ProcessName name) {
+    return name.value().startsWith(LOCK_PREFIX);
   }
 
   /** The same tenure in the hands of {@code owner}. */

@@ -5,6 +5,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -92,6 +93,10 @@ final class Contenders {
    * fails, every node decides by the same default: otherwise each owner could keep the name.
    */
   private Optional<Claim> resolve(List<Claim> standing) {
+    if (Claim.isLock(standing.getFirst().name())) {
+      // A fenced resource would refuse the holder of a lower epoch.
+      return standing.stream().max(Comparator.comparingLong(Claim::epoch).thenComparing(Claim::id));
+    }
     var claims = standing.stream().sorted(Claim.OLDER_FIRST).toList();
     try {
       var winner = resolver.winner(claims);

@@ -1,0 +1,149 @@
+package io.roster.net.nodes;
+
+import io.roster.core.identity.Named;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ExitHook;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.Request;
+import io.roster.core.process.SendResult;
+import io.roster.net.transport.Transport;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The nodes that this one has a link to. Thread-safe.
+ *
+ * @see <a
+ *     href="https://www.erlang.org/doc/apps/kernel/net_kernel.html#monitor_nodes/1">monitor_nodes</a>
+ */
+public final class Nodes {
+
+  /** No process has this name, and the node says so without running one. */
+  private static final ProcessName NOBODY = new ProcessName("$ping");
+
+  private static final Duration CONNECT_INTERVAL = Duration.ofMillis(200);
+
+  /** What makes and ends links. */
+  public interface Network {
+
+    /**
+     * The node that gossips at {@code address}. If none is up there, tries to join it in the
+     * background.
+     */
+    Optional<NodeName> meet(InetSocketAddress address);
+
+    /** Ends the link to {@code node}; false if there is none. */
+    boolean disconnect(NodeName node);
+  }
+
+  private final ProcessSystem system;
+  private final Network network;
+  private final ExitHook exitHook = (pid, _) -> demonitor(pid);
+
+  // Guarded by this, so that a monitor misses no event after its first list.
+  private final Set<NodeId> connected = new TreeSet<>();
+  private final Set<Pid> monitors = new HashSet<>();
+
+  private Nodes(ProcessSystem system, Network network) {
+    this.system = system;
+    this.network = network;
+  }
+
+  /** Starts on a transport that has no links yet. */
+  public static Nodes start(ProcessSystem system, Transport transport, Network network) {
+    var nodes = new Nodes(system, network);
+    transport.onLinks(Transport.LinkListener.of(nodes::up, nodes::down));
+    return nodes;
+  }
+
+  /** The other nodes that are connected, sorted by name. */
+  public synchronized List<NodeId> list() {
+    return List.copyOf(connected);
+  }
+
+  /**
+   * Sends {@code pid}, a process of this node, a {@link NodeEvent} for every change until it ends.
+   * A second call changes nothing.
+   *
+   * @return the nodes that are connected before the first event
+   */
+  public synchronized List<NodeId> monitor(Pid pid) {
+    system.requireHere(pid);
+    if (system.onExit(pid, exitHook)) {
+      monitors.add(pid);
+    }
+    return list();
+  }
+
+  /** Sends {@code pid} no further events. */
+  public synchronized void demonitor(Pid pid) {
+    monitors.remove(pid);
+  }
+
+  /** Sends a message to {@code node} and waits for the answer. */
+  public PingResult ping(NodeName node, Duration timeout) {
+    long begun = System.nanoTime();
+    return switch (system.request().call(new Named(NOBODY, node), true, timeout)) {
+      case Request.Outcome.ServerEnded _, Request.Outcome.Replied _ ->
+          new PingResult.Pong(node, Duration.ofNanos(System.nanoTime() - begun));
+      case Request.Outcome.Refused(SendResult.ConnectionLost _) -> new PingResult.NotConnected();
+      case Request.Outcome.Refused _, Request.Outcome.TimedOut _, Request.Outcome.Cancelled _ ->
+          new PingResult.TimedOut();
+    };
+  }
+
+  /**
+   * Joins the cluster of the node that gossips at {@code address}, and waits until that node
+   * answers. Both need the same cluster name and secret.
+   */
+  public PingResult connect(InetSocketAddress address, Duration timeout) {
+    if (address.isUnresolved()) {
+      throw new IllegalArgumentException("expected a resolved address, got: " + address);
+    }
+    long begun = System.nanoTime();
+    while (true) {
+      Duration left = timeout.minusNanos(System.nanoTime() - begun);
+      PingResult result =
+          network
+              .meet(address)
+              .map(node -> ping(node, left))
+              .orElseGet(PingResult.NotConnected::new);
+      if (result instanceof PingResult.Pong || left.compareTo(CONNECT_INTERVAL) <= 0) {
+        return result;
+      }
+      try {
+        Thread.sleep(CONNECT_INTERVAL);
+      } catch (InterruptedException e) {
+        throw system.interrupted("connecting to " + address);
+      }
+    }
+  }
+
+  /**
+   * Ends the link to {@code node}: links and monitors across it fire with {@code NoConnection}. The
+   * node stays a member, so a new link follows.
+   *
+   * @return false if there was no link
+   */
+  public boolean disconnect(NodeName node) {
+    return network.disconnect(node);
+  }
+
+  private synchronized void up(NodeId node) {
+    connected.add(node);
+    monitors.forEach(pid -> system.inform(pid, new NodeEvent.Up(node)));
+  }
+
+  private synchronized void down(NodeId node) {
+    connected.remove(node);
+    monitors.forEach(pid -> system.inform(pid, new NodeEvent.Down(node)));
+  }
+}

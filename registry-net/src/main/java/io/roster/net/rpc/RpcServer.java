@@ -1,0 +1,148 @@
+package io.roster.net.rpc;
+
+import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessBody;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessExit;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.Request;
+import io.roster.core.process.StartOptions;
+import io.roster.core.process.StartResult;
+import io.roster.core.process.Startable;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.net.codec.CodecException;
+import io.roster.net.rpc.Exports.Export;
+import io.roster.net.rpc.RpcMessage.Answer;
+import io.roster.net.wire.ExitReasonWire;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a process for each remote call. It runs no user code itself, so it neither blocks nor
+ * fails.
+ */
+record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
+    implements GenServer<Boolean, RpcMessage> {
+
+  static final ProcessName NAME = new ProcessName("$rpc");
+
+  private static final Logger LOG = LoggerFactory.getLogger(RpcServer.class);
+
+  @Override
+  public Init<Boolean> init(ProcessContext self) {
+    return Init.ok(true);
+  }
+
+  @Override
+  public Next<Boolean> handle(RpcMessage message, Boolean state) {
+    switch (message) {
+      case RpcMessage.Call call -> run(call.name(), call.argument(), call.replyTo()::reply);
+      case RpcMessage.Cast cast -> run(cast.name(), cast.argument(), answer -> log(cast, answer));
+      // Outside any process: the new one has no parent here, so a leaving node stops it in order.
+      case RpcMessage.Start start -> Thread.startVirtualThread(() -> start(start));
+    }
+    return Next.proceed(state);
+  }
+
+  private void run(String name, byte[] argument, Consumer<Answer> reply) {
+    String traceparent = system.tracing().current();
+    Request running = system.request();
+    running.whenDone(
+        outcome -> {
+          if (outcome instanceof Request.Outcome.ServerEnded(var _, ExitReason reason)) {
+            reply.accept(exited(reason));
+          }
+        });
+    ProcessBody work =
+        _ -> {
+          try (var _ =
+              traceparent.isEmpty() ? null : system.tracing().handling(name, traceparent)) {
+            // Sent by this process, so it follows what the function has sent to the caller.
+            reply.accept(
+                apply(
+                    exports.functions,
+                    name,
+                    argument,
+                    (export, result) ->
+                        new RpcMessage.Returned(payloads.encode(export.result(), result))));
+          }
+          running.cancel();
+        };
+    try {
+      var _ = running.spawn(work, false);
+    } catch (IllegalStateException e) {
+      reply.accept(new RpcMessage.Refused(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private void start(RpcMessage.Start start) {
+    var sender = new AtomicReference<>(Pid.outside(system.node()));
+    Answer answer =
+        apply(
+            exports.processes,
+            start.name(),
+            start.argument(),
+            (_, made) -> {
+              var options = StartOptions.DEFAULT.withInitTimeout(start.timeout());
+              var result =
+                  system.tryStart(
+                      (Startable<?>) made, start.linkTo().map(options::withLinkTo).orElse(options));
+              if (!(result instanceof StartResult.Started<?> started)) {
+                return exited(result.reason());
+              }
+              sender.set(started.pid());
+              return new RpcMessage.Returned(payloads.encode(Pid.class, started.pid()));
+            });
+    // In the name of the new process, so the answer follows its link.
+    var _ = system.deliver(sender.get(), start.replyTo().alias(), new Signal.Message(answer));
+  }
+
+  /** Makes the answer from what an export has returned. */
+  @FunctionalInterface
+  private interface Finish {
+    Answer of(Export export, Object result) throws CodecException;
+  }
+
+  private Answer apply(Map<String, Export> known, String name, byte[] bytes, Finish finish) {
+    Export export = known.get(name);
+    if (export == null) {
+      return new RpcMessage.Refused("expected one of " + known.keySet() + ", got: " + name);
+    }
+    Object argument;
+    try {
+      argument = payloads.decode(export.argument(), bytes);
+    } catch (CodecException e) {
+      return new RpcMessage.Refused("argument of " + name + ": " + e.getMessage());
+    }
+    try {
+      return finish.of(export, export.body().apply(argument));
+    } catch (ProcessExit e) {
+      throw e;
+    } catch (Throwable e) {
+      return new RpcMessage.Raised(
+          e.getClass().getName(),
+          Strings.nullToEmpty(e.getMessage()),
+          Throwables.getStackTraceAsString(e));
+    }
+  }
+
+  private static Answer exited(ExitReason reason) {
+    return new RpcMessage.Exited(ExitReasonWire.encode(reason));
+  }
+
+  private static void log(RpcMessage.Cast cast, Answer answer) {
+    if (answer instanceof RpcMessage.Raised || answer instanceof RpcMessage.Refused) {
+      LOG.warn("cast of function {} failed: {}", cast.name(), answer);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.roster.node.cli;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code roster rpc}. */
+@Command(
+    name = "rpc",
+    description = "Shows the functions that the node's modules registered, or calls one.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
+public final class RpcCommand implements RosterCommand {
+
+  @Mixin private Listing listing;
+
+  @Override
+  public Integer call() {
+    return listing.print("/functions", "function", "argument", "result");
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      name = "call",
+      description = "Runs a function on a node and prints its result as JSON.")
+  int run(
+      @Mixin Listing admin,
+      @Parameters(paramLabel = "NODE", description = "The node's name.") String node,
+      @Parameters(paramLabel = "FUNCTION", description = "The function's name.") String function,
+      @Parameters(
+              paramLabel = "JSON",
+              arity = "0..1",
+              defaultValue = "{}",
+              description = "The argument.")
+          String json,
+      @Option(
+              names = "--timeout",
+              paramLabel = "MS",
+              defaultValue = "5000",
+              description = "Time limit. Default: ${DEFAULT-VALUE}.")
+          long timeoutMs) {
+    return admin.post(
+        "/nodes/%s/functions/%s?timeout=%s"
+            .formatted(AdminClient.segment(node), AdminClient.segment(function), timeoutMs),
+        json,
+        answer -> answer.get("result").toString());
+  }
+}

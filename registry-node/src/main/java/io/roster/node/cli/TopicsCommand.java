@@ -1,0 +1,39 @@
+package io.roster.node.cli;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code roster topics}. */
+@Command(
+    name = "topics",
+    description = "Shows the topics with subscribers on the node, or publishes to one.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
+public final class TopicsCommand implements RosterCommand {
+
+  @Mixin private Listing listing;
+
+  @Override
+  public Integer call() {
+    return listing.print("/topics", "topic", "subscribers");
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Sends a message to the subscribers on all nodes.")
+  int publish(
+      @Mixin Listing admin,
+      @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic,
+      @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
+      @Parameters(
+              paramLabel = "JSON",
+              arity = "0..1",
+              defaultValue = "{}",
+              description = "The message's components.")
+          String json) {
+    return admin.post(
+        "/topics/" + AdminClient.segment(topic) + "?type=" + AdminClient.segment(type),
+        json,
+        _ -> "published to " + topic);
+  }
+}

@@ -1,0 +1,124 @@
+package io.roster.node.groups;
+
+import com.google.common.collect.Maps;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Transport;
+import io.roster.node.groups.GroupHost.Watched;
+import io.roster.node.groups.GroupTable.GroupId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Named groups of processes across the connected nodes. Thread-safe; nothing here waits for another
+ * node.
+ *
+ * <p>This node sees its own changes at once and those of others a moment later. A process leaves
+ * all groups when it ends. Names of groups and scopes follow the rules of {@link ProcessName}.
+ *
+ * @see <a href="https://www.erlang.org/doc/apps/kernel/pg.html">pg</a>
+ */
+public final class Groups {
+
+  private final GroupHost host;
+  private final ProcessName scope;
+
+  private Groups(GroupHost host, String scope) {
+    this.host = host;
+    this.scope = new ProcessName(scope);
+  }
+
+  /** Starts on a transport that has no links yet. Returns the scope {@code default}. */
+  public static Groups start(ProcessSystem system, Transport transport) {
+    var host = new GroupHost(system, transport);
+    transport.onFrames(Feature.GROUPS, host::receive);
+    transport.onLinks(Transport.LinkListener.of(host::linkUp, host::linkDown));
+    return new Groups(host, "default");
+  }
+
+  /** The groups of another scope, which are independent of these. */
+  public Groups scope(String name) {
+    return new Groups(host, name);
+  }
+
+  /** The scopes that have members, sorted. */
+  public List<String> scopes() {
+    return host.read(GroupTable::keys).stream()
+        .map(key -> key.scope().value())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Adds a process of this node. A process that joins twice is a member twice. */
+  public GroupResult join(String group, Pid pid) {
+    return pid.node().equals(host.self()) ? host.join(key(group), pid) : GroupResult.NOT_LOCAL;
+  }
+
+  /** Undoes one join. */
+  public GroupResult leave(String group, Pid pid) {
+    return pid.node().equals(host.self()) ? host.leave(key(group), pid) : GroupResult.NOT_LOCAL;
+  }
+
+  /** The members on all nodes, in no order. */
+  public List<Pid> members(String group) {
+    return host.read(table -> table.members(key(group)));
+  }
+
+  /** The members on this node, in no order. */
+  public List<Pid> localMembers(String group) {
+    return host.read(table -> table.members(key(group), host.self()));
+  }
+
+  /** The groups that have members, sorted. */
+  public List<String> groups() {
+    return names(host.read(GroupTable::keys));
+  }
+
+  /**
+   * Sends {@code pid}, a process of this node, one {@link GroupEvent} for every change of {@code
+   * group}.
+   *
+   * @return the members before the first event
+   */
+  public List<Pid> monitor(String group, Pid pid) {
+    return host.monitor(watched(group), pid, table -> table.members(key(group)));
+  }
+
+  /** As {@link #monitor} for all groups of this scope. */
+  public Map<String, List<Pid>> monitorScope(Pid pid) {
+    return host.monitor(
+        new Watched(scope, Optional.empty()),
+        pid,
+        table -> Maps.toMap(names(table.keys()), group -> table.members(key(group))));
+  }
+
+  /** Undoes {@link #monitor}. */
+  public void demonitor(String group, Pid pid) {
+    host.demonitor(watched(group), pid);
+  }
+
+  /** Undoes {@link #monitorScope}. */
+  public void demonitorScope(Pid pid) {
+    host.demonitor(new Watched(scope, Optional.empty()), pid);
+  }
+
+  private List<String> names(List<GroupId> keys) {
+    return keys.stream()
+        .filter(key -> key.scope().equals(scope))
+        .map(key -> key.group().value())
+        .sorted()
+        .toList();
+  }
+
+  private GroupId key(String group) {
+    return new GroupId(scope, new ProcessName(group));
+  }
+
+  private Watched watched(String group) {
+    return new Watched(scope, Optional.of(new ProcessName(group)));
+  }
+}

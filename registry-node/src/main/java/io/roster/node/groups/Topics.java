@@ -1,0 +1,147 @@
+package io.roster.node.groups;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.registry.DuplicateRegistry;
+import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.remote.RemoteReport;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
+import io.roster.node.groups.wire.Publication;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Publishes messages to the subscribers of a topic on all connected nodes. Thread-safe; nothing
+ * here blocks.
+ *
+ * <p>Subscribers get the message itself, at most once, and in the order of everything else that its
+ * publisher sends them. A subscriber with a full mailbox misses it. Each node gets one copy,
+ * however many subscribers it has. Names of topics follow the rules of {@link ProcessName}.
+ *
+ * @see <a href="https://hexdocs.pm/phoenix_pubsub/Phoenix.PubSub.html">Phoenix.PubSub</a>
+ */
+public final class Topics {
+
+  private final ProcessSystem system;
+  private final Transport transport;
+  private final MessageTypes types;
+  private final DuplicateRegistry<String, Boolean> subscribers;
+
+  private Topics(ProcessSystem system, Transport transport, MessageTypes types) {
+    this.system = system;
+    this.transport = transport;
+    this.types = types;
+    this.subscribers = new DuplicateRegistry<>(system);
+  }
+
+  /** Starts to deliver the publications of other nodes. */
+  public static Topics start(ProcessSystem system, Transport transport, MessageTypes types) {
+    var topics = new Topics(system, transport, types);
+    transport.onFrames(Feature.TOPICS, topics::receive);
+    return topics;
+  }
+
+  /**
+   * Subscribes a process of this node until it ends. It gets what any node publishes from now on. A
+   * second call changes nothing.
+   */
+  public GroupResult subscribe(String topic, Pid pid) {
+    var _ = new ProcessName(topic);
+    if (!pid.node().equals(system.node())) {
+      return GroupResult.NOT_LOCAL;
+    }
+    return !subscribers.values(topic, pid).isEmpty() || subscribers.register(topic, pid, true)
+        ? GroupResult.OK
+        : GroupResult.NOT_ALIVE;
+  }
+
+  /** Ends a subscription. */
+  public GroupResult unsubscribe(String topic, Pid pid) {
+    if (!pid.node().equals(system.node())) {
+      return GroupResult.NOT_LOCAL;
+    }
+    return subscribers.unregister(topic, pid) ? GroupResult.OK : GroupResult.NOT_JOINED;
+  }
+
+  /** How many processes of this node subscribe to each topic. */
+  public SortedMap<String, Integer> subscriptions() {
+    var counts = new TreeMap<String, Integer>();
+    subscribers
+        .select((_, _) -> true)
+        .forEach(match -> counts.computeIfAbsent(match.key(), subscribers::count));
+    return counts;
+  }
+
+  /** Sends {@code message} to all subscribers. */
+  public PublishResult publish(String topic, Object message) {
+    return broadcast(topic, message, Pid.outside(system.node()));
+  }
+
+  /** Sends {@code message} to all subscribers except the calling process. */
+  public PublishResult publishToOthers(String topic, Object message) {
+    return broadcast(topic, message, system.self());
+  }
+
+  /** Sends {@code message}, whose type need not be registered, to the subscribers on this node. */
+  public void publishLocally(String topic, Object message) {
+    var _ = subscribers.publish(topic, message);
+  }
+
+  private PublishResult broadcast(String topic, Object message, Pid except) {
+    var _ = new ProcessName(topic);
+    Frame frame;
+    try {
+      var encoded = types.encode(message);
+      frame =
+          new Frame(
+              Feature.TOPICS, new Publication(topic, encoded.type(), encoded.value()).encode());
+    } catch (CodecException e) {
+      return new PublishResult.NotEncodable(String.valueOf(e.getMessage()));
+    }
+    var lane = Lane.data(system.self().serial());
+    var result = new AtomicReference<PublishResult>(new PublishResult.Published());
+    // A worker holds it back, like all that it sends, until its state is stored.
+    system.sendsThrough().orElse(Runnable::run).execute(() -> result.set(sendToPeers(lane, frame)));
+    var _ = subscribers.publish(topic, message, except);
+    return result.get();
+  }
+
+  private PublishResult sendToPeers(Lane lane, Frame frame) {
+    var missed = new HashMap<NodeName, Sent>();
+    for (NodeId peer : transport.peers()) {
+      Sent sent = transport.send(peer.name(), lane, frame);
+      if (!(sent instanceof Sent.Queued)) {
+        missed.put(peer.name(), sent);
+      }
+    }
+    return missed.isEmpty()
+        ? new PublishResult.Published()
+        : new PublishResult.Partial(Map.copyOf(missed));
+  }
+
+  private void receive(NodeId from, Frame frame) {
+    try {
+      var published = Publication.decode(frame.payload());
+      if (subscribers.count(published.topic()) > 0) {
+        publishLocally(
+            published.topic(),
+            types.decode(published.type(), published.value(), alias -> ReplyTo.of(system, alias)));
+      }
+    } catch (WireException | CodecException e) {
+      system.report(new RemoteReport.BadSignal(from, String.valueOf(e.getMessage())));
+    }
+  }
+}

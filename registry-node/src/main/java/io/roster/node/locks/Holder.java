@@ -1,0 +1,116 @@
+package io.roster.node.locks;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.process.ExitHook;
+import io.roster.core.process.Labelled;
+import io.roster.core.process.ProcessBody;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The process that has a lock's name on behalf of the process or thread that asked. Ending it
+ * releases the lock, and also cancels a registration that is still under way. Thread-safe.
+ */
+final class Holder {
+
+  private final ProcessSystem system;
+  private final Pid pid;
+  private final AtomicInteger acquisitions = new AtomicInteger();
+  private volatile boolean isReleased;
+  private volatile long token;
+
+  private Holder(ProcessSystem system, Pid pid) {
+    this.system = system;
+    this.pid = pid;
+  }
+
+  private record Waiting(Object owner) implements ProcessBody, Labelled {
+    @Override
+    public void run(ProcessContext self) throws InterruptedException {
+      if (owner instanceof Thread thread) {
+        thread.join();
+      } else {
+        var _ = self.receive(Void.class);
+      }
+    }
+
+    @Override
+    public String label() {
+      return "lock of " + owner;
+    }
+  }
+
+  /** Starts one that ends with {@code owner}, a {@link Pid} or a {@link Thread}. */
+  static Holder start(ProcessSystem system, Object owner) {
+    var holder = new Holder(system, system.spawn(new Waiting(owner)));
+    if (owner instanceof Pid process) {
+      holder.tieTo(process);
+    }
+    return holder;
+  }
+
+  private void tieTo(Pid owner) {
+    ExitHook release = (_, _) -> release();
+    if (!system.onExit(owner, release)) {
+      release();
+    }
+    system.whenExited(
+        pid,
+        reason -> {
+          system.removeOnExit(owner, release);
+          if (!isReleased && token != 0) {
+            signal(owner, reason);
+          }
+        });
+  }
+
+  Pid pid() {
+    return pid;
+  }
+
+  boolean isAlive() {
+    return !isReleased && system.isAlive(pid);
+  }
+
+  void granted(long token) {
+    this.token = token;
+  }
+
+  /** Counts one more acquisition by the owner. */
+  HeldLock acquire() {
+    acquisitions.incrementAndGet();
+    var closed = new AtomicBoolean();
+    return new HeldLock() {
+      @Override
+      public long token() {
+        return token;
+      }
+
+      @Override
+      public boolean isHeld() {
+        return !closed.get() && isAlive();
+      }
+
+      @Override
+      public void close() {
+        if (!closed.getAndSet(true) && acquisitions.decrementAndGet() == 0) {
+          release();
+        }
+      }
+    };
+  }
+
+  void release() {
+    isReleased = true;
+    signal(pid, ExitReason.shutdown());
+  }
+
+  /** At once, also if the caller has ended or is a worker that holds its output back. */
+  private void signal(Pid to, ExitReason reason) {
+    var _ = system.deliver(pid, to, new Signal.Exit(pid, reason, false));
+  }
+}

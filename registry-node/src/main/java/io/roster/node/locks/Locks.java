@@ -1,0 +1,197 @@
+package io.roster.node.locks;
+
+import com.google.common.base.Ascii;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
+import io.roster.core.process.ProcessSystem;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.names.claim.Claim;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locks with one holder in a connected part of the cluster, as for global names. Thread-safe.
+ *
+ * <p>A lock belongs to the calling process, or outside processes to the calling thread, and is
+ * released when that ends. It is reentrant. If two holders meet after a split or a pause, the one
+ * with the lower token loses: a process gets a {@code NameConflict} exit signal, a thread has to
+ * ask {@link HeldLock#isHeld}.
+ *
+ * @see <a href="https://www.erlang.org/doc/apps/kernel/global.html#trans/2">global:trans</a>
+ */
+public final class Locks {
+
+  private static final String OWNER = "owner";
+  private static final int OWNER_CHARS_MAX = 200;
+
+  /** This node hears of its own release first. Without a pause it would always win. */
+  private static final Duration HEAD_START = Duration.ofMillis(2);
+
+  /** The least pause between two attempts while this node has not heard of the holder. */
+  private static final Duration RETRY = Duration.ofMillis(20);
+
+  private final ProcessSystem system;
+  private final GlobalNames names;
+  private final Map<Owned, Holder> held = new ConcurrentHashMap<>();
+
+  /** Callers of this node queue here, so that only one of them competes with other nodes. */
+  private final LoadingCache<ProcessName, Semaphore> queues =
+      CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new Semaphore(1, true)));
+
+  private final Cache<ProcessName, Boolean> justReleased =
+      CacheBuilder.newBuilder().expireAfterWrite(HEAD_START).build();
+
+  private record Owned(ProcessName name, Object owner) {}
+
+  /** A lock that is held, by a process or thread that {@code owner} describes. */
+  public record Info(String name, NodeName node, String owner, long token) {}
+
+  /** Code that runs under a lock. */
+  @FunctionalInterface
+  public interface Action<T extends @Nullable Object, E extends Exception> {
+    /** Runs on the caller's thread. */
+    T run(HeldLock lock) throws E;
+  }
+
+  /** The locks of the node that {@code system} and {@code names} belong to. */
+  public Locks(ProcessSystem system, GlobalNames names) {
+    this.system = system;
+    this.names = names;
+  }
+
+  /** Takes the lock if it is free. Waits for the name store, but not for another holder. */
+  public LockResult<HeldLock> tryLock(String name) {
+    return lock(name, Duration.ZERO);
+  }
+
+  /** Takes the lock, waiting at most {@code timeout}. Zero means {@link #tryLock}. */
+  public LockResult<HeldLock> lock(String name, Duration timeout) {
+    var wanted =
+        new Owned(
+            new ProcessName(Claim.LOCK_PREFIX + new ProcessName(name)),
+            system.current().isPresent() ? system.self() : Thread.currentThread());
+    Holder holder = held.get(wanted);
+    if (holder != null && holder.isAlive()) {
+      return new LockResult.Acquired<>(holder.acquire());
+    }
+    try {
+      return timeout.isPositive()
+          ? await(wanted, System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout))
+          : attempt(wanted, names.options().registerTimeout().toNanos());
+    } catch (InterruptedException e) {
+      throw system.interrupted("waiting for lock " + name);
+    }
+  }
+
+  /** Runs {@code action} under the lock and releases it, also if the action throws. */
+  public <T extends @Nullable Object, E extends Exception> LockResult<T> withLock(
+      String name, Duration timeout, Action<T, E> action) throws E {
+    return switch (lock(name, timeout)) {
+      case LockResult.Acquired<HeldLock>(HeldLock lock) -> {
+        try (lock) {
+          yield new LockResult.Acquired<>(action.run(lock));
+        }
+      }
+      case LockResult.Busy<HeldLock> _ -> new LockResult.Busy<>();
+      case LockResult.Unavailable<HeldLock>(String reason) -> new LockResult.Unavailable<>(reason);
+    };
+  }
+
+  /** The locks that are held in the cluster, sorted by name. */
+  public List<Info> list() {
+    return names.lockClaims().stream()
+        .map(
+            claim ->
+                new Info(
+                    claim.name().value().substring(Claim.LOCK_PREFIX.length()),
+                    claim.owner().nodeName(),
+                    claim.metadata().getOrDefault(OWNER, ""),
+                    claim.epoch()))
+        .sorted(Comparator.comparing(Info::name))
+        .toList();
+  }
+
+  private LockResult<HeldLock> await(Owned wanted, long deadline) throws InterruptedException {
+    LockResult<HeldLock> result = new LockResult.Busy<>();
+    Semaphore queue = queues.getUnchecked(wanted.name);
+    if (!queue.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+      return result;
+    }
+    var changes = new Semaphore(0);
+    try (var _ = names.watch(wanted.name, _ -> changes.release())) {
+      while (deadline - System.nanoTime() > 0) {
+        changes.drainPermits();
+        if (justReleased.getIfPresent(wanted.name) != null) {
+          Thread.sleep(HEAD_START);
+        }
+        boolean isTaken = names.whereis(wanted.name).isPresent();
+        result = isTaken ? new LockResult.Busy<>() : attempt(wanted, deadline - System.nanoTime());
+        if (result instanceof LockResult.Acquired) {
+          break;
+        }
+        long left = deadline - System.nanoTime();
+        var _ =
+            changes.tryAcquire(
+                isTaken ? left : Math.min(left, RETRY.toNanos()), TimeUnit.NANOSECONDS);
+      }
+      return result;
+    } finally {
+      queue.release();
+    }
+  }
+
+  private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
+    var holder = Holder.start(system, wanted.owner);
+    LockResult<HeldLock> result =
+        new LockResult.Unavailable<>("no answer from the name store in time");
+    try {
+      var metadata = Map.of(OWNER, Ascii.truncate(wanted.owner.toString(), OWNER_CHARS_MAX, "…"));
+      result =
+          switch (names
+              .registerAsync(wanted.name, holder.pid(), metadata)
+              .get(nanos, TimeUnit.NANOSECONDS)) {
+            case Registration.Registered _ -> granted(wanted, holder);
+            case Registration.AlreadyRegistered _ -> new LockResult.Busy<>();
+            case Registration.Refused(var _, String reason) -> new LockResult.Unavailable<>(reason);
+            case Registration.Unknown(var _, String reason) -> new LockResult.Unavailable<>(reason);
+            case Registration.NotAlive _ -> new LockResult.Unavailable<>("this node is stopping");
+          };
+      return result;
+    } catch (TimeoutException | ExecutionException _) {
+      return result;
+    } finally {
+      if (!(result instanceof LockResult.Acquired)) {
+        holder.release();
+      }
+    }
+  }
+
+  private LockResult<HeldLock> granted(Owned wanted, Holder holder) {
+    var claim = names.claim(wanted.name).filter(known -> known.owner().equals(holder.pid()));
+    if (claim.isEmpty()) {
+      return new LockResult.Busy<>();
+    }
+    holder.granted(claim.get().epoch());
+    held.put(wanted, holder);
+    system.whenExited(
+        holder.pid(),
+        _ -> {
+          held.remove(wanted, holder);
+          justReleased.put(wanted.name, true);
+        });
+    return holder.isAlive() ? new LockResult.Acquired<>(holder.acquire()) : new LockResult.Busy<>();
+  }
+}

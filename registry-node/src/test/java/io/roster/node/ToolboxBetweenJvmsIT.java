@@ -1,0 +1,17 @@
+package io.roster.node;
+
+import io.roster.node.config.HostPort;
+import java.nio.file.Path;
+import org.junit.jupiter.api.DisplayNameGeneration;
+import org.junit.jupiter.api.DisplayNameGenerator;
+
+@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+class ToolboxBetweenJvmsIT extends ToolboxContract {
+
+  @Override
+  String startOther(Path folder) throws Exception {
+    opened.add(
+        NodeJvm.start(folder, Puppet.class, "there", HostPort.of(here.gossipAddress()).toString()));
+    return "there";
+  }
+}

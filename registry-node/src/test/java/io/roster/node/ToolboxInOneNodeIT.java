@@ -1,0 +1,85 @@
+package io.roster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.net.rpc.RemoteFunction;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.toolbox.Toolbox;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.DisplayNameGeneration;
+import org.junit.jupiter.api.DisplayNameGenerator;
+import org.junit.jupiter.api.Test;
+
+@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+class ToolboxInOneNodeIT extends ToolboxContract {
+
+  @Override
+  String startOther(Path folder) {
+    return "here";
+  }
+
+  // @start region=function
+  record Stock(String article) {}
+
+  static final RemoteFunction<Stock, Integer> STOCK =
+      new RemoteFunction<>("stock", Stock.class, Integer.class);
+
+  static final class StockModule implements RosterModule {
+    @Override
+    public String name() {
+      return "stock";
+    }
+
+    @Override
+    public void install(ModuleContext context) {
+      context.function(STOCK, stock -> stock.article().equals("book") ? 3 : 0);
+    }
+  }
+
+  static int booksOn(NodeName warehouse, RosterNode node) {
+    return node.rpc()
+        .call(warehouse, STOCK, new Stock("book"), Duration.ofSeconds(5))
+        .orElseThrow();
+  }
+
+  // @end
+
+  @Test
+  void the_example_of_a_function_runs() throws Exception {
+    try (var node =
+        RosterNode.builder(NodeOptions.loopback("warehouse")).module(new StockModule()).start()) {
+      assertThat(booksOn(node.id().name(), node)).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void the_examples_of_groups_topics_and_locks_run() throws Exception {
+    inProcess(
+        self -> {
+          var tokens = new ArrayList<Long>();
+          // @start region=tools
+          Toolbox tools = Toolbox.of(self.system());
+
+          tools.groups().join("printers", self.pid());
+          List<Pid> printers = tools.groups().members("printers");
+
+          tools.topics().subscribe("prices", self.pid());
+          tools.topics().publish("prices", "book: 12");
+          String price = self.receive(String.class);
+
+          tools
+              .locks()
+              .withLock("invoices", Duration.ofSeconds(5), lock -> tokens.add(lock.token()))
+              .orElseThrow();
+          // @end
+          assertThat(printers).containsExactly(self.pid());
+          assertThat(price).isEqualTo("book: 12");
+          assertThat(tokens).hasSize(1);
+        });
+  }
+}

@@ -1,0 +1,147 @@
+package io.roster.node.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Multimap;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.WireException;
+import io.roster.node.groups.GroupTable.GroupId;
+import io.roster.node.groups.wire.GroupChange;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayNameGeneration;
+import org.junit.jupiter.api.DisplayNameGenerator;
+import org.junit.jupiter.api.Test;
+
+@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+class GroupTableTest {
+
+  private static final List<GroupId> GROUPS =
+      Stream.of("x", "y").map(ProcessName::new).map(name -> new GroupId(name, name)).toList();
+
+  /**
+   * A table, with what its processes have joined, what a monitor has seen, and the frames on their
+   * way to each peer.
+   */
+  private static final class SimNode implements GroupTable.Effects {
+    final NodeId id;
+    final GroupTable table;
+    final Multimap<GroupId, Pid> joined = ArrayListMultimap.create();
+    final Multimap<GroupId, Pid> seen = ArrayListMultimap.create();
+    final Map<NodeId, Queue<ByteString>> links = new HashMap<>();
+
+    SimNode(int number) {
+      id = new NodeId(new NodeName("n" + number), 1);
+      table = new GroupTable(id, this);
+    }
+
+    @Override
+    public void send(Collection<NodeId> peers, List<GroupChange> changes) {
+      peers.forEach(peer -> frames(peer).add(GroupChange.encode(changes)));
+    }
+
+    @Override
+    public void changed(GroupChange change) {
+      var group = new GroupId(change.scope(), change.group());
+      for (Pid pid : change.pids()) {
+        assertThat(change.isLeave() ? seen.remove(group, pid) : seen.put(group, pid)).isTrue();
+      }
+    }
+
+    Queue<ByteString> frames(NodeId peer) {
+      return links.getOrDefault(peer, new ArrayDeque<>());
+    }
+
+    void toggleLink(SimNode peer) {
+      if (links.remove(peer.id) != null) {
+        table.linkDown(peer.id);
+      } else {
+        links.put(peer.id, new ArrayDeque<>());
+        table.linkUp(peer.id);
+      }
+    }
+
+    void deliver(SimNode to, int count) throws WireException {
+      for (int i = 0; i < count && !frames(to.id).isEmpty(); i++) {
+        GroupChange.decode(id, frames(to.id).remove())
+            .forEach(change -> to.table.apply(id, change));
+      }
+    }
+
+    void change(GroupId group, int serial, boolean isLeave) {
+      var pid = new Pid(id, serial);
+      if (isLeave ? joined.remove(group, pid) : joined.put(group, pid)) {
+        table.change(group, pid, isLeave);
+      }
+    }
+  }
+
+  @Test
+  void no_join_or_leave_is_lost_or_doubled_however_links_come_and_go() throws WireException {
+    for (int seed = 0; seed < 300; seed++) {
+      var random = new Random(seed);
+      var nodes = IntStream.range(0, 4).mapToObj(SimNode::new).toList();
+      for (int step = 0; step < 300; step++) {
+        int first = random.nextInt(4);
+        var one = nodes.get(first);
+        var other = nodes.get((first + 1 + random.nextInt(3)) % 4);
+        switch (random.nextInt(8)) {
+          case 0 -> {
+            one.toggleLink(other);
+            other.toggleLink(one);
+          }
+          case 1 -> one.table.flush();
+          case 2, 3 -> one.deliver(other, 1);
+          default ->
+              one.change(GROUPS.get(random.nextInt(2)), random.nextInt(3), random.nextBoolean());
+        }
+      }
+      assertAgreement(nodes, "seed " + seed);
+    }
+  }
+
+  @Test
+  void a_large_group_is_sent_in_several_frames() throws WireException {
+    var one = new SimNode(1);
+    var other = new SimNode(2);
+    IntStream.range(0, 2_500).forEach(serial -> one.change(GROUPS.getFirst(), serial, false));
+
+    one.toggleLink(other);
+    other.toggleLink(one);
+
+    assertThat(one.frames(other.id)).hasSize(3);
+    assertAgreement(List.of(one, other), "large");
+  }
+
+  private static void assertAgreement(List<SimNode> nodes, String run) throws WireException {
+    for (var node : nodes) {
+      Multimap<GroupId, Pid> expected = ArrayListMultimap.create(node.joined);
+      for (var peer : nodes) {
+        if (peer.links.containsKey(node.id)) {
+          peer.table.flush();
+          peer.deliver(node, Integer.MAX_VALUE);
+          expected.putAll(peer.joined);
+        }
+      }
+      assertThat(node.table.keys()).as(run).hasSameElementsAs(expected.keySet());
+      for (var group : GROUPS) {
+        assertThat(node.table.members(group))
+            .as(run)
+            .containsExactlyInAnyOrderElementsOf(expected.get(group))
+            .containsExactlyInAnyOrderElementsOf(node.seen.get(group));
+      }
+    }
+  }
+}

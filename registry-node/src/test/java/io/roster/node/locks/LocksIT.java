@@ -1,0 +1,151 @@
+package io.roster.node.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.names.NamesCluster;
+import io.roster.node.names.NamesCluster.NamesNode;
+import io.roster.node.names.NamesOptions;
+import io.roster.node.names.store.InMemoryNameStore;
+import io.roster.node.names.store.NameStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayNameGeneration;
+import org.junit.jupiter.api.DisplayNameGenerator;
+import org.junit.jupiter.api.Test;
+
+@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+class LocksIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final NameStore store = new InMemoryNameStore();
+  private final NamesCluster cluster = new NamesCluster(NamesOptions.DEFAULT, _ -> store);
+  private final NamesNode a = cluster.start("a");
+  private final NamesNode b = cluster.start("b");
+  private final Locks onA = new Locks(a.system(), a.names());
+  private final Locks onB = new Locks(b.system(), b.names());
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void holders_never_overlap_and_their_tokens_grow() throws Exception {
+    var seen = new ConcurrentLinkedQueue<Long>();
+    var attempts = new ArrayList<Callable<Boolean>>();
+    for (int i = 0; i < 200; i++) {
+      var locks = i % 2 == 0 ? onA : onB;
+      attempts.add(
+          () ->
+              locks
+                  .withLock(
+                      "l",
+                      PATIENCE,
+                      lock -> {
+                        seen.add(lock.token());
+                        var _ = a.names().report().join();
+                        return seen.add(lock.token());
+                      })
+                  .orElseThrow());
+    }
+
+    try (var threads = Executors.newFixedThreadPool(8)) {
+      for (var attempt : threads.invokeAll(attempts)) {
+        attempt.get();
+      }
+    }
+
+    assertThat(List.copyOf(seen)).isSorted();
+    assertThat(Set.copyOf(seen)).hasSize(200);
+    await().atMost(PATIENCE).until(() -> a.system().processes().isEmpty());
+  }
+
+  @Test
+  void an_action_that_throws_releases_the_lock() {
+    var failure = new IOException("disk full");
+    assertThatThrownBy(
+            () ->
+                onA.withLock(
+                    "l",
+                    PATIENCE,
+                    _ -> {
+                      throw failure;
+                    }))
+        .isSameAs(failure);
+
+    assertThat(onB.lock("l", PATIENCE)).isInstanceOf(LockResult.Acquired.class);
+  }
+
+  @Test
+  void a_thread_that_ends_releases_its_lock() throws Exception {
+    var taken = new CompletableFuture<HeldLock>();
+    Thread.startVirtualThread(() -> taken.complete(onA.tryLock("l").orElseThrow())).join();
+
+    assertThat(onB.lock("l", PATIENCE).orElseThrow().token()).isGreaterThan(taken.get().token());
+  }
+
+  @Test
+  void a_waiter_gets_the_lock_of_a_node_that_crashes() {
+    var _ = onA.tryLock("l").orElseThrow();
+    await().atMost(PATIENCE).until(() -> !onB.list().isEmpty());
+    var waiting = CompletableFuture.supplyAsync(() -> onB.lock("l", PATIENCE));
+
+    cluster.crash(a);
+
+    assertThat(waiting.join()).isInstanceOf(LockResult.Acquired.class);
+  }
+
+  @Test
+  void after_a_split_the_holder_of_the_lower_token_gets_an_exit_signal() {
+    Pid first =
+        a.system()
+            .spawn(
+                self -> {
+                  var _ = onA.tryLock("l").orElseThrow();
+                  self.receive();
+                });
+    var end = a.system().watchExit(first);
+    await().atMost(PATIENCE).until(() -> !onB.list().isEmpty());
+    cluster.split(a);
+    var second = onB.lock("l", PATIENCE).orElseThrow();
+
+    cluster.heal();
+
+    assertThat(end.await(PATIENCE)).containsInstanceOf(ExitReason.NameConflict.class);
+    assertThat(second.isHeld()).isTrue();
+  }
+
+  @Test
+  void a_token_is_greater_than_those_of_a_store_that_is_lost() {
+    long before = onA.tryLock("l").orElseThrow().token();
+    long taken = System.currentTimeMillis();
+    await().until(() -> System.currentTimeMillis() > taken);
+
+    try (var fresh = new NamesCluster(NamesOptions.DEFAULT, _ -> new InMemoryNameStore())) {
+      var node = fresh.start("c");
+      assertThat(new Locks(node.system(), node.names()).tryLock("l").orElseThrow().token())
+          .isGreaterThan(before);
+    }
+  }
+
+  @Test
+  void an_attempt_without_an_answer_leaves_nothing_behind() {
+    store.close();
+
+    assertThat(onA.lock("l", Duration.ofMillis(500))).isInstanceOf(LockResult.Unavailable.class);
+    assertThat(a.system().processes()).isEmpty();
+  }
+}
