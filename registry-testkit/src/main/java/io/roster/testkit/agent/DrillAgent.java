@@ -71,8 +71,10 @@ public final class DrillAgent {
         .names()
         .forEach(
             (name, pid) -> {
-              words.add(name);
-              words.add(pid);
+              if (!name.value().startsWith(TrafficAgent.RACE)) {
+                words.add(name);
+                words.add(pid);
+              }
             });
     return AgentLine.of("replica", words.toArray());
   }

@@ -21,13 +21,25 @@ public final class DrillModule implements RosterModule {
   @Override
   public void install(ModuleContext context) {
     if ("on".equals(System.getProperty(PROPERTY))) {
-      context.message(Echo.ALIAS, Echo.Ask.class).onStart(DrillModule::start);
+      context
+          .message(Echo.ALIAS, Echo.Ask.class)
+          .message("drill.news", TrafficAgent.News.class)
+          .onStart(DrillModule::start);
     }
   }
 
   private static void start(RosterNode node) {
     Echo.start(node);
     var agent = new DrillAgent(node.system(), node.names(), node.membership(), System.out::println);
-    AgentInput.listen("drill@" + node.id().name(), agent::on);
+    var traffic = new TrafficAgent(node, System.out::println);
+    AgentInput.listen(
+        "drill@" + node.id().name(),
+        line -> {
+          if (line.verb().equals("traffic")) {
+            traffic.on(line);
+          } else {
+            agent.on(line);
+          }
+        });
   }
 }

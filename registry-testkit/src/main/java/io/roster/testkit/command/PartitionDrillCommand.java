@@ -10,6 +10,7 @@ import io.roster.testkit.drill.PartitionOptions;
 import io.roster.testkit.drill.PartitionReport;
 import io.roster.testkit.drill.PartitionVerdict;
 import io.roster.testkit.drill.Split;
+import io.roster.testkit.drill.Traffic;
 import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Spec;
           + "itself, heals, and judges: every name has one owner that all agree on, "
           + "every loser was told once, what was given up stays away. Exit code 0 only "
           + "then.",
+      "Calls, names, groups, a lock and a topic are used and judged throughout.",
       "Needs Linux network namespaces: root, or a user who may create namespaces."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -48,9 +50,26 @@ public final class PartitionDrillCommand implements RosterCommand {
   @Option(
       names = "--split",
       paramLabel = "N,N…",
-      defaultValue = "3,2",
-      description = "How many of them on each side of the cut. Default: ${DEFAULT-VALUE}.")
-  private String split;
+      description = "How many of them on each side of the cut. Default: two halves, such as 3,2.")
+  private @Nullable String split;
+
+  @Option(
+      names = "--cut",
+      paramLabel = "A-B",
+      description = "Cut only the connection between two nodes, such as a-b or 1-2.")
+  private @Nullable String cut;
+
+  @Option(
+      names = "--one-way",
+      description = "Drop only what the first node or side sends to the other.")
+  private boolean oneWay;
+
+  @Option(
+      names = "--flap",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description = "After the cut, heal and cut again every TIME, for as long as --hold.")
+  private Duration flap = Duration.ZERO;
 
   @Option(
       names = "--names",
@@ -81,7 +100,7 @@ public final class PartitionDrillCommand implements RosterCommand {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    var options = new PartitionOptions(Split.parse(split, nodes), names, hold);
+    var options = new PartitionOptions(oneWay ? split().oneWay() : split(), names, hold, flap);
     ReportFile.check(report);
     NetnsSupport.missing()
         .ifPresent(
@@ -98,10 +117,21 @@ public final class PartitionDrillCommand implements RosterCommand {
     return verdict.isPass() ? OK : FAILED;
   }
 
+  private Split split() {
+    if (cut != null && split != null) {
+      throw CommandFailure.usage("expected --split or --cut, got: both");
+    }
+    return cut != null
+        ? Split.parseCut(cut, nodes)
+        : Split.parse(split != null ? split : (nodes - nodes / 2) + "," + nodes / 2, nodes);
+  }
+
   private PartitionVerdict run(PartitionOptions options, History history, Path folder)
       throws InterruptedException {
     try (var cluster = NetnsDrillCluster.start(options.split(), history, folder)) {
-      return new PartitionDrill(options, cluster, history, DrillLogs.progress(spec)).run();
+      var progress = DrillLogs.progress(spec);
+      return new PartitionDrill(options, cluster, history, progress)
+          .run(new Traffic(cluster, options.split(), progress));
     } catch (IllegalStateException e) {
       throw CommandFailure.failed(
           "drill partition: %s%nlogs: %s".formatted(e.getMessage(), folder));
@@ -127,8 +157,10 @@ public final class PartitionDrillCommand implements RosterCommand {
           verdict.losersTold());
       out.printf(
           Locale.ROOT,
-          "cut noticed by all after %s, replicas agreed %s after its end%n",
-          millis(verdict.detectMs()),
+          "%s, replicas agreed %s after its end%n",
+          cut == null
+              ? "cut noticed by all after " + millis(verdict.detectMs())
+              : "one connection was cut",
           millis(verdict.healMs()));
     }
     folder.close(verdict.isPass(), spec);

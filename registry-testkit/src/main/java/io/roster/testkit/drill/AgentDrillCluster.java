@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -27,6 +28,7 @@ public final class AgentDrillCluster implements DrillCluster {
   private final Map<Integer, Claim> claims = new ConcurrentHashMap<>();
   private final Set<Pair> up = ConcurrentHashMap.newKeySet();
   private final NodeReplies replies = new NodeReplies();
+  private volatile BiConsumer<Integer, AgentLine> traffic = (_, _) -> {};
 
   /** Somebody who sees somebody. */
   private record Pair(int observer, int subject) {}
@@ -143,6 +145,14 @@ public final class AgentDrillCluster implements DrillCluster {
     return replica;
   }
 
+  void onTraffic(BiConsumer<Integer, AgentLine> listener) {
+    traffic = listener;
+  }
+
+  void writeAll(AgentLine line) {
+    nodes.forEach(node -> node.writeLine(line.toString()));
+  }
+
   private void write(int node, AgentLine line) {
     nodes.get(node - 1).writeLine(line.toString());
   }
@@ -150,6 +160,7 @@ public final class AgentDrillCluster implements DrillCluster {
   private void on(int node, AgentLine line) {
     switch (line.verb()) {
       case "replica", "alive" -> replies.on(line);
+      case "traffic" -> traffic.accept(node, line);
       case "up" -> seen(node, NodeLaunches.number(line.word(0)), true);
       case "down" -> seen(node, NodeLaunches.number(line.word(0)), false);
       case "granted" -> history.add(new Event.Granted(claimOf(line), line.word(1)));

@@ -21,7 +21,7 @@ public final class NetnsDrillCluster {
    * @param logs the folder for the nodes' logs
    * @throws IllegalStateException if this machine does not allow it
    */
-  public static DrillCluster start(Split split, History history, Path logs) {
+  public static AgentDrillCluster start(Split split, History history, Path logs) {
     return start(split, history, logs, NetnsNetwork::heal);
   }
 
@@ -30,7 +30,7 @@ public final class NetnsDrillCluster {
    *
    * @param healing makes the network whole; a test may do less
    */
-  static DrillCluster start(
+  static AgentDrillCluster start(
       Split split, History history, Path logs, Consumer<NetnsNetwork> healing) {
     var network = NetnsNetwork.open(split.nodes());
     try {
@@ -59,7 +59,7 @@ public final class NetnsDrillCluster {
 
     @Override
     public void split(Split split) {
-      network.split(split.sides());
+      network.cut(split.dropped());
     }
 
     @Override

@@ -26,6 +26,7 @@ final class NodeLaunches {
   /** One node for each host of a network; every node is a seed. */
   static List<JvmLaunch> inNamespaces(NetnsNetwork network, Path folder) {
     var secret = SecretFile.create(folder, "secret").path();
+    var clientSecret = SecretFile.create(folder, "client-secret").path();
     var seeds =
         IntStream.rangeClosed(1, network.size())
             .mapToObj(host -> network.address(host) + ":" + GOSSIP_PORT)
@@ -44,6 +45,7 @@ final class NodeLaunches {
                             "--port=" + GOSSIP_PORT,
                             "--seeds=" + seeds,
                             "--secret-file=" + secret,
+                            "--client-secret-file=" + clientSecret,
                             "--unencrypted"))
                     .withJvmOptions(JVM_OPTIONS)
                     .withPlace(network.place(host)))

@@ -104,6 +104,7 @@ public final class PartitionChecker {
         end.replicasEqual(),
         detectMs,
         healMs,
+        Map.of(),
         complaints);
   }
 
@@ -180,6 +181,9 @@ public final class PartitionChecker {
     var healed = History.first(history, Event.Healed.class::isInstance);
     if (cut.isEmpty() || healed.isEmpty()) {
       complaints.add("the network was never cut, or never healed");
+      return OptionalLong.empty();
+    }
+    if (split.sides().size() == 1) {
       return OptionalLong.empty();
     }
     var missing = new ArrayList<String>();

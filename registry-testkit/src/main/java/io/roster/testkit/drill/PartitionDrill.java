@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a cluster and heals it: registers names, cuts the network, lets every side work on its
@@ -43,16 +44,34 @@ public final class PartitionDrill {
 
   /** Runs the drill; takes at least as long as the cut lasts. */
   public PartitionVerdict run() throws InterruptedException {
+    return run(null);
+  }
+
+  /** The same with {@code traffic} throughout, if there is any. */
+  public PartitionVerdict run(@Nullable Traffic traffic) throws InterruptedException {
     progress.accept("waiting for %d nodes to see each other".formatted(options.split().nodes()));
     cluster.awaitWhole(START_WITHIN);
     registerBefore();
+    if (traffic != null) {
+      traffic.start();
+    }
     long cutNanos = cut();
+    if (traffic != null) {
+      traffic.beginPhase();
+    }
     workApart();
+    if (traffic != null && options.hold().compareTo(PartitionChecker.DETECTION_EXPECTED) >= 0) {
+      traffic.awaitResumed();
+    }
     sleepUntil(cutNanos + options.hold().toNanos());
+    flap();
     heal();
     var verdict =
         PartitionChecker.check(
             options.split(), history.entries(), finalState(), options.conflictsMin());
+    if (traffic != null) {
+      verdict = traffic.finish(verdict);
+    }
     verdict.complaints().forEach(complaint -> progress.accept("complaint: " + complaint));
     return verdict;
   }
@@ -66,7 +85,7 @@ public final class PartitionDrill {
   }
 
   private long cut() {
-    progress.accept("cutting the network: " + options.split().sides());
+    progress.accept("cutting the network: " + options.split());
     long nanos = history.nowNanos();
     history.add(new Event.Cut());
     cluster.split(options.split());
@@ -79,7 +98,7 @@ public final class PartitionDrill {
         options.hold().compareTo(PartitionChecker.DETECTION_EXPECTED) < 0
             ? options.hold().dividedBy(2)
             : DETECTED_WITHIN;
-    if (await(notice, this::detected)) {
+    if (options.split().sides().size() > 1 && await(notice, this::detected)) {
       progress.accept("every node has seen the other sides go");
     }
     progress.accept(
@@ -96,6 +115,20 @@ public final class PartitionDrill {
     claim(workload.takeOvers());
     awaitAnswers(workload.fresh());
     await(ANSWERS_WITHIN, () -> ids(Event.Removed.class).containsAll(ids(workload.removals())));
+  }
+
+  private void flap() throws InterruptedException {
+    if (!options.flap().isPositive()) {
+      return;
+    }
+    progress.accept("healing and cutting every %d ms".formatted(options.flap().toMillis()));
+    long end = history.nowNanos() + options.hold().toNanos();
+    do {
+      cluster.heal();
+      Thread.sleep(options.flap());
+      cluster.split(options.split());
+      Thread.sleep(options.flap());
+    } while (history.nowNanos() < end);
   }
 
   private void heal() throws InterruptedException {

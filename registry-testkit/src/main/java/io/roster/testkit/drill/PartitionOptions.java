@@ -9,8 +9,9 @@ import java.time.Duration;
  * @param names how many names are registered before the cut
  * @param hold how long the cut lasts at least; it lasts longer if what is to be done meanwhile
  *     takes longer
+ * @param flap if positive, the network then heals and is cut at this interval, for as long again
  */
-public record PartitionOptions(Split split, int names, Duration hold) {
+public record PartitionOptions(Split split, int names, Duration hold, Duration flap) {
 
   private static final int NAMES_MAX = 100_000;
 
@@ -25,8 +26,13 @@ public record PartitionOptions(Split split, int names, Duration hold) {
     }
   }
 
+  /** A cut that heals once. */
+  public PartitionOptions(Split split, int names, Duration hold) {
+    this(split, names, hold, Duration.ZERO);
+  }
+
   /** Fewer contested names than this are too few: a quarter. */
   int conflictsMin() {
-    return (names + 3) / 4;
+    return split.sides().size() == 1 ? 0 : (names + 3) / 4;
   }
 }

@@ -76,8 +76,9 @@ public final class PartitionReport {
         options.split().sides().stream()
             .map(side -> side.stream().map(node -> "n" + node).collect(Collectors.joining(", ")))
             .collect(Collectors.joining(" | "));
-    return "%d nodes were cut into %s for at least %s, with %d names registered before."
-        .formatted(verdict.nodes(), sides, seconds(options.hold().toNanos()), options.names());
+    String cut = options.split().sides().size() == 1 ? "at " + options.split() : "into " + sides;
+    return "%d nodes were cut %s for at least %s, with %d names registered before."
+        .formatted(verdict.nodes(), cut, seconds(options.hold().toNanos()), options.names());
   }
 
   private static String complaints(PartitionVerdict verdict) {

@@ -2,7 +2,9 @@ package io.roster.testkit.drill;
 
 import io.roster.testkit.report.JsonLine;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * What the checker found. Immutable.
@@ -21,6 +23,7 @@ import java.util.OptionalLong;
  *     sides go; empty if that never happened
  * @param healMs milliseconds from the end of the cut to when all replicas agreed on one owner each;
  *     empty if that never happened
+ * @param traffic figures of the traffic that ran meanwhile, by their keys in the JSON
  * @param complaints every reason why the verdict is not pass, for people
  */
 public record PartitionVerdict(
@@ -36,11 +39,30 @@ public record PartitionVerdict(
     boolean replicasEqual,
     OptionalLong detectMs,
     OptionalLong healMs,
+    Map<String, Long> traffic,
     List<String> complaints) {
 
   /** Copies the complaints. */
   public PartitionVerdict {
     complaints = List.copyOf(complaints);
+  }
+
+  PartitionVerdict withTraffic(Map<String, Long> figures, List<String> more) {
+    return new PartitionVerdict(
+        nodes,
+        names,
+        conflicts,
+        losers,
+        losersTold,
+        one,
+        none,
+        many,
+        removedBack,
+        replicasEqual,
+        detectMs,
+        healMs,
+        figures,
+        Stream.concat(complaints.stream(), more.stream()).toList());
   }
 
   /** Whether there is nothing to complain of. */
@@ -50,20 +72,22 @@ public record PartitionVerdict(
 
   /** The verdict as one line of JSON. */
   public String toJson() {
-    return new JsonLine()
-        .put("verdict", isPass() ? "pass" : "fail")
-        .put("nodes", nodes)
-        .put("names", names)
-        .put("conflicts", conflicts)
-        .put("losers", losers)
-        .put("losersTold", losersTold)
-        .put("one", one)
-        .put("none", none)
-        .put("many", many)
-        .put("removedBack", removedBack)
-        .put("replicasEqual", replicasEqual)
-        .put("detectMs", detectMs)
-        .put("healMs", healMs)
-        .toString();
+    var line =
+        new JsonLine()
+            .put("verdict", isPass() ? "pass" : "fail")
+            .put("nodes", nodes)
+            .put("names", names)
+            .put("conflicts", conflicts)
+            .put("losers", losers)
+            .put("losersTold", losersTold)
+            .put("one", one)
+            .put("none", none)
+            .put("many", many)
+            .put("removedBack", removedBack)
+            .put("replicasEqual", replicasEqual)
+            .put("detectMs", detectMs)
+            .put("healMs", healMs);
+    traffic.forEach((key, figure) -> line.put(key, figure.longValue()));
+    return line.toString();
   }
 }

@@ -1,20 +1,79 @@
 package io.roster.testkit.drill;
 
+import io.roster.testkit.network.NetnsNetwork;
+import io.roster.testkit.network.NetnsNetwork.Direction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * How nodes are divided by a cut. Immutable.
  *
  * @param sides the nodes of each side; nodes count from one
+ * @param dropped where nothing passes
  */
-public record Split(List<List<Integer>> sides) {
+public record Split(List<List<Integer>> sides, List<Direction> dropped) {
 
   /** Copies the sides. */
   public Split {
     sides = sides.stream().map(List::copyOf).toList();
+    dropped = List.copyOf(dropped);
+  }
+
+  /** Sides between which nothing passes. */
+  public Split(List<List<Integer>> sides) {
+    this(sides, NetnsNetwork.directions(sides));
+  }
+
+  /**
+   * Reads one connection, such as {@code a-b}, {@code 1-2} or {@code n1-n2}. All nodes stay on one
+   * side.
+   */
+  public static Split parseCut(String text, int nodes) {
+    var all = IntStream.rangeClosed(1, nodes).boxed().toList();
+    var ends = Arrays.stream(text.split("-", -1)).map(Split::parseNode).toList();
+    if (nodes < 3
+        || ends.size() != 2
+        || !all.containsAll(ends)
+        || ends.get(0).equals(ends.get(1))) {
+      throw new IllegalArgumentException(
+          "expected two of at least three nodes, such as a-b or 1-2, got: %s of %d nodes"
+              .formatted(text, nodes));
+    }
+    return new Split(
+        List.of(all),
+        List.of(new Direction(ends.get(0), ends.get(1)), new Direction(ends.get(1), ends.get(0))));
+  }
+
+  private static int parseNode(String name) {
+    if (name.matches("[a-z]")) {
+      return name.charAt(0) - 'a' + 1;
+    }
+    return name.matches("n?[0-9]{1,4}") ? Integer.parseInt(name.replace("n", "")) : 0;
+  }
+
+  /**
+   * The same in one direction: from the first node of a connection, or from earlier sides to later
+   * ones.
+   */
+  public Split oneWay() {
+    return new Split(
+        sides,
+        sides.size() == 1
+            ? dropped.subList(0, 1)
+            : dropped.stream().filter(way -> sideOf(way.from()) < sideOf(way.to())).toList());
+  }
+
+  /** What is cut, for people. */
+  @Override
+  public String toString() {
+    return dropped.equals(NetnsNetwork.directions(sides))
+        ? sides.toString()
+        : dropped.stream()
+            .map(way -> "n" + way.from() + " → n" + way.to())
+            .collect(Collectors.joining(", "));
   }
 
   /**

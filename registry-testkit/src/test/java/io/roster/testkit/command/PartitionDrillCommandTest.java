@@ -24,6 +24,8 @@ class PartitionDrillCommandTest {
       value = {
         "--nodes 5 --split 3,3|expected at least two sizes that add up to 5 nodes, such as 3,2",
         "--nodes x|x",
+        "--nodes 3 --cut a-d|expected two of at least three nodes, such as a-b or 1-2, got: a-d",
+        "--cut a-b --split 3,2|expected --split or --cut, got: both",
         "--split a|expected the sizes of the sides, such as 3,2, got: a",
         "--names 0|expected 1 to 100000 names, got: 0",
         "--hold soon|expected a duration such as 500ms, 10s or 2m, got: soon",

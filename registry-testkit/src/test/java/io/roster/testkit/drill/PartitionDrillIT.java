@@ -58,6 +58,23 @@ class PartitionDrillIT {
     assertThat(seenAgain()).isTrue();
   }
 
+  @Test
+  void everything_goes_on_through_a_third_node_when_one_connection_is_cut() throws Exception {
+    var cut = Split.parseCut("a-b", 3);
+    try (var cluster = NetnsDrillCluster.start(cut, history, logs)) {
+      var verdict =
+          new PartitionDrill(
+                  new PartitionOptions(cut, 40, SHORT.hold()),
+                  cluster,
+                  history,
+                  System.err::println)
+              .run(new Traffic(cluster, cut, System.err::println));
+
+      assertThat(verdict.complaints()).isEmpty();
+      assertThat(verdict.conflicts()).isZero();
+    }
+  }
+
   private PartitionVerdict drill(Consumer<NetnsNetwork> healing) throws InterruptedException {
     try (var cluster = NetnsDrillCluster.start(SPLIT, history, logs, healing)) {
       return new PartitionDrill(SHORT, cluster, history, System.err::println).run();
