@@ -54,12 +54,14 @@ public final class RemoteSignals implements RemoteRouter {
   private final Transport transport;
   private final MessageTypes types;
   private final CrashDetails details;
+  private final FullMailboxes full;
   private final ReplyAddresses replies;
 
   private RemoteSignals(ProcessSystem system, Transport transport, MessageTypes types) {
     this.system = system;
     this.transport = transport;
     this.types = types;
+    this.full = new FullMailboxes(system.timers());
     this.replies = alias -> ReplyTo.of(system, alias);
     this.details = new CrashDetails(system, types);
   }
@@ -86,7 +88,10 @@ public final class RemoteSignals implements RemoteRouter {
   @Override
   public SendResult route(Pid from, Destination to, Signal signal) {
     return switch (signal) {
-      case Signal.Message message -> routeMessage(from, to, message, monitorOfAnswer(to));
+      case Signal.Message message -> {
+        SendResult refused = full.check(to);
+        yield refused != null ? refused : routeMessage(from, to, message, monitorOfAnswer(to));
+      }
       case Signal.Exit _,
           Signal.Stop _,
           Signal.Link _,
@@ -246,6 +251,9 @@ public final class RemoteSignals implements RemoteRouter {
 
   private void takeRefusal(NodeId peer, Content.Refusal refusal) {
     if (refusal.replyTo().isEmpty()) {
+      if (refusal.why() instanceof SendResult.Overloaded overloaded) {
+        full.refused(overloaded);
+      }
       system.report(new RemoteReport.MessageRefused(peer, refusal.type(), refusal.why()));
     } else if (refusal.isAnswer()) {
       system.answerLost(refusal.replyTo().get(), "its answer cannot be sent: " + refusal.why());
@@ -302,7 +310,11 @@ public final class RemoteSignals implements RemoteRouter {
       case SendResult.NoSuchProcess _ -> {}
       // It had moved on, and the way there is lost: as if it had been lost on the way here.
       case SendResult.ConnectionLost _ -> {}
-      case SendResult.Overloaded overloaded -> refuse(from, to, body, overloaded);
+      case SendResult.Overloaded overloaded -> {
+        if (monitor != null || full.isNews(from.node(), to)) {
+          refuse(from, to, body, overloaded);
+        }
+      }
       case SendResult.TooLarge tooLarge -> refuse(from, to, body, tooLarge);
       case SendResult.NotEncodable notEncodable -> refuse(from, to, body, notEncodable);
     }

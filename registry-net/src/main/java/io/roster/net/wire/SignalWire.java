@@ -83,13 +83,16 @@ public final class SignalWire {
     switch (down.object()) {
       case Pid pid -> proto.setPid(IdentityWire.toProto(pid));
       case Alias alias -> proto.setAlias(IdentityWire.toProto(alias));
-      case Named(var name, var node) ->
-          proto.setNamed(
-              io.roster.proto.signals.Named.newBuilder()
-                  .setName(name.value())
-                  .setNode(node.value()));
+      case Named name -> proto.setNamed(encode(name));
     }
     return proto.build();
+  }
+
+  private static io.roster.proto.signals.Named encode(Named name) {
+    return io.roster.proto.signals.Named.newBuilder()
+        .setName(name.name().value())
+        .setNode(name.node().value())
+        .build();
   }
 
   private static Refusal encode(Content.Refusal refusal) {
@@ -97,6 +100,10 @@ public final class SignalWire {
     refusal.replyTo().ifPresent(alias -> proto.setReplyTo(IdentityWire.toProto(alias)));
     switch (refusal.why()) {
       case SendResult.NotEncodable(String detail) -> proto.setNotDecodable(detail);
+      case SendResult.Overloaded(Pid pid, long queued) ->
+          proto.setOverloaded(queued).setFullPid(IdentityWire.toProto(pid));
+      case SendResult.Overloaded(Named name, long queued) ->
+          proto.setOverloaded(queued).setFullName(encode(name));
       case SendResult.Overloaded(var _, long queued) -> proto.setOverloaded(queued);
       case SendResult.TooLarge(long bytes, long bytesMax) ->
           proto.setTooLarge(
@@ -212,15 +219,17 @@ public final class SignalWire {
         switch (down.getObjectCase()) {
           case PID -> IdentityWire.fromProto(down.getPid());
           case ALIAS -> IdentityWire.fromProto(down.getAlias());
-          case NAMED ->
-              new Named(
-                  IdentityWire.processName(down.getNamed().getName()),
-                  IdentityWire.nodeName(down.getNamed().getNode()));
+          case NAMED -> decode(down.getNamed());
           case OBJECT_NOT_SET ->
               throw new WireException("expected what was monitored, got nothing");
         };
     return new Signal.Down(
         IdentityWire.fromProto(down.getRef()), object, ExitReasonWire.fromProto(down.getReason()));
+  }
+
+  private static Named decode(io.roster.proto.signals.Named name) throws WireException {
+    return new Named(
+        IdentityWire.processName(name.getName()), IdentityWire.nodeName(name.getNode()));
   }
 
   private static Content.Refusal decode(NodeId self, Refusal refusal) throws WireException {
@@ -233,7 +242,12 @@ public final class SignalWire {
           case NOT_DECODABLE -> new SendResult.NotEncodable(refusal.getNotDecodable());
           case OVERLOADED ->
               new SendResult.Overloaded(
-                  replyTo.<Destination>map(alias -> alias).orElseGet(() -> Pid.outside(self)),
+                  switch (refusal.getFullCase()) {
+                    case FULL_PID -> IdentityWire.fromProto(refusal.getFullPid());
+                    case FULL_NAME -> decode(refusal.getFullName());
+                    case FULL_NOT_SET ->
+                        replyTo.<Destination>map(alias -> alias).orElseGet(() -> Pid.outside(self));
+                  },
                   refusal.getOverloaded());
           case TOO_LARGE ->
               new SendResult.TooLarge(

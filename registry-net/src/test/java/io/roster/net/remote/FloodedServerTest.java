@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
+import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions;
 import io.roster.core.server.ServerRef;
+import io.roster.core.time.Timers;
 import io.roster.net.remote.TestMessages.EchoMessage;
 import io.roster.net.remote.TestMessages.EchoServer;
 import io.roster.net.transport.Feature;
@@ -32,11 +35,17 @@ class FloodedServerTest {
   private final NodeId flooded = new NodeId(new NodeName("flooded"), 1);
 
   @Test
-  void refusing_casts_never_breaks_the_link() throws Exception {
+  void a_full_mailbox_pauses_its_senders_and_never_breaks_the_link() throws Exception {
     BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
     var mayBreak = new AtomicInteger();
+    var pauses = new LinkedBlockingQueue<Runnable>();
+    Timers timers =
+        (_, action) -> {
+          pauses.add(action);
+          return () -> false;
+        };
     try (var network = new LoopbackNetwork();
-        var here = ProcessSystem.builder(client).reporter(reports::add).build();
+        var here = ProcessSystem.builder(client).reporter(reports::add).timers(timers).build();
         var there = ProcessSystem.builder(flooded).reporter(_ -> {}).build()) {
       RemoteSignals.connect(here, network.join(client), TestMessages.TYPES);
       RemoteSignals.connect(
@@ -53,6 +62,11 @@ class FloodedServerTest {
       assertThat(reports.poll(20, TimeUnit.SECONDS))
           .isInstanceOf(RemoteReport.MessageRefused.class);
       assertThat(mayBreak).hasValue(0);
+      assertThat(ref.cast(new EchoMessage.Note(3))).isEqualTo(new SendResult.Overloaded(server, 1));
+      assertThat(here.send(there.spawn(ProcessContext::receive), "other"))
+          .isEqualTo(SendResult.delivered());
+      pauses.remove().run();
+      assertThat(ref.cast(new EchoMessage.Note(4))).isEqualTo(SendResult.delivered());
     }
   }
 
