@@ -51,14 +51,23 @@ public final class Clients {
   public static void cast(
       ProcessSystem system, List<ServerRef<EchoServer.Message>> servers, int casts)
       throws InterruptedException {
+    cast(system, servers, casts, new EchoServer.Add(1));
+  }
+
+  /** The same with another message. */
+  public static void cast(
+      ProcessSystem system,
+      List<ServerRef<EchoServer.Message>> servers,
+      int casts,
+      EchoServer.Message message)
+      throws InterruptedException {
     together(
         system,
         servers,
         server -> {
-          var add = new EchoServer.Add(1);
           for (int i = 0; i < casts; i++) {
             // A full buffer refuses; the sender waits for the receiver, as the BEAM's would.
-            while (!(server.cast(add) instanceof Delivered)) {
+            while (!(server.cast(message) instanceof Delivered)) {
               LockSupport.parkNanos(FULL_WAIT_NANOS);
             }
           }

@@ -19,6 +19,10 @@ public final class EchoServer implements GenServer<Long, EchoServer.Message> {
    */
   public record Add(long amount) implements Message {}
 
+  /** One more, with a payload. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+  public record Load(byte[] bytes) implements Message {}
+
   /**
    * How many so far? What was cast before by the same sender is counted in.
    *
@@ -35,6 +39,7 @@ public final class EchoServer implements GenServer<Long, EchoServer.Message> {
   public Next<Long> handle(Message message, Long count) {
     return switch (message) {
       case Add(long amount) -> Next.proceed(count + amount);
+      case Load _ -> Next.proceed(count + 1);
       case Get(ReplyTo<Long> replyTo) -> {
         var _ = replyTo.reply(count);
         yield Next.proceed(count);

@@ -86,7 +86,7 @@ public enum Effort {
   }
 
   /** The compiler needs its time, however short a round is. */
-  private void warmUp(Body body) throws Exception {
+  public void warmUp(Body body) throws Exception {
     long begun = System.nanoTime();
     double seconds = 0;
     for (int i = 0; i < warmUps || seconds < warmUpSeconds; i++) {

@@ -2,7 +2,6 @@ package io.roster.bench;
 
 import io.roster.bench.remote.RemoteWorks;
 import io.roster.node.cli.RosterCommand;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,9 +26,8 @@ public final class RemoteCommand implements RosterCommand {
   public Integer call() throws Exception {
     try (var plain = RemoteWorks.start();
         var encrypted = RemoteWorks.startEncrypted()) {
-      var groups =
-          List.of(new Group("nodes", plain.works()), new Group("tls", encrypted.encryptedWorks()));
-      return options.run(new Suite("remote", groups), spec);
+
+      return options.run(new Suite("remote", plain.groups(encrypted)), spec);
     }
   }
 }

@@ -9,13 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Pekko's typed actors, with the configuration that they have by default. */
+/** Pekko's actors. */
 public enum PekkoPeer implements Peer {
   /** Actors of one JVM. */
-  PEKKO;
+  PEKKO(PekkoProgram.class),
+  /** Actors of two JVMs, over Artery's TCP. */
+  PEKKO_NODES(PekkoNodes.class);
 
-  private static final ChildJvm PROGRAM =
-      new ChildJvm(PekkoProgram.class, List.of("--sun-misc-unsafe-memory-access=allow"));
+  private final Class<?> program;
+
+  PekkoPeer(Class<?> program) {
+    this.program = program;
+  }
 
   @Override
   public String title() {
@@ -34,6 +39,6 @@ public enum PekkoPeer implements Peer {
     var arguments = new ArrayList<String>();
     arguments.add(effort.name());
     arguments.addAll(keys);
-    return PROGRAM.run(arguments);
+    return new ChildJvm(program, List.of("--sun-misc-unsafe-memory-access=allow")).run(arguments);
   }
 }

@@ -4,16 +4,28 @@ import io.roster.bench.Clients;
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Goal;
+import io.roster.bench.Group;
 import io.roster.bench.Unit;
 import io.roster.bench.Work;
 import io.roster.bench.beam.BeamPeer;
+import io.roster.bench.pekko.PekkoPeer;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration.Registered;
+import io.roster.core.process.SendResult;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.rpc.RpcResult;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
+import io.roster.net.transport.Feature;
+import io.roster.net.wire.LinkMessage;
+import io.roster.net.wire.LinkWire;
+import io.roster.net.wire.SignalEnvelope;
+import io.roster.net.wire.SignalWire;
 import io.roster.node.RosterNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /** Works between nodes: one in this JVM, two in JVMs of their own, all on loopback. */
 public final class RemoteWorks implements AutoCloseable {
@@ -33,6 +45,12 @@ public final class RemoteWorks implements AutoCloseable {
   private static final int CALLS_OF_ALL = 100_000;
   private static final int CLIENTS = 100;
   private static final int CASTS = 500_000;
+  private static final int LARGE_CASTS = 100_000;
+  private static final int MANY_CASTS = 50_000_000;
+  private static final int GROWTH_BYTES_MAX = 8 << 20;
+  private static final NodeName FAR = new NodeName("bench-b");
+  private static final EchoServer.Message SMALL = new EchoServer.Add(1);
+  private static final EchoServer.Message LARGE = new EchoServer.Load(new byte[1024]);
   private static final int NAMES = 1_000;
   private static final double NANOS_PER_MICRO = 1_000;
 
@@ -43,7 +61,7 @@ public final class RemoteWorks implements AutoCloseable {
   private RemoteWorks(BenchCluster cluster) {
     this.cluster = cluster;
     this.node = cluster.node();
-    this.server = cluster.echoServer("bench-b");
+    this.server = cluster.echoServer(FAR.value());
   }
 
   /** Starts the nodes and waits until each knows the others. */
@@ -63,35 +81,134 @@ public final class RemoteWorks implements AutoCloseable {
     return new RemoteWorks(BenchCluster.start(folder, certificates, "bench-b", "bench-c"));
   }
 
-  /** Everything that is measured. */
-  public List<Work> works() {
+  /** Everything that is measured, with {@code encrypted} beside these nodes. */
+  public List<Group> groups(RemoteWorks encrypted) {
     return List.of(
+        new Group("latency", latency()),
+        new Group("throughput", throughput()),
+        new Group("toolbox", new ToolboxWorks(node, FAR).works()),
+        new Group("bounds", bounds()),
+        new Group("tls", encrypted.beside(this)));
+  }
+
+  private List<Work> latency() {
+    Work.Measurement bare = new PingPong()::micros;
+    return List.of(
+        Work.of("bare ping-pong of two JVMs, p50", Unit.MICROSECONDS, bare).alone(new Goal.None()),
         Work.of("call {name, node}, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
-            .beside(PEER, "remote_call_p50", 1),
+            .beside(new Baseline("bare", Map.of("p50", bare)), "p50", 1 / 1.3)
+            .beside(PEER, "remote_call_p50", new Goal.None()),
         Work.of("call {name, node}, p99", Unit.MICROSECONDS, effort -> callTime(effort, 99))
-            .beside(PEER, "remote_call_p99", 1),
+            .beside(PEER, "remote_call_p99", 1));
+  }
+
+  private List<Work> throughput() {
+    return List.of(
         Work.rate("call, 1 client", effort -> calls(effort, 1, CALLS_OF_ONE))
             .beside(PEER, "remote_call_1", new Goal.None()),
-        Work.rate("call, 100 clients", effort -> calls(effort, CLIENTS, CALLS_OF_ALL))
-            .beside(PEER, "remote_call_100", 3),
-        Work.rate("cast 1→1", this::casts).beside(PEER, "remote_cast", 3),
+        besideBoth("call, 100 clients", this::callsOfAll, "remote_call_100", 6),
+        besideBoth("cast 1→1", this::castsOfOne, "remote_cast", 10),
+        besideBoth("cast 8→1", effort -> casts(effort, 8, CASTS, SMALL), "remote_cast_8", 10),
+        besideBoth(
+            "cast 1→1, 1 KiB",
+            effort -> casts(effort, 1, LARGE_CASTS, LARGE),
+            "remote_cast_kib",
+            5),
         Work.rate("register and unregister a global name, one by one", this::registrations)
             .beside(PEER, "remote_register", new Goal.None()));
   }
 
-  /** What encryption can make slower. */
-  public List<Work> encryptedWorks() {
-    return Stream.of(
-            Work.of("TLS: call, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50)),
-            Work.rate("TLS: call, 100 clients", effort -> calls(effort, CLIENTS, CALLS_OF_ALL)),
-            Work.rate("TLS: cast 1→1", this::casts),
-            Work.rate("TLS: register and unregister a global name", this::registrations))
-        .map(work -> work.alone(new Goal.None()))
-        .toList();
+  private static Work besideBoth(String title, Work.Measurement ours, String key, double factor) {
+    return Work.rate(title, ours)
+        .beside(PEER, key, factor)
+        .beside(PekkoPeer.PEKKO_NODES, key, factor);
+  }
+
+  private List<Work> bounds() {
+    return List.of(
+        Work.of("a small named cast on the wire", Unit.BYTES, _ -> castBytes())
+            .alone(new Goal.AtMost(64)),
+        Work.of("memory growth of both nodes over 50,000,000 casts", Unit.BYTES, this::growth)
+            .alone(new Goal.AtMost(GROWTH_BYTES_MAX)),
+        Work.of("p99 of calls beside a flooded slow receiver", Unit.TIMES, this::besideFlood)
+            .alone(new Goal.AtMost(2)));
+  }
+
+  private List<Work> beside(RemoteWorks plain) {
+    var peer =
+        new Baseline("plain", Map.of("calls", plain::callsOfAll, "casts", plain::castsOfOne));
+    return List.of(
+        Work.of("TLS: call, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
+            .alone(new Goal.None()),
+        Work.rate("TLS: call, 100 clients", this::callsOfAll).beside(peer, "calls", 0.6),
+        Work.rate("TLS: cast 1→1", this::castsOfOne).beside(peer, "casts", 0.6));
+  }
+
+  /** With the frame's length, and from a process with a high serial. */
+  private double castBytes() throws CodecException {
+    var encoded =
+        MessageTypes.builder().register("bench.add", EchoServer.Add.class).build().encode(SMALL);
+    var body =
+        new SignalEnvelope.Content.Body(
+            encoded.type(), encoded.value(), encoded.replyTo(), 0, SignalEnvelope.CallMonitor.NONE);
+    var signal =
+        SignalWire.encode(new SignalEnvelope(Integer.MAX_VALUE, server.destination(), body, ""));
+    return Integer.BYTES
+        + LinkWire.encode(new LinkMessage.Data(Feature.SIGNALS.number(), signal)).size();
+  }
+
+  private double growth(Effort effort) throws Exception {
+    cast(1, effort.count(CASTS), SMALL);
+    long before = memory();
+    for (int round = 0; round < MANY_CASTS / CASTS; round++) {
+      cast(1, effort.count(CASTS), SMALL);
+    }
+    return Math.max(0, memory() - before);
+  }
+
+  private long memory() {
+    return node
+        .rpc()
+        .multicall(List.of(node.id().name(), FAR), EchoModule.MEMORY, true, PATIENCE)
+        .values()
+        .stream()
+        .mapToLong(RpcResult::orElseThrow)
+        .sum();
+  }
+
+  /** The flooder casts as fast as it can, and waits a millisecond when it is refused. */
+  private double besideFlood(Effort effort) throws Exception {
+    double quiet = callTime(effort, 99);
+    Pid slow =
+        node.rpc().start(FAR, EchoModule.SLOW, Duration.ofMillis(10), PATIENCE).orElseThrow();
+    Pid flooder =
+        node.system()
+            .spawn(
+                self -> {
+                  while (true) {
+                    if (!(self.send(slow, SMALL) instanceof SendResult.Delivered)) {
+                      Thread.sleep(1);
+                    }
+                  }
+                });
+    try {
+      return callTime(effort, 99) / quiet;
+    } finally {
+      node.system().exit(flooder, ExitReason.shutdown());
+      node.system().exit(slow, ExitReason.shutdown());
+    }
+  }
+
+  private double callsOfAll(Effort effort) throws Exception {
+    return calls(effort, CLIENTS, CALLS_OF_ALL);
+  }
+
+  private double castsOfOne(Effort effort) throws Exception {
+    return casts(effort, 1, CASTS, SMALL);
   }
 
   private double callTime(Effort effort, double percentile) throws Exception {
-    Clients.call(node.system(), List.of(server), effort.count(CALLS_OF_ONE));
+    effort.warmUp(() -> Clients.call(node.system(), List.of(server), effort.count(CALLS_OF_ONE)));
     return Clients.times(
                 node.system(),
                 effort.count(TIMED_CALLS),
@@ -106,9 +223,20 @@ public final class RemoteWorks implements AutoCloseable {
     return effort.perSecond(calls, () -> Clients.call(node.system(), servers, calls / clients));
   }
 
-  private double casts(Effort effort) throws Exception {
-    int casts = effort.count(CASTS);
-    return effort.perSecond(casts, () -> Clients.cast(node.system(), List.of(server), casts));
+  private double casts(Effort effort, int senders, int full, EchoServer.Message message)
+      throws Exception {
+    int each = effort.count(full, senders) / senders;
+    return effort.perSecond(each * senders, () -> cast(senders, each, message));
+  }
+
+  private void cast(int senders, int each, EchoServer.Message message) throws InterruptedException {
+    long before = server.call(EchoServer.Get::new, PATIENCE).orElseThrow();
+    Clients.cast(node.system(), Collections.nCopies(senders, server), each, message);
+    long arrived = server.call(EchoServer.Get::new, PATIENCE).orElseThrow() - before;
+    if (arrived != (long) senders * each) {
+      throw new IllegalStateException(
+          "expected %d casts to arrive, got: %d".formatted(senders * each, arrived));
+    }
   }
 
   private double registrations(Effort effort) throws Exception {

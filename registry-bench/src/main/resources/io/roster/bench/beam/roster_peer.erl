@@ -3,7 +3,7 @@
 %% Divisor is 1 for figures that count; more makes the works smaller by that factor.
 -module(roster_peer).
 -behaviour(gen_server).
--export([main/2, serve/1]).
+-export([main/2, serve/1, subscriber/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2]).
 
 -define(CALLS, 200000).
@@ -12,7 +12,9 @@
 %% A server that counts.
 init(Count) -> {ok, Count}.
 handle_call(get, _From, Count) -> {reply, Count, Count}.
+handle_cast({load, _}, Count) -> {noreply, Count + 1};
 handle_cast({add, N}, Count) -> {noreply, Count + N}.
+handle_info(Publisher, Count) when is_pid(Publisher) -> Publisher ! heard, {noreply, Count};
 handle_info(_, Count) -> {noreply, Count}.
 
 start() -> {ok, Pid} = gen_server:start(?MODULE, 0, []), Pid.
@@ -20,6 +22,8 @@ start(N) -> [start() || _ <- lists:seq(1, N)].
 
 %% Runs on a peer node: a server under a registered name.
 serve(Name) -> {ok, Pid} = gen_server:start({local, Name}, ?MODULE, 0, []), Pid.
+
+subscriber() -> Pid = start(), ok = pg:join(news, Pid), Pid.
 
 main(Divisor, Keys) ->
   put(divisor, Divisor),
@@ -55,8 +59,10 @@ each(Key, Servers, Work, Full) ->
 call(_, 0) -> ok;
 call(Server, N) -> gen_server:call(Server, get), call(Server, N - 1).
 
-cast(Server, 0) -> gen_server:call(Server, get, infinity);
-cast(Server, N) -> gen_server:cast(Server, {add, 1}), cast(Server, N - 1).
+cast(Server, N) -> cast(Server, {add, 1}, N).
+
+cast(Server, _, 0) -> gen_server:call(Server, get, infinity);
+cast(Server, Message, N) -> gen_server:cast(Server, Message), cast(Server, Message, N - 1).
 
 send_and_receive(N) ->
   Self = self(),
@@ -98,6 +104,7 @@ remote(Keys) ->
            end || _ <- [1, 2]],
   [Node | _] = Nodes,
   erpc:call(Node, ?MODULE, serve, [echo]),
+  erpc:multicall([node() | Nodes], pg, start, [pg]),
   [remote(Key, {echo, Node}) || Key <- Keys].
 
 remote(remote_call_p50, Server) -> figure(remote_call_p50, time_of_call(Server, 0.50));
@@ -106,9 +113,39 @@ remote(remote_call_1, Server) -> each(remote_call_1, [Server], fun call/2, 20000
 remote(remote_call_100, Server) ->
   each(remote_call_100, lists:duplicate(100, Server), fun call/2, 100000);
 remote(remote_cast, Server) -> each(remote_cast, [Server], fun cast/2, 500000);
+remote(remote_cast_8, Server) -> each(remote_cast_8, lists:duplicate(8, Server), fun cast/2, 500000);
+remote(remote_cast_kib, Server) ->
+  Message = {load, binary:copy(<<0>>, 1024)},
+  each(remote_cast_kib, [Server], fun(To, N) -> cast(To, Message, N) end, 100000);
+remote(remote_rpc_1, {_, Node}) -> each(remote_rpc_1, [Node], fun rpc/2, 20000);
+remote(remote_rpc_100, {_, Node}) -> each(remote_rpc_100, lists:duplicate(100, Node), fun rpc/2, 100000);
+remote(remote_join, _) ->
+  Members = [{I div 10, start()} || I <- lists:seq(0, max(count(10000), 10) - 1)],
+  rate(remote_join, length(Members), fun() -> change(Members, join, 10), change(Members, leave, 0) end);
+remote(remote_publish, _) ->
+  N = count(10000),
+  [erpc:call(lists:nth(I rem 3 + 1, [node() | nodes()]), ?MODULE, subscriber, []) || I <- lists:seq(1, N)],
+  await_members(node(), news, N),
+  rate(remote_publish, 50, fun() -> publish(N, 50) end);
 remote(remote_register, _) ->
   N = count(1000),
   rate(remote_register, N, fun() -> register_all(N) end).
+
+rpc(_, 0) -> ok;
+rpc(Node, N) -> N = erpc:call(Node, erlang, abs, [N], 60000), rpc(Node, N - 1).
+
+change(Members, Change, Expected) ->
+  [ok = pg:Change(Group, Pid) || {Group, Pid} <- Members],
+  {Last, _} = lists:last(Members),
+  [await_members(Node, Last, Expected) || Node <- nodes()].
+
+await_members(Node, Group, N) ->
+  length(erpc:call(Node, pg, get_members, [Group])) =:= N orelse await_members(Node, Group, N).
+
+%% Every subscriber answers the last publication.
+publish(Subscribers, Times) ->
+  [[Pid ! News || Pid <- pg:get_members(news)] || News <- lists:seq(2, Times) ++ [self()]],
+  [receive heard -> ok end || _ <- lists:seq(1, Subscribers)].
 
 time_of_call(Server, Quantile) ->
   call(Server, count(20000)),

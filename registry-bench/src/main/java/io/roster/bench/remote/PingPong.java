@@ -1,0 +1,67 @@
+package io.roster.bench.remote;
+
+import io.roster.bench.Effort;
+import io.roster.bench.Stage;
+import io.roster.testkit.cluster.JvmCluster;
+import io.roster.testkit.cluster.JvmLaunch;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.util.List;
+import org.HdrHistogram.Histogram;
+
+/** What the network alone costs: 32 bytes to another JVM and back, over a blocking socket. */
+final class PingPong {
+
+  private static final int BYTES = 32;
+  private static final int ROUNDS = 50_000;
+
+  private double micros;
+
+  /** The median; measured once. */
+  double micros(Effort effort) throws Exception {
+    if (micros != 0) {
+      return micros;
+    }
+    try (var jvms =
+        JvmCluster.open(
+            Files.createTempDirectory("roster-bench"), line -> line.matches("[0-9]+"))) {
+      String port =
+          jvms.start(JvmLaunch.of("pong", PingPong.class.getName(), List.of()))
+              .awaitReady(Stage.PATIENCE);
+      try (var socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(port))) {
+        socket.setTcpNoDelay(true);
+        var _ = median(socket, effort.count(ROUNDS));
+        micros = median(socket, effort.count(ROUNDS)) / 1e3;
+        return micros;
+      }
+    }
+  }
+
+  private static long median(Socket socket, int rounds) throws IOException {
+    var times = new Histogram(3);
+    var bytes = new byte[BYTES];
+    for (int i = 0; i < rounds; i++) {
+      long begun = System.nanoTime();
+      socket.getOutputStream().write(bytes);
+      if (socket.getInputStream().readNBytes(bytes, 0, BYTES) < BYTES) {
+        throw new IOException("expected an answer, got: the end of the connection");
+      }
+      times.recordValue(System.nanoTime() - begun);
+    }
+    return times.getValueAtPercentile(50);
+  }
+
+  /** Prints a port, and sends back what one connection to it brings. */
+  public static void main(String[] arguments) throws IOException {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      System.out.println(server.getLocalPort());
+      try (var socket = server.accept()) {
+        socket.setTcpNoDelay(true);
+        socket.getInputStream().transferTo(socket.getOutputStream());
+      }
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.roster.bench.remote;
+
+import io.roster.bench.Effort;
+import io.roster.bench.Stage;
+import io.roster.bench.Work;
+import io.roster.bench.beam.BeamPeer;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.process.ProcessBody;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.RosterNode;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Rpc, groups and topics on three nodes. */
+record ToolboxWorks(RosterNode node, NodeName far) {
+
+  private static final int CALLS_OF_ONE = 20_000;
+  private static final int CALLS_OF_ALL = 100_000;
+  private static final int MEMBERS = 10_000;
+  private static final int PUBLICATIONS = 50;
+
+  List<Work> works() {
+    var beam = BeamPeer.ERLANG_NODES;
+    return List.of(
+        Work.rate("rpc, 1 client", effort -> rpc(effort, 1, CALLS_OF_ONE))
+            .beside(beam, "remote_rpc_1", 1.5),
+        Work.rate("rpc, 100 clients", effort -> rpc(effort, 100, CALLS_OF_ALL))
+            .beside(beam, "remote_rpc_100", 1.5),
+        Work.rate("join and leave a group, until all nodes know", this::joins)
+            .beside(beam, "remote_join", 5),
+        Work.rate("publish to 10,000 subscribers on three nodes", this::publications)
+            .beside(beam, "remote_publish", 3));
+  }
+
+  private double rpc(Effort effort, int clients, int full) throws Exception {
+    int calls = effort.count(full, clients);
+    ProcessBody client =
+        _ -> {
+          for (long i = 0; i < calls / clients; i++) {
+            node.rpc().call(far, EchoModule.ECHO, i, Stage.PATIENCE).orElseThrow();
+          }
+        };
+    return effort.perSecond(
+        calls, () -> Stage.runAll(node.system(), Collections.nCopies(clients, client)));
+  }
+
+  /** In groups of ten, since each join of pg copies its group. Every round leaves them again. */
+  private double joins(Effort effort) throws Exception {
+    var members =
+        Stream.generate(() -> Stage.idle(node.system())).limit(effort.count(MEMBERS, 10)).toList();
+    try {
+      return effort.perSecond(
+          members.size(),
+          () ->
+              Stage.run(
+                  node.system(),
+                  _ -> {
+                    change(members, node.groups()::join, 10);
+                    change(members, node.groups()::leave, 0);
+                  }));
+    } finally {
+      stop(members);
+    }
+  }
+
+  private void change(List<Pid> members, BiConsumer<String, Pid> change, int expected) {
+    String group = "";
+    for (int i = 0; i < members.size(); i++) {
+      group = "group-" + i / 10;
+      change.accept(group, members.get(i));
+    }
+    for (NodeId peer : node.nodes().list()) {
+      while (node.rpc().call(peer.name(), EchoModule.MEMBERS, group, Stage.PATIENCE).orElseThrow()
+          != expected) {
+        Thread.onSpinWait();
+      }
+    }
+  }
+
+  private double publications(Effort effort) throws Exception {
+    var nodes =
+        Stream.concat(Stream.of(node.id()), node.nodes().list().stream())
+            .map(NodeId::name)
+            .toList();
+    var subscribers =
+        IntStream.range(0, effort.count(MEMBERS))
+            .mapToObj(
+                i ->
+                    node.rpc()
+                        .start(
+                            nodes.get(i % nodes.size()),
+                            EchoModule.SUBSCRIBER,
+                            "news",
+                            Stage.PATIENCE)
+                        .orElseThrow())
+            .toList();
+    ProcessBody publisher =
+        self -> {
+          for (int i = 1; i < PUBLICATIONS; i++) {
+            node.topics().publish("news", i);
+          }
+          node.topics().publish("news", self.pid());
+          subscribers.forEach(_ -> self.receive());
+        };
+    try {
+      return effort.perSecond(PUBLICATIONS, () -> Stage.run(node.system(), publisher));
+    } finally {
+      stop(subscribers);
+    }
+  }
+
+  private void stop(List<Pid> processes) {
+    processes.forEach(pid -> node.system().exit(pid, ExitReason.shutdown()));
+  }
+}
