@@ -1,6 +1,5 @@
 package io.roster.core.identity;
 
-import java.util.regex.Pattern;
 
 /**
  * The name of a node, unique among the nodes of a cluster that run at one time.
@@ -12,17 +11,30 @@ import java.util.regex.Pattern;
  */
 public record NodeName(String value) implements Comparable<NodeName> {
 
-  private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+  private static final int LENGTH_MAX = 63;
 
   /** Checks the characters. */
   public NodeName {
-    if (!ALLOWED.matcher(value).matches()) {
+    if (!isValid(value)) {
       throw new IllegalArgumentException(
           "expected a node name of 1 to 63 letters, digits, '.', '_' or '-' that begins with a"
               + " letter or digit, got: \""
               + value
               + "\"");
     }
+  }
+
+  /** Not a regular expression: every reply address that arrives has a node name. */
+  private static boolean isValid(String value) {
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      boolean isAlphanumeric =
+          (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+      if (!isAlphanumeric && (i == 0 || (c != '.' && c != '_' && c != '-'))) {
+        return false;
+      }
+    }
+    return !value.isEmpty() && value.length() <= LENGTH_MAX;
   }
 
   @Override

@@ -25,6 +25,9 @@ final class ViewGuard implements Supplier<@Nullable String> {
   private final Supplier<@Nullable HazelcastInstance> instance;
 
   private final BiPredicate<List<Member>, Collection<String>> isEnough;
+  private volatile @Nullable Verdict last;
+
+  private record Verdict(List<Member> gossip, Object hazelcast, boolean isEnough) {}
 
   /**
    * A guard that accepts a part of Hazelcast if {@code isEnough} does, given gossip's members and
@@ -50,11 +53,27 @@ final class ViewGuard implements Supplier<@Nullable String> {
       return "Hazelcast has not joined yet";
     }
     try {
-      var seen = new HashSet<>(new HazelcastInside(present).members());
-      return isEnough.test(membership.members(), seen) ? null : "Hazelcast does not see most nodes";
+      return judge(present).isEnough ? null : "Hazelcast does not see most nodes";
     } catch (HazelcastInstanceNotActiveException e) {
       return "Hazelcast has ended";
     }
+  }
+
+  /** Asked twice for each batch, and the views rarely change. */
+  @SuppressWarnings("ReferenceEquality") // both are immutable, and replaced at each change
+  private Verdict judge(HazelcastInstance present) {
+    var gossip = membership.members();
+    Object hazelcast = present.getCluster().getMembers();
+    Verdict known = last;
+    if (known == null || known.gossip != gossip || known.hazelcast != hazelcast) {
+      known =
+          new Verdict(
+              gossip,
+              hazelcast,
+              isEnough.test(gossip, new HashSet<>(new HazelcastInside(present).members())));
+      last = known;
+    }
+    return known;
   }
 
   /** Whether {@code seen} has more of the nodes that store something than it lacks. */
