@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +24,14 @@ final class OrderlyStop {
 
   private OrderlyStop() {}
 
-  /** Stops them, all together within {@code patience}. Blocks. */
-  static void stopRoots(ProcessSystem system, Duration patience) {
+  /** Stops them except the {@code spared}, all together within {@code patience}. Blocks. */
+  static void stopRoots(ProcessSystem system, Duration patience, Set<Pid> spared) {
     var reason = new ExitReason.NodeLeaving(system.node().name());
     long deadline = System.nanoTime() + patience.toNanos();
     for (Pid root : roots(system)) {
+      if (spared.contains(root)) {
+        continue;
+      }
       var rest = Duration.ofNanos(deadline - System.nanoTime());
       if (!rest.isPositive() || system.stop(root, reason, rest).isEmpty()) {
         LOG.warn(

@@ -437,7 +437,7 @@ public final class RosterNode implements AutoCloseable {
     var patience = options.local().stop().rest();
     long deadline = System.nanoTime() + patience.toNanos();
     try {
-      OrderlyStop.stopRoots(parts.system(), patience.dividedBy(2));
+      OrderlyStop.stopRoots(parts.system(), patience.dividedBy(2), locks().holders());
       betweenProcessesAndParts.run();
     } finally {
       stopParts(Duration.ofNanos(deadline - System.nanoTime()));

@@ -6,6 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.Agent;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayNameGeneration;
 import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class OrderlyStopTest {
 
       caller.update(
           value -> {
-            OrderlyStop.stopRoots(system, PATIENCE);
+            OrderlyStop.stopRoots(system, PATIENCE, Set.of());
             return value;
           },
           PATIENCE);

@@ -97,11 +97,18 @@ final class Holder {
 
       @Override
       public void close() {
-        if (!closed.getAndSet(true) && acquisitions.decrementAndGet() == 0) {
-          release();
+        if (!closed.getAndSet(true) && isAlive()) {
+          // What a worker has sent under the lock leaves first.
+          system.sendsThrough().orElse(Runnable::run).execute(Holder.this::releaseOne);
         }
       }
     };
+  }
+
+  private void releaseOne() {
+    if (acquisitions.decrementAndGet() == 0) {
+      release();
+    }
   }
 
   void release() {

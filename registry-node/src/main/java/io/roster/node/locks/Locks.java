@@ -6,6 +6,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
@@ -15,11 +16,13 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +125,11 @@ public final class Locks {
                     claim.epoch()))
         .sorted(Comparator.comparing(Info::name))
         .toList();
+  }
+
+  /** The processes that hold locks on behalf of their owners on this node. */
+  public Set<Pid> holders() {
+    return held.values().stream().map(Holder::pid).collect(Collectors.toUnmodifiableSet());
   }
 
   private LockResult<HeldLock> await(Owned wanted, long deadline) throws InterruptedException {

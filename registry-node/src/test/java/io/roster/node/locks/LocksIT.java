@@ -10,7 +10,6 @@ import io.roster.node.names.NamesCluster;
 import io.roster.node.names.NamesCluster.NamesNode;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.store.InMemoryNameStore;
-import io.roster.node.names.store.NameStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayNameGeneration;
 import org.junit.jupiter.api.DisplayNameGenerator;
@@ -30,7 +30,7 @@ class LocksIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private final NameStore store = new InMemoryNameStore();
+  private final InMemoryNameStore store = new InMemoryNameStore();
   private final NamesCluster cluster = new NamesCluster(NamesOptions.DEFAULT, _ -> store);
   private final NamesNode a = cluster.start("a");
   private final NamesNode b = cluster.start("b");
@@ -147,5 +147,39 @@ class LocksIT {
 
     assertThat(onA.lock("l", Duration.ofMillis(500))).isInstanceOf(LockResult.Unavailable.class);
     assertThat(a.system().processes()).isEmpty();
+  }
+
+  @Test
+  void a_holder_that_was_overtaken_in_a_split_loses_the_lock_although_it_is_free_again() {
+    var stale = onA.tryLock("l").orElseThrow();
+    await().atMost(PATIENCE).until(() -> !onB.list().isEmpty());
+    cluster.split(a);
+    onB.lock("l", PATIENCE).orElseThrow().close();
+    var _ = b.names().report().join();
+
+    cluster.heal();
+    store.merge(new InMemoryNameStore());
+
+    await().atMost(PATIENCE).until(() -> !stale.isHeld());
+  }
+
+  @Test
+  void a_release_waits_behind_the_output_that_its_process_holds_back() {
+    var output = new LinkedBlockingQueue<Runnable>();
+    var done = new CompletableFuture<Boolean>();
+    a.system()
+        .spawn(
+            self -> {
+              self.sendThrough(output::add);
+              onA.tryLock("l").orElseThrow().close();
+              onA.tryLock("l").orElseThrow().close();
+              done.complete(true);
+              self.receive();
+            });
+    done.join();
+
+    assertThat(onB.tryLock("l")).isEqualTo(new LockResult.Busy<>());
+    output.forEach(Runnable::run);
+    assertThat(onB.lock("l", PATIENCE)).isInstanceOf(LockResult.Acquired.class);
   }
 }

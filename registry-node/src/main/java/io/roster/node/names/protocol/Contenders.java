@@ -26,6 +26,10 @@ final class Contenders {
 
   private static final Logger LOG = LoggerFactory.getLogger(Contenders.class);
 
+  /** For locks: a fenced resource would refuse the holder of a lower epoch. */
+  private static final Comparator<Claim> HIGHER_TOKEN_FIRST =
+      Comparator.comparingLong(Claim::epoch).reversed().thenComparing(Claim::id);
+
   /** How many answers of the resolver are checked by asking again. */
   private static final int CHECKS_MAX = 100;
 
@@ -75,9 +79,10 @@ final class Contenders {
     };
   }
 
-  /** {@link #winner(List)} if {@link Resolver#KEEP_OLDER} decides. */
-  Optional<Claim> older(List<Claim> claims) {
-    return standing(claims).stream().min(Claim.OLDER_FIRST);
+  /** {@link #winner(List)} without the user's resolver. */
+  Optional<Claim> defaultWinner(List<Claim> claims) {
+    boolean isLock = !claims.isEmpty() && Claim.isLock(claims.getFirst().name());
+    return standing(claims).stream().min(isLock ? HIGHER_TOKEN_FIRST : Claim.OLDER_FIRST);
   }
 
   /**
@@ -94,8 +99,7 @@ final class Contenders {
    */
   private Optional<Claim> resolve(List<Claim> standing) {
     if (Claim.isLock(standing.getFirst().name())) {
-      // A fenced resource would refuse the holder of a lower epoch.
-      return standing.stream().max(Comparator.comparingLong(Claim::epoch).thenComparing(Claim::id));
+      return defaultWinner(standing);
     }
     var claims = standing.stream().sorted(Claim.OLDER_FIRST).toList();
     try {

@@ -181,7 +181,7 @@ final class Disputes {
 
   private Optional<Claim> winner(ProcessName name, List<Claim> claims) {
     return isDisagreed(name)
-        ? holdings.contenders.older(claims)
+        ? holdings.contenders.defaultWinner(claims)
         : holdings.contenders.winner(claims);
   }
 

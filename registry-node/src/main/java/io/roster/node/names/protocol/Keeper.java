@@ -149,7 +149,11 @@ final class Keeper {
     var present = holdings.own.claim(claim.name()).orElseThrow();
     switch (answer) {
       case StoreAnswer.Granted(Claim stored) -> {
-        if (stored.epoch() > present.epoch()) {
+        if (stored.epoch() > present.epoch() && Claim.isLock(claim.name())) {
+          // Another holder has had the lock meanwhile, so this one's token is out of date.
+          holdings.lose(present, stored);
+          release(claim.name(), claim.id());
+        } else if (stored.epoch() > present.epoch()) {
           holdings.hold(present.withEpoch(stored.epoch()));
         }
       }
