@@ -39,6 +39,7 @@ record Puppet(Pid master) implements GenServer<ProcessContext, Puppet.Order> {
 
   @Override
   public Init<ProcessContext> init(ProcessContext self) {
+    self.trapExits(true);
     return Init.ok(self);
   }
 

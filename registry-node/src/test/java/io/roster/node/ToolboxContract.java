@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.process.ExitWatch;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.StartOptions;
@@ -284,6 +285,21 @@ abstract class ToolboxContract {
 
           assertThat((Long) waiting.await(PATIENCE).orElseThrow()).isGreaterThan(outer.token());
         });
+  }
+
+  @Test
+  void a_linked_server_that_traps_exits_ends_with_its_starter() throws Exception {
+    var end = new CompletableFuture<ExitWatch>();
+    inProcess(
+        self ->
+            end.complete(
+                here.system()
+                    .watchExit(
+                        here.rpc()
+                            .startLink(there, Puppet.TYPE, self.pid(), PATIENCE)
+                            .orElseThrow())));
+
+    assertThat(end.get().await(PATIENCE)).contains(ExitReason.normal());
   }
 
   RpcResult<String> run(String what) {

@@ -197,7 +197,7 @@ public final class ProcessSystem implements AutoCloseable {
       throw new IllegalStateException(
           "expected a start with a link inside a process, got: " + Thread.currentThread());
     }
-    var runner = new ReactorRunner(reactor, options.runsOn(), options.ties().awaited());
+    var runner = new ReactorRunner(reactor, options.runsOn(), options.ties());
     int mailboxMax = options.mailboxMax() == 0 ? limits.mailboxMax() : options.mailboxMax();
     ProcessCell cell = admit(runner, starter, mailboxMax, options.ties());
     runner.schedule(cell, false);

@@ -27,6 +27,9 @@ final class ReactorRunner implements Runner {
   private final Reactor reactor;
   private final RunsOn runsOn;
 
+  /** Stands for the parent of a server that another node has started. */
+  private final @Nullable Pid partner;
+
   /** With the next message, once one has come. */
   private final Patience patience = new Patience();
 
@@ -59,10 +62,11 @@ final class ReactorRunner implements Runner {
   private long turnBegan;
   private long turnEnded;
 
-  ReactorRunner(Reactor reactor, RunsOn runsOn, boolean awaited) {
+  ReactorRunner(Reactor reactor, RunsOn runsOn, StartTies ties) {
+    this.partner = ties.partner().orElse(null);
     this.reactor = reactor;
     this.runsOn = runsOn;
-    this.awaited = awaited;
+    this.awaited = ties.awaited();
   }
 
   @Override
@@ -237,7 +241,7 @@ final class ReactorRunner implements Runner {
     return switch (item) {
       case Request request -> cell.system().dropIfOver(request) || handleRequest(cell, request);
       case Signal.Message call -> cell.system().dropIfExpired(call) || handleCall(cell, call);
-      case Signal.Exit exit when cell.isParent(exit.from()) ->
+      case Signal.Exit exit when cell.isParent(exit.from()) || exit.from().equals(partner) ->
           perform(cell, () -> new Reaction.Stop(exit.reason()));
       case Signal.Stop(Pid _, ExitReason reason) -> perform(cell, () -> new Reaction.Stop(reason));
       case SystemTask task -> {

@@ -15,6 +15,7 @@ import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.rpc.Rpc;
 import io.roster.net.wire.ClientMessage.Asked;
 import io.roster.net.wire.ClientMessage.FailureKind;
 import io.roster.net.wire.ClientMessage.Said;
@@ -72,6 +73,10 @@ final class Answering {
 
   /** Delivers a message to the process that was found. Sends before it returns. */
   CompletionStage<Said> deliver(Question question, Optional<Destination> found) {
+    if (question.deliver().type().equals(Rpc.ALIAS)) {
+      return CompletableFuture.completedFuture(
+          Failures.of(FailureKind.REFUSED, "only nodes can use rpc"));
+    }
     if (found.isEmpty()) {
       return CompletableFuture.completedFuture(noSuchName(question.deliver().to()));
     }

@@ -34,6 +34,11 @@ import java.util.stream.Stream;
  */
 public final class Rpc {
 
+  /**
+   * The type of its messages on the wire. Clients must not send them: they can link any process.
+   */
+  public static final String ALIAS = "roster.rpc";
+
   private final ProcessSystem system;
   private final Payloads payloads;
   private final Exports exports;
@@ -46,7 +51,7 @@ public final class Rpc {
 
   /** Adds the messages that {@link #serve} needs to {@code types}. */
   public static MessageTypes.Builder withMessages(MessageTypes.Builder types) {
-    return types.register("roster.rpc", RpcMessage.class);
+    return types.register(ALIAS, RpcMessage.class);
   }
 
   /**

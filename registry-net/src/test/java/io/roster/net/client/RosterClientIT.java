@@ -115,6 +115,20 @@ class RosterClientIT {
   }
 
   @Test
+  void a_client_cannot_send_the_messages_of_rpc() throws Exception {
+    var types = MessageTypes.builder().register("roster.rpc", ClientMessages.class).build();
+    var node = new ClientNode("a", 1, NameResolver.of(names), types);
+    opened.add(node);
+    log(node);
+
+    try (var client =
+        RosterClient.builder(ClientNode.OPTIONS).types(types).address(node.address()).open()) {
+      assertThat(client.call(LOG, ClientMessages.Count::new, PATIENCE).toString())
+          .contains("Refused", "only nodes");
+    }
+  }
+
+  @Test
   void a_name_on_a_node_is_found_there() throws Exception {
     var a = node("a", 1);
     var b = node("b", 1);
