@@ -197,6 +197,15 @@ public final class Carriers implements Executor {
     }
   }
 
+  /** A carrier ends. It may be the one that others have left the I/O to. */
+  void leaveIo() {
+    var present = io;
+    if (present != null) {
+      var _ = present.await(() -> false);
+      wakeOne();
+    }
+  }
+
   private void wakeOne() {
     Carrier one = idle.poll();
     if (one != null) {

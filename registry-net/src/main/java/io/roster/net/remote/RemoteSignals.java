@@ -88,10 +88,7 @@ public final class RemoteSignals implements RemoteRouter {
   @Override
   public SendResult route(Pid from, Destination to, Signal signal) {
     return switch (signal) {
-      case Signal.Message message -> {
-        SendResult refused = full.check(to);
-        yield refused != null ? refused : routeMessage(from, to, message, monitorOfAnswer(to));
-      }
+      case Signal.Message message -> routeMessage(from, to, message, monitorOfAnswer(to));
       case Signal.Exit _,
           Signal.Stop _,
           Signal.Link _,
@@ -151,6 +148,10 @@ public final class RemoteSignals implements RemoteRouter {
       var why = new SendResult.NotEncodable(String.valueOf(e.getMessage()));
       tellWhoWaits(from, to, why, typeOf(message.body()));
       return why;
+    }
+    SendResult refused = body.replyTo().isEmpty() ? full.check(to) : null;
+    if (refused != null) {
+      return refused;
     }
     boolean isAnswer = to instanceof Alias;
     String traceparent =

@@ -39,11 +39,14 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
    * A carrier that is busy and has something to send takes the loop over from an idle one (`taker`): what it sends is in
    * the caches of its core. It does the I/O between its turns until it is idle itself.
    *
-   * No task is lost: who adds one finds the loop free and leaves it to a carrier that is about to look, or finds it
-   * held. Who lets go looks for tasks afterwards. Who waits for I/O is woken.
+   * No task is lost: a carrier that waits for I/O is woken, and one that lets go of the loop returns to it before it
+   * sleeps. If it computes instead, the watch has another one take over.
    */
 
   private static final Logger LOG = LoggerFactory.getLogger(CarrierLoop.class);
+
+  /** Tasks between two looks at the sockets: a steady sender adds them as fast as they run. */
+  private static final int TASKS_MAX = 16;
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicReference<@Nullable Thread> holder = new AtomicReference<>();
@@ -97,7 +100,7 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
   @Override
   public boolean poll() {
     boolean ran = run(null);
-    if (!ran && !tasks.isEmpty()) {
+    if (!ran && !tasks.isEmpty() && Carriers.isHere()) {
       taker.set(Thread.currentThread());
     }
     return ran;
@@ -131,21 +134,17 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
   }
 
   private boolean run(@Nullable BooleanSupplier mayWait) {
-    boolean ran = false;
-    do {
-      if (!holder.compareAndSet(null, Thread.currentThread())) {
-        if (!tasks.isEmpty()) {
-          handler.wakeup();
-        }
-        return ran;
+    if (!holder.compareAndSet(null, Thread.currentThread())) {
+      if (!tasks.isEmpty()) {
+        handler.wakeup();
       }
-      try {
-        runHeld(mayWait);
-      } finally {
-        holder.set(null);
-      }
-      ran = true;
-    } while (!tasks.isEmpty());
+      return false;
+    }
+    try {
+      runHeld(mayWait);
+    } finally {
+      holder.set(null);
+    }
     return true;
   }
 
@@ -167,8 +166,8 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
 
   private void runTasks() {
     fetchFromScheduledTaskQueue(tasks);
-    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-      safeExecute(task);
+    for (int i = 0; i < TASKS_MAX && !tasks.isEmpty(); i++) {
+      safeExecute(tasks.remove());
     }
   }
 

@@ -314,7 +314,10 @@ final class Lane extends ChannelInboundHandlerAdapter {
   /** Comes after each read from the socket, also in the middle of a large message. */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
-    heard.set(true);
+    // A shortcut that never opens must count as silent.
+    if (reading == Reading.OPEN) {
+      heard.set(true);
+    }
     context.fireChannelReadComplete();
   }
 

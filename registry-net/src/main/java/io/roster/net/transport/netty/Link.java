@@ -117,10 +117,11 @@ final class Link {
 
   /**
    * The lane to dial a shortcut for, unless one is being dialled. The end that made the link does
-   * it.
+   * it. A node of protocol 1 takes a shortcut for a new link and ends this one; the next is then
+   * direct.
    */
   OptionalInt beginShortcut() {
-    if (!dialledHere || isDiallingShortcut || !takesShortcut(replaced.size())) {
+    if (!dialledHere || isDiallingShortcut || relay().isEmpty()) {
       return OptionalInt.empty();
     }
     isDiallingShortcut = true;

@@ -94,8 +94,13 @@ final class Splice extends ChannelInboundHandlerAdapter {
     var _ = other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }
 
+  /** A reset is passed on: its sender wants nothing to arrive late. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    if (other.isOpen()) {
+      other.config().setOption(ChannelOption.SO_LINGER, 0);
+      var _ = other.close();
+    }
     var _ = context.close();
   }
 }
