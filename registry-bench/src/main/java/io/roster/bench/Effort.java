@@ -1,5 +1,6 @@
 package io.roster.bench;
 
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 
 /** How thoroughly to measure. */
@@ -10,6 +11,11 @@ public enum Effort {
   QUICK(0, 0, 1, 1, 1_000);
 
   private static final double NANOS_PER_SECOND = 1e9;
+
+  /** A warm-up goes on while the compiler takes more than this, up to so many times its length. */
+  private static final int QUIET_MILLIS_PER_SECOND = 20;
+
+  private static final int WARM_UP_TIMES_MAX = 4;
 
   private final int warmUps;
   private final double warmUpSeconds;
@@ -88,10 +94,27 @@ public enum Effort {
   /** The compiler needs its time, however short a round is. */
   public void warmUp(Body body) throws Exception {
     long begun = System.nanoTime();
-    double seconds = 0;
-    for (int i = 0; i < warmUps || seconds < warmUpSeconds; i++) {
+    for (int i = 0; i < warmUps || secondsSince(begun) < warmUpSeconds; i++) {
       body.run();
-      seconds = (System.nanoTime() - begun) / NANOS_PER_SECOND;
     }
+    boolean isCompiling = true;
+    while (isCompiling && secondsSince(begun) < WARM_UP_TIMES_MAX * warmUpSeconds) {
+      isCompiling = compilesDuringASecondOf(body);
+    }
+  }
+
+  private static boolean compilesDuringASecondOf(Body body) throws Exception {
+    var compiler = ManagementFactory.getCompilationMXBean();
+    long before = compiler.getTotalCompilationTime();
+    long begun = System.nanoTime();
+    while (secondsSince(begun) < 1) {
+      body.run();
+    }
+    return compiler.getTotalCompilationTime() - before
+        > QUIET_MILLIS_PER_SECOND * secondsSince(begun);
+  }
+
+  private static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / NANOS_PER_SECOND;
   }
 }
