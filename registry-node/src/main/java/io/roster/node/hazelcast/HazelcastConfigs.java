@@ -18,6 +18,9 @@ final class HazelcastConfigs {
   /** Where a member says which start of which node it belongs to. */
   static final String NODE_ATTRIBUTE = "roster.node";
 
+  /** Members without it are of an earlier version, and may not know {@link ReplicatedBatch}. */
+  static final String REPLICATES_ATTRIBUTE = "roster.replicates";
+
   /*
    * Fast where the defaults wait for humans: a cut is noticed after five seconds without gossip's
    * word. A merge is looked for when gossip sees whom Hazelcast misses, never by Hazelcast's own timer: two
@@ -84,7 +87,10 @@ final class HazelcastConfigs {
     config.setProperty("hazelcast.partition.count", String.valueOf(options.partitions()));
     config.getMetricsConfig().setEnabled(false);
     config.getJetConfig().setEnabled(false);
-    config.getMemberAttributeConfig().setAttribute(NODE_ATTRIBUTE, self.toString());
+    config
+        .getMemberAttributeConfig()
+        .setAttribute(NODE_ATTRIBUTE, self.toString())
+        .setAttribute(REPLICATES_ATTRIBUTE, "true");
     network(config.getAdvancedNetworkConfig(), address, discovery);
     config
         .getSerializationConfig()

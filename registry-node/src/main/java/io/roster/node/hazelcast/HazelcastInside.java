@@ -12,6 +12,7 @@ import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.map.impl.MapEntries;
 import com.hazelcast.map.impl.MapService;
+import com.hazelcast.map.impl.operation.MultipleEntryOperation;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.executionservice.impl.ExecutionServiceImpl;
 import com.hazelcast.spi.impl.operationservice.impl.InvocationFuture;
@@ -108,11 +109,15 @@ final class HazelcastInside {
     var serialization = engine.getSerializationService();
     Set<Data> keys = HashSet.newHashSet(batch.keys().size());
     batch.keys().forEach(key -> keys.add(serialization.toData(key)));
+    // Names must work during an upgrade, if without the wait for their backup.
+    var operation =
+        batch.getClassId() == Serializables.NAME_BATCH && hasEarlierMembers()
+            ? new MultipleEntryOperation(map, keys, batch)
+            : new ReplicatedBatch(map, keys, batch);
     InvocationFuture<MapEntries> future =
         engine
             .getOperationService()
-            .createInvocationBuilder(
-                MapService.SERVICE_NAME, new ReplicatedBatch(map, keys, batch), partition)
+            .createInvocationBuilder(MapService.SERVICE_NAME, operation, partition)
             .setAsync() // else Hazelcast's own threads must not call this
             .invoke();
     return future.thenApplyAsync(
@@ -213,6 +218,11 @@ final class HazelcastInside {
     return node().getServer().getConnections().stream()
         .filter(connection -> addresses.contains(connection.getRemoteAddress()))
         .toList();
+  }
+
+  private boolean hasEarlierMembers() {
+    return instance.getCluster().getMembers().stream()
+        .anyMatch(member -> member.getAttribute(HazelcastConfigs.REPLICATES_ATTRIBUTE) == null);
   }
 
   private Node node() {
