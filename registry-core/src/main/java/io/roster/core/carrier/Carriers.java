@@ -139,7 +139,8 @@ public final class Carriers implements Executor {
   public static void step() {
     if (VirtualThreads.canBeScheduled()
         && VirtualThreads.currentCarrier() instanceof Carrier here
-        && here.hasHadItsShare()) {
+        && here.hasHadItsShare()
+        && Thread.currentThread().isVirtual()) {
       Thread.yield();
     }
   }

@@ -21,8 +21,11 @@ final class WireWriter {
 
   private static final int BYTES_MAX = 1 << 28;
 
+  /** Room for the small fields that follow a large one. */
+  private static final int SPARE_BYTES = 48;
+
   private final DecodeLimits limits;
-  private byte[] bytes = new byte[256];
+  private byte[] bytes = new byte[48];
   private int size;
   private int depth;
   private @Nullable Alias replyAlias;
@@ -152,6 +155,8 @@ final class WireWriter {
       throw new CodecException(
           Kind.LIMIT, "expected a message of at most " + BYTES_MAX + " bytes, got more");
     }
-    bytes = Arrays.copyOf(bytes, (int) Math.min(BYTES_MAX, Math.max(needed, bytes.length * 2L)));
+    bytes =
+        Arrays.copyOf(
+            bytes, (int) Math.min(BYTES_MAX, Math.max(needed + SPARE_BYTES, bytes.length * 2L)));
   }
 }

@@ -173,21 +173,13 @@ public final class LinkWire {
    * any other; the generated parser takes that, and several times as long.
    */
   private static @Nullable Data dataOrNull(ByteString frame) throws java.io.IOException {
-    var input = frame.newCodedInput();
-    input.enableAliasing(true);
-    if (input.readTag() != DATA_TAG
-        || input.readRawVarint32() != frame.size() - input.getTotalBytesRead()) {
-      return null;
-    }
-    if (input.readTag() != FEATURE_TAG) {
-      return null;
-    }
-    int feature = input.readUInt32();
-    if (input.readTag() != PAYLOAD_TAG) {
-      return null;
-    }
-    var payload = input.readBytes();
-    return input.isAtEnd() ? new Data(feature, payload) : null;
+    var in = Cursor.of(frame);
+    int end = in.enter(LinkFrame.DATA_FIELD_NUMBER);
+    var data =
+        new Data(
+            (int) in.number(io.roster.proto.link.Data.FEATURE_FIELD_NUMBER),
+            in.bytes(io.roster.proto.link.Data.PAYLOAD_FIELD_NUMBER));
+    return in.leave(end) && in.isComplete() ? data : null;
   }
 
   private static Hello decode(io.roster.proto.link.Hello hello) throws WireException {

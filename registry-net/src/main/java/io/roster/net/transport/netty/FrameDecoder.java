@@ -21,6 +21,11 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
   private int bytesMax = HANDSHAKE_BYTES_MAX;
 
+  FrameDecoder() {
+    // By default the buffer grows over 16 reads, beyond what the allocator pools.
+    setDiscardAfterReads(1);
+  }
+
   /** Frames may have {@code bytesMax} bytes from the next one on. */
   void allow(int bytesMax) {
     this.bytesMax = bytesMax;

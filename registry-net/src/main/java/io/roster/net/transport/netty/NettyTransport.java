@@ -28,12 +28,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,11 +75,16 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
   /** Guarded by itself. */
   private final Newcomers<Channel> newcomers = new Newcomers<>(NEWCOMERS_PER_ADDRESS_MAX);
 
-  private final ConcurrentMap<Integer, FrameListener> listeners = new ConcurrentHashMap<>();
-  private final ConcurrentMap<Integer, Feature> features = new ConcurrentHashMap<>();
+  /** By the number of their feature. */
+  private final AtomicReferenceArray<@Nullable Handler> handlers =
+      new AtomicReferenceArray<>(
+          Stream.of(Feature.values()).mapToInt(Feature::number).max().orElse(0) + 1);
+
   private final RefusalLog refusals = new RefusalLog();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Channel server;
+
+  private record Handler(Feature feature, FrameListener listener) {}
 
   private NettyTransport(NodeId self, InetSocketAddress bind, LinkOptions options)
       throws BindException {
@@ -89,9 +95,7 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
     this.dialer = new Dialer(self, options, loops, channels);
     this.table = new LinkTable(self, options, dialer, this::onData);
     this.clients = new ClientDoor(self, options);
-    for (Feature feature : Feature.values()) {
-      features.put(feature.number(), feature);
-    }
+
     this.server = listen(bind);
   }
 
@@ -285,7 +289,8 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
 
   @Override
   public int protocol(NodeName peer) {
-    return table.up(peer).map(Link::protocol).orElse(Handshake.PROTOCOL_MIN);
+    var link = table.up(peer);
+    return link.isPresent() ? link.get().protocol() : Handshake.PROTOCOL_MIN;
   }
 
   @Override
@@ -325,22 +330,24 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
 
   @Override
   public void onFrames(Feature feature, FrameListener listener) {
-    if (listeners.putIfAbsent(feature.number(), listener) != null) {
+    if (!handlers.compareAndSet(feature.number(), null, new Handler(feature, listener))) {
       throw new IllegalStateException("feature " + feature + ": has a listener already");
     }
   }
 
   private void onData(NodeId from, Data data) {
-    var listener = listeners.get(data.feature());
-    var feature = features.get(data.feature());
-    if (listener == null || feature == null) {
+    var handler =
+        data.feature() >= 0 && data.feature() < handlers.length()
+            ? handlers.get(data.feature())
+            : null;
+    if (handler == null) {
       LOG.debug("{}: frame of feature {} from {} has no taker", self, data.feature(), from);
       return;
     }
     try {
-      listener.onFrame(from, new Frame(feature, data.payload()));
+      handler.listener.onFrame(from, new Frame(handler.feature, data.payload()));
     } catch (RuntimeException e) {
-      LOG.error("{}: the listener of {} failed on a frame from {}", self, feature, from, e);
+      LOG.error("{}: the listener of {} failed on a frame from {}", self, handler.feature, from, e);
     }
   }
 
