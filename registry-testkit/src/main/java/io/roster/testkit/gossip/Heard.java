@@ -32,6 +32,7 @@ record Heard(Optional<NodeId> from, List<Rumor> news) {
           Input.StreamAccepted _,
           Input.StreamFailed _,
           Input.Seeds _,
+          Input.Meet _,
           Input.Publish _,
           Input.Check _,
           Input.Leave _ ->
