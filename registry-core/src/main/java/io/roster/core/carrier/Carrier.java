@@ -112,7 +112,7 @@ final class Carrier extends Thread {
   /** Waits until there may be something; false if this carrier is to end. */
   private boolean await() {
     if (all.hasLetGo(this)) {
-      all.leaveIo();
+      all.leaveIo(this);
       return false;
     }
     awake = false;

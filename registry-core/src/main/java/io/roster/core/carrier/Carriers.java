@@ -199,10 +199,14 @@ public final class Carriers implements Executor {
   }
 
   /** A carrier ends. It may be the one that others have left the I/O to. */
-  void leaveIo() {
+  void leaveIo(Carrier one) {
     var present = io;
     if (present != null) {
       var _ = present.await(() -> false);
+      // What that has woken waits in a queue that will not be served again.
+      for (Runnable task = one.poll(); task != null; task = one.poll()) {
+        shared.add(task);
+      }
       wakeOne();
     }
   }

@@ -3,6 +3,7 @@ package io.roster.core.carrier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.support.Probe;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -89,6 +90,35 @@ class CarrierIoTest {
     wire.arrives(() -> ran.put("came"));
 
     assertThat(ran.next()).isEqualTo("came");
+  }
+
+  @Test
+  void a_thread_that_the_last_io_of_an_ending_carrier_wakes_runs_on_another() {
+    var carriers = new Carriers(2);
+    var ran = new Probe<String>();
+    var second = new AtomicBoolean();
+    for (var until : List.of(over, second)) {
+      start(
+          carriers,
+          () -> {
+            ran.put("computes");
+            while (!until.get()) {
+              Thread.onSpinWait();
+            }
+          });
+    }
+    var _ = ran.next(2);
+    carriers.begin(wire);
+    carriers.resize(1);
+    wire.arrives(
+        () -> {
+          start(carriers, () -> ran.put("woken"));
+          over.set(true);
+        });
+
+    second.set(true);
+
+    assertThat(ran.next()).isEqualTo("woken");
   }
 
   @Test
