@@ -60,12 +60,12 @@ final class ViewGuard implements Supplier<@Nullable String> {
   }
 
   /** Asked twice for each batch, and the views rarely change. */
-  @SuppressWarnings("ReferenceEquality") // both are immutable, and replaced at each change
+  @SuppressWarnings("ReferenceEquality") // Hazelcast replaces its set at each change
   private Verdict judge(HazelcastInstance present) {
     var gossip = membership.members();
     Object hazelcast = present.getCluster().getMembers();
     Verdict known = last;
-    if (known == null || known.gossip != gossip || known.hazelcast != hazelcast) {
+    if (known == null || !known.gossip.equals(gossip) || known.hazelcast != hazelcast) {
       known =
           new Verdict(
               gossip,

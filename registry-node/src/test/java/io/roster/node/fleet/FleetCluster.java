@@ -414,7 +414,10 @@ final class FleetCluster implements AutoCloseable {
                   deliver.accept(
                       receiver,
                       new Signal.Message(
-                          receiver.read(bytes), message.deadlineNanos(), message.monitor())));
+                          receiver.read(bytes),
+                          message.deadlineNanos(),
+                          message.monitor(),
+                          message.traceparent())));
           return SendResult.delivered();
         } catch (Exception e) {
           return new SendResult.NotEncodable(String.valueOf(e));
