@@ -459,6 +459,8 @@ public final class RosterNode implements AutoCloseable {
 
   private void sayGoodbye() {
     parts.arbiter().leave();
+    // The others end their links now; dialling them again would look like a return.
+    parts.transport().makeNoLinks();
     try {
       if (!parts.membership().leave(GOODBYE)) {
         LOG.warn("{}: the others may not have heard that it leaves", id());

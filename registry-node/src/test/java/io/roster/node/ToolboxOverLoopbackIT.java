@@ -2,16 +2,19 @@ package io.roster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.net.nodes.NodeEvent;
 import io.roster.net.nodes.PingResult;
 import io.roster.net.rpc.RpcResult;
 import io.roster.node.cli.Main;
+import io.roster.node.config.HostPort;
 import io.roster.node.groups.GroupEvent;
 import io.roster.node.groups.GroupResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayNameGeneration;
@@ -77,6 +80,23 @@ class ToolboxOverLoopbackIT extends ToolboxContract {
           assertThat(roster(0, "locks", "--json")).contains("\"token\":" + token);
           roster(0, "topics", "publish", "cli", "heard", "{\"message\":\"news\"}");
           assertThat(next(self)).isEqualTo(new Puppet.Heard("news"));
+        });
+  }
+
+  @Test
+  void a_node_that_leaves_goes_down_once() throws Exception {
+    inProcess(
+        self -> {
+          here.nodes().monitor(self.pid());
+          NodeId id;
+          try (var third = Puppet.node("third", HostPort.of(here.gossipAddress()))) {
+            id = third.id();
+            assertThat(third.awaitReady(PATIENCE)).isTrue();
+            assertThat(next(self)).isEqualTo(new NodeEvent.Up(id));
+          }
+
+          assertThat(next(self)).isEqualTo(new NodeEvent.Down(id));
+          assertThat(self.receive(Duration.ZERO)).isEmpty();
         });
   }
 

@@ -139,6 +139,10 @@ final class LinkTable implements AcceptHandshake.Door {
         });
   }
 
+  void makeNoLinks() {
+    run(() -> closing = true);
+  }
+
   void breakLink(Link link, String reason) {
     run(() -> close(link, reason));
   }

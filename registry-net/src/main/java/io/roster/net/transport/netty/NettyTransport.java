@@ -267,6 +267,11 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
     return link.isPresent();
   }
 
+  /** Neither dials nor accepts nodes any more. Links that are up stay. */
+  public void makeNoLinks() {
+    table.makeNoLinks();
+  }
+
   @Override
   public NodeId self() {
     return self;
