@@ -44,6 +44,13 @@ final class WorkerCluster implements AutoCloseable {
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx256m",
+          // Pauses that are no fault of the drill's making: first touches of memory, full
+          // collections for
+          // class metadata, and writes to the JVM's statistics file.
+          "-Xms256m",
+          "-XX:+AlwaysPreTouch",
+          "-XX:MetaspaceSize=128m",
+          "-XX:+PerfDisableSharedMem",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-D" + JournalModule.PROPERTY + "=on");
