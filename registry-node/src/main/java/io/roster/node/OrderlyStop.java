@@ -35,7 +35,10 @@ final class OrderlyStop {
       var rest = Duration.ofNanos(deadline - System.nanoTime());
       if (!rest.isPositive() || system.stop(root, reason, rest).isEmpty()) {
         LOG.warn(
-            "{}: not every process has stopped within {} s", system.node(), patience.toSeconds());
+            "{}: process {} has not stopped within {} s",
+            system.node(),
+            root,
+            patience.toSeconds());
         return;
       }
     }

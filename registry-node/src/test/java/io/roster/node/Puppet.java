@@ -4,7 +4,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.SendResult;
 import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
@@ -30,8 +29,8 @@ record Puppet(Pid master) implements GenServer<ProcessContext, Puppet.Order> {
   static final ProcessType<String> CRASHING = new ProcessType<>("crashing", String.class);
   static final RemoteFunction<String, String> RUN =
       new RemoteFunction<>("run", String.class, String.class);
-  static final RemoteFunction<Pid, Boolean> GREET =
-      new RemoteFunction<>("greet", Pid.class, Boolean.class);
+  static final RemoteFunction<Pid, Void> GREET =
+      new RemoteFunction<>("greet", Pid.class, Void.class);
 
   record Order(String verb, String name, ReplyTo<Object> replyTo) {}
 
@@ -94,8 +93,14 @@ record Puppet(Pid master) implements GenServer<ProcessContext, Puppet.Order> {
           .process(TYPE, Puppet::new)
           .process(CRASHING, why -> PlainProcess.of(self -> self.exit(new ExitReason.Crashed(why))))
           .function(RUN, this::run)
-          .function(GREET, pid -> system.join().send(pid, "hello") instanceof SendResult.Delivered)
+          .function(GREET, this::greet)
           .onStart(node -> system.complete(node.system()));
+    }
+
+    @SuppressWarnings("NullAway") // the only value of Void
+    private Void greet(Pid pid) {
+      system.join().send(pid, "hello");
+      return null;
     }
 
     private String run(String what) throws IOException {

@@ -118,11 +118,13 @@ abstract class ToolboxContract {
   }
 
   @Test
-  void a_cast_runs_the_function() throws Exception {
+  void a_function_without_a_result_can_be_cast_and_called() throws Exception {
     inProcess(
         self -> {
           here.rpc().cast(there, Puppet.GREET, self.pid());
           assertThat(next(self)).isEqualTo("hello");
+          assertThat(here.rpc().call(there, Puppet.GREET, self.pid(), PATIENCE))
+              .isInstanceOf(RpcResult.Returned.class);
         });
   }
 

@@ -7,7 +7,7 @@ import io.roster.core.identity.ProcessName;
  * The name and the types of a function that other nodes can call. The types need a form on the
  * wire, but no alias.
  *
- * @param <A> the argument; a record for several values or none
+ * @param <A> the argument; a record for several values, {@code Void} for none
  * @param <R> the result
  */
 public record RemoteFunction<A, R>(String name, Class<A> argument, Class<R> result) {
@@ -22,7 +22,7 @@ public record RemoteFunction<A, R>(String name, Class<A> argument, Class<R> resu
   /** The code of a function. Each call runs in a process of its own and may block. */
   @FunctionalInterface
   public interface Body<A, R> {
-    /** Returns the result, never null. */
+    /** Returns the result, which is null only for {@code Void}. */
     R apply(A argument) throws Exception;
   }
 }

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Runs registered functions, and starts registered processes, on a given node, which may be this
@@ -61,14 +60,9 @@ public final class Rpc {
    */
   public static Rpc serve(ProcessSystem system, MessageTypes types, Exports exports) {
     var rpc = new Rpc(system, types, exports);
-    var all =
-        Stream.concat(exports.functions.values().stream(), exports.processes.values().stream())
-            .toList();
-    for (var export : all) {
-      var _ = types.codecOf(export.argument());
-      var _ = types.codecOf(export.result());
-    }
-    if (!all.isEmpty()) {
+    exports.functions.forEach(rpc.payloads::check);
+    exports.processes.forEach(rpc.payloads::check);
+    if (!exports.functions.isEmpty() || !exports.processes.isEmpty()) {
       var _ =
           system.start(
               new RpcServer(system, rpc.payloads, exports),

@@ -91,6 +91,11 @@ final class Holder {
       }
 
       @Override
+      public String toString() {
+        return "lock with token " + token;
+      }
+
+      @Override
       public boolean isHeld() {
         return !closed.get() && isAlive();
       }
