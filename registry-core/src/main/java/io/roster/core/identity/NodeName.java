@@ -1,6 +1,5 @@
 package io.roster.core.identity;
 
-
 /**
  * The name of a node, unique among the nodes of a cluster that run at one time.
  *
