@@ -271,7 +271,7 @@ public final class WorkersSim {
         later(fault, () -> restart(host));
       }
       case RESTART -> {
-        awake(fault.which()).unwant(worker);
+        awake(fault.which()).ifPresent(node -> node.unwant(worker));
         later(fault, () -> begin(worker, fault.other()));
       }
       case KILL -> {
@@ -329,23 +329,23 @@ public final class WorkersSim {
 
   /** Starts a worker, and again if the node has not done so or fails soon afterwards. */
   private void begin(ProcessName worker, int which) {
-    SimHost host = awake(which);
-    boolean isAccepted = host.want(worker, ++args);
+    Optional<SimHost> host = awake(which);
+    boolean isAccepted = host.isPresent() && host.get().want(worker, ++args);
     simulation.after(
         Duration.ofSeconds(1),
         () -> {
-          if (!isAccepted || host.threads().isOver()) {
+          if (!isAccepted || host.get().threads().isOver()) {
             begin(worker, which + 1);
           }
         });
   }
 
-  private SimHost awake(int which) {
+  /** Empty while all nodes are paused or down. */
+  private Optional<SimHost> awake(int which) {
     return IntStream.range(which, which + hosts.size())
         .mapToObj(i -> hosts.get(i % hosts.size()))
         .filter(host -> !host.threads().isStill() && !host.threads().isOver())
-        .findFirst()
-        .orElseThrow();
+        .findFirst();
   }
 
   private void restart(SimHost host) {
