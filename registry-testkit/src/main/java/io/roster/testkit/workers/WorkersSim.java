@@ -143,6 +143,9 @@ public final class WorkersSim {
 
   /** What is not as it should be when all is quiet. */
   private Optional<String> missing() {
+    if (!hosts.stream().allMatch(host -> records.serves(host.id()))) {
+      return Optional.of("the merge of the store");
+    }
     for (ProcessName worker : workers) {
       List<SimWorker> processes = processes(worker);
       if (processes.size() != 1 || processes.getFirst().phase() != Phase.RUNNING) {
