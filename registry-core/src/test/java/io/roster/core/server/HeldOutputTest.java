@@ -242,10 +242,13 @@ class HeldOutputTest {
     ServerRef<Counter.Message> counter = node.system().start(new Holding(output));
     var soon = Duration.ofMillis(20);
 
-    assertThat(counter.call(Counter.Get::new, soon))
-        .isEqualTo(CallResult.failed(new CallFailure.TimedOut(soon)));
+    // A call with this time limit could expire before the server handles it.
+    var reply = counter.ask(Counter.Get::new);
+    Runnable answer = output.next();
 
-    output.next().run();
+    assertThat(reply.await(soon)).isEqualTo(CallResult.failed(new CallFailure.TimedOut(soon)));
+
+    answer.run();
   }
 
   @Test

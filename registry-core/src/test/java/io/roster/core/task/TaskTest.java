@@ -62,6 +62,8 @@ class TaskTest { // case 124
                   Task.async(system(), TaskTest::forever),
                   Task.async(system(), () -> 3));
 
+          assertThat(tasks.get(0).poll(LONG)).isPresent();
+          assertThat(tasks.get(2).poll(LONG)).isPresent();
           List<Optional<TaskResult<Integer>>> polled = Task.pollAll(tasks, SHORT);
           List<TaskResult<Integer>> results = Task.awaitAll(tasks, SHORT);
 

@@ -24,6 +24,7 @@ import io.roster.net.remote.TestMessages.EchoServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -372,11 +373,13 @@ interface SignalsContract {
   @Test
   default void a_message_comes_before_the_exit_signal_sent_after_it() throws Exception {
     var heard = new CompletableFuture<Object>();
+    var traps = new CountDownLatch(1);
     Pid pid =
         there()
             .spawn(
                 self -> {
                   self.trapExits(true);
+                  traps.countDown();
                   heard.complete(List.of(self.receive(), next(self, Signal.Exit.class).reason()));
                 });
 
@@ -385,6 +388,7 @@ interface SignalsContract {
           self.send(pid, "first");
           self.exit(pid, new ExitReason.Shutdown("second"));
         };
+    traps.await();
     here().spawn(sender);
 
     assertThat(heard.get(20, TimeUnit.SECONDS))

@@ -134,8 +134,11 @@ class GlobalNamesIT {
       var pid = a.spawn();
       cluster.crash(a);
 
-      assertThat(b.names().register(ORDERS, pid))
-          .isEqualTo(new Registration.Refused(ORDERS, "no link to node a#1"));
+      // The outcome is Unknown at the moment when gossip reports the crash.
+      eventually(
+          () ->
+              assertThat(b.names().register(ORDERS, pid))
+                  .isEqualTo(new Registration.Refused(ORDERS, "no link to node a#1")));
     }
 
     @Test
