@@ -124,7 +124,8 @@ final class Failover {
       withMember(
           inside -> {
             var gone = gone(inside);
-            later(takesOver() ? TAKE_OVER_MILLIS : 0, () -> suspect(gone));
+            boolean isAlone = inside.members().size() - gone.size() <= 1;
+            later(takesOver() && !isAlone ? TAKE_OVER_MILLIS : 0, () -> suspect(gone));
           });
     }
   }
