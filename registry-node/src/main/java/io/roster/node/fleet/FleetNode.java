@@ -76,7 +76,7 @@ final class FleetNode implements Fleet {
     ports.transport().onFrames(Feature.FLEET, node::frame);
     ports.transport().onLinks(node.new LinkNews());
     ports.membership().subscribe(event -> parts.post(() -> node.member(event)));
-    ports.records().onRepair(() -> parts.post(node.workers::repaired));
+    ports.records().onRepair(affected -> parts.post(() -> node.workers.repaired(affected)));
     ports.records().onJoin(node.workers::joined);
     var _ = ports.names().watchAll(node::named);
     parts.loop().repeat(node::tick);

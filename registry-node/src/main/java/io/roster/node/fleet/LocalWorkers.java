@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -200,8 +201,10 @@ final class LocalWorkers {
   }
 
   /** The store may have lost records. */
-  void repaired() {
-    all().forEach(worker -> tell(worker, new Input.Repaired()));
+  void repaired(Predicate<ProcessName> affected) {
+    byName.values().stream()
+        .filter(worker -> affected.test(worker.name()))
+        .forEach(worker -> tell(worker, new Input.Repaired()));
   }
 
   /** The record was joined with that of another part of the cluster. Any thread may call. */

@@ -212,6 +212,9 @@ final class Reconciliation {
   }
 
   private void beginMoves(long now) {
+    if (!view.isLeaving() && parts.ports().records().isRebalancing()) {
+      return;
+    }
     var names = waiting.iterator();
     while (names.hasNext() && moves.mayBegin(now)) {
       ProcessName name = names.next();

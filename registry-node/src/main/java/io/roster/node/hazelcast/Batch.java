@@ -30,14 +30,22 @@ final class Batch<V, O, A>
   private final transient Schema<V, O, A> schema;
   private final transient Map<String, List<O>> operations = new LinkedHashMap<>();
 
+  /** The operations as bytes: the owner of the partition passes them on to the backups. */
+  private final transient List<byte[]> encoded = new ArrayList<>();
+
   /** An empty batch, to add to or to read. */
   Batch(Schema<V, O, A> schema) {
     this.schema = schema;
   }
 
   void add(O operation) {
+    add(operation, schema.operations().encode(operation));
+  }
+
+  private void add(O operation, byte[] bytes) {
+    encoded.add(bytes);
     operations
-        .computeIfAbsent(schema.key().apply(operation).value(), _ -> new ArrayList<>())
+        .computeIfAbsent(schema.key().apply(operation).value(), _ -> new ArrayList<>(1))
         .add(operation);
   }
 
@@ -76,11 +84,9 @@ final class Batch<V, O, A>
 
   @Override
   public void writeData(ObjectDataOutput out) throws IOException {
-    out.writeInt(operations.values().stream().mapToInt(List::size).sum());
-    for (var list : operations.values()) {
-      for (O operation : list) {
-        out.writeByteArray(schema.operations().encode(operation));
-      }
+    out.writeInt(encoded.size());
+    for (byte[] operation : encoded) {
+      out.writeByteArray(operation);
     }
   }
 
@@ -88,7 +94,8 @@ final class Batch<V, O, A>
   public void readData(ObjectDataInput in) throws IOException {
     int count = in.readInt();
     for (int i = 0; i < count; i++) {
-      add(schema.operations().decode(readBytes(in)));
+      byte[] bytes = readBytes(in);
+      add(schema.operations().decode(bytes), bytes);
     }
   }
 

@@ -1,6 +1,8 @@
 package io.roster.node.hazelcast;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.roster.core.identity.ProcessName;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -140,11 +142,12 @@ final class BatchedMap<V, O, A> {
       return;
     }
     var batch = new Batch<>(schema);
-    sent.forEach(one -> batch.add(one.operation));
+
     var flight = new Flight<>(sent, present.version(partition));
     lane.flight = flight;
     CompletionStage<Map<String, byte[]>> running;
     try {
+      sent.forEach(one -> batch.add(one.operation));
       running = present.run(name, partition, batch);
     } catch (RuntimeException e) {
       running = CompletableFuture.failedFuture(e);
@@ -197,6 +200,16 @@ final class BatchedMap<V, O, A> {
       return new Result.Answered<>(schema.answers().decode(rest.next()));
     } catch (IOException e) {
       return new Result.Unknown<>("Hazelcast: " + e);
+    }
+  }
+
+  /** Whether the entry belongs to {@code partition}; true if there is no member to ask. */
+  boolean mayBeIn(int partition, ProcessName key) {
+    var present = hazelcast;
+    try {
+      return present == null || present.partition(key.value()) == partition;
+    } catch (HazelcastInstanceNotActiveException e) {
+      return true;
     }
   }
 

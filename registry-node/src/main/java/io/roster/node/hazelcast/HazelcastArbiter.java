@@ -357,7 +357,9 @@ public final class HazelcastArbiter implements AutoCloseable {
       return;
     }
     started.getLifecycleService().addLifecycleListener(this::lifecycle);
-    started.getPartitionService().addPartitionLostListener(_ -> repaired());
+    started
+        .getPartitionService()
+        .addPartitionLostListener(event -> partitionLost(event.getPartitionId()));
     started.getCluster().addMembershipListener(new MemberNews(() -> failover.later(0, this::look)));
     var inside = new HazelcastInside(started);
     inside.cancelPolling();
@@ -418,6 +420,14 @@ public final class HazelcastArbiter implements AutoCloseable {
   private void repaired() {
     names.repaired();
     records.repaired();
+  }
+
+  /**
+   * Hazelcast reports this for every partition of a failed member, even if a backup had all of it.
+   */
+  private void partitionLost(int partition) {
+    names.partitionLost(partition);
+    records.partitionLost(partition);
   }
 
   private void drop() {

@@ -58,7 +58,11 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.health.monitoring.level", "OFF"),
           Map.entry("hazelcast.operation.thread.count", "2"),
           Map.entry("hazelcast.operation.generic.thread.count", "2"),
-          Map.entry("hazelcast.operation.response.thread.count", "1"),
+          // The thread that reads a response handles it, which saves two wake-ups for each write.
+          Map.entry("hazelcast.operation.response.thread.count", "0"),
+          // A partition takes no writes while it migrates, and each of many migrations at once
+          // takes longer.
+          Map.entry("hazelcast.partition.max.parallel.migrations", "2"),
           Map.entry("hazelcast.io.input.thread.count", "1"),
           Map.entry("hazelcast.io.output.thread.count", "1"),
           Map.entry("hazelcast.event.thread.count", "1"));

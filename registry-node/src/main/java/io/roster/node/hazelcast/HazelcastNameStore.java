@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +34,8 @@ final class HazelcastNameStore implements NameStore {
   private final String mapName;
   private final Supplier<@Nullable String> objection;
   private final BatchedMap<StoredName, StoreOperation, StoreAnswer> map;
-  private final List<Runnable> repairListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<Predicate<ProcessName>>> repairListeners =
+      new CopyOnWriteArrayList<>();
   private volatile @Nullable HazelcastInstance instance;
 
   /**
@@ -59,7 +61,12 @@ final class HazelcastNameStore implements NameStore {
 
   /** Tells everybody that records may have been lost. */
   void repaired() {
-    repairListeners.forEach(Runnable::run);
+    repairListeners.forEach(listener -> listener.accept(_ -> true));
+  }
+
+  /** Reports that the entries of one partition may have been lost. */
+  void partitionLost(int partition) {
+    repairListeners.forEach(listener -> listener.accept(name -> map.mayBeIn(partition, name)));
   }
 
   /** See {@link BatchedMap#connectionLost}. */
@@ -167,7 +174,7 @@ final class HazelcastNameStore implements NameStore {
   }
 
   @Override
-  public void onRepair(Runnable listener) {
+  public void onRepair(Consumer<Predicate<ProcessName>> listener) {
     repairListeners.add(listener);
   }
 

@@ -6,6 +6,7 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.map.listener.EntryMergedListener;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.time.Ticker;
 import io.roster.node.fleet.record.RecordAnswer;
 import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.record.RecordStore;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,12 +37,14 @@ final class HazelcastRecordStore implements RecordStore {
   private final String mapName;
   private final BatchedMap<WorkerRecord, RecordOperation, RecordAnswer> map;
   private final Supplier<@Nullable String> objection;
-  private final List<Runnable> repairListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<Predicate<ProcessName>>> repairListeners =
+      new CopyOnWriteArrayList<>();
   private final List<Consumer<ProcessName>> joinListeners = new CopyOnWriteArrayList<>();
 
   /** What this member stored before it joined another cluster, until it is stored there. */
   private final Map<ProcessName, WorkerRecord> saved = new ConcurrentHashMap<>();
 
+  private final Migrations migrations = new Migrations(Ticker.SYSTEM);
   private volatile boolean isChangingCluster;
 
   private volatile @Nullable HazelcastInstance instance;
@@ -64,27 +68,33 @@ final class HazelcastRecordStore implements RecordStore {
     if (instance != null) {
       repaired();
       // To register a listener is to wait for all members.
-      Thread.ofPlatform().daemon().name("joined-records").start(() -> hearOfJoined(instance));
+      Thread.ofPlatform().daemon().name("joined-records").start(() -> addListeners(instance));
     }
   }
 
-  /** Hears of every record that a merge of two clusters joins, whichever member stores it. */
-  private void hearOfJoined(HazelcastInstance present) {
+  /** Listens for migrations, and for records that a merge joins on any member. */
+  private void addListeners(HazelcastInstance present) {
     EntryMergedListener<String, byte[]> listener =
         event -> joinListeners.forEach(told -> told.accept(new ProcessName(event.getKey())));
     try {
       present.getMap(mapName).addEntryListener(listener, false);
+      present.getPartitionService().addMigrationListener(migrations);
     } catch (HazelcastInstanceNotActiveException e) {
       // The next member registers its own.
     } catch (RuntimeException e) {
-      LOG.warn("workers' records: no news of joined ones from this Hazelcast member", e);
+      LOG.warn("workers' records: cannot add listeners to this Hazelcast member", e);
     }
   }
 
   /** Tells everybody that records may have been lost or joined. */
   void repaired() {
     isChangingCluster = false;
-    repairListeners.forEach(Runnable::run);
+    repairListeners.forEach(listener -> listener.accept(_ -> true));
+  }
+
+  /** Reports that the entries of one partition may have been lost. */
+  void partitionLost(int partition) {
+    repairListeners.forEach(listener -> listener.accept(name -> map.mayBeIn(partition, name)));
   }
 
   /** See {@link BatchedMap#connectionLost}. */
@@ -175,7 +185,12 @@ final class HazelcastRecordStore implements RecordStore {
   }
 
   @Override
-  public void onRepair(Runnable listener) {
+  public boolean isRebalancing() {
+    return migrations.areRunning();
+  }
+
+  @Override
+  public void onRepair(Consumer<Predicate<ProcessName>> listener) {
     repairListeners.add(listener);
   }
 

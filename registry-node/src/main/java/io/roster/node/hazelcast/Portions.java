@@ -10,7 +10,10 @@ final class Portions {
   private Portions() {}
 
   static byte[] join(List<byte[]> portions) {
-    int length = portions.stream().mapToInt(portion -> Integer.BYTES + portion.length).sum();
+    int length = 0;
+    for (byte[] portion : portions) {
+      length += Integer.BYTES + portion.length;
+    }
     var joined = ByteBuffer.allocate(length);
     for (byte[] portion : portions) {
       joined.putInt(portion.length).put(portion);

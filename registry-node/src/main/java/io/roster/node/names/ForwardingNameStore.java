@@ -3,6 +3,7 @@ package io.roster.node.names;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -152,7 +154,7 @@ public final class ForwardingNameStore implements NameStore {
   }
 
   @Override
-  public void onRepair(Runnable listener) {
+  public void onRepair(Consumer<Predicate<ProcessName>> listener) {
     local.onRepair(listener);
   }
 

@@ -82,7 +82,7 @@ final class NamesShell implements AutoCloseable {
     ports.transport().onLinks(new Links());
     ports.transport().peers().forEach(peer -> loop.offer(new Input.LinkUp(peer)));
     ports.membership().subscribe(this::memberEvent);
-    ports.store().onRepair(() -> loop.offer(new Input.StoreRepaired()));
+    ports.store().onRepair(affected -> loop.offer(new Input.StoreRepaired(affected)));
     loop.start();
     scanLater();
   }

@@ -50,6 +50,7 @@ import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -60,6 +61,8 @@ import java.util.stream.Collectors;
 final class FleetCluster implements AutoCloseable {
 
   private final Map<NodeName, Node> nodes = new ConcurrentHashMap<>();
+  volatile boolean isStoreRebalancing;
+
   private final InMemoryNameStore store = new InMemoryNameStore();
   final InMemoryRecordStore records = new InMemoryRecordStore();
   private final List<Runnable> repairs = new CopyOnWriteArrayList<>();
@@ -457,8 +460,8 @@ final class FleetCluster implements AutoCloseable {
     }
 
     @Override
-    public void onRepair(Runnable listener) {
-      repairs.add(listener);
+    public void onRepair(Consumer<Predicate<ProcessName>> listener) {
+      repairs.add(() -> listener.accept(_ -> true));
     }
 
     @Override
@@ -488,8 +491,13 @@ final class FleetCluster implements AutoCloseable {
     }
 
     @Override
-    public void onRepair(Runnable listener) {
-      repairs.add(listener);
+    public boolean isRebalancing() {
+      return isStoreRebalancing;
+    }
+
+    @Override
+    public void onRepair(Consumer<Predicate<ProcessName>> listener) {
+      repairs.add(() -> listener.accept(_ -> true));
     }
 
     @Override

@@ -106,6 +106,23 @@ final class FleetIT {
   }
 
   @Test
+  void while_the_store_rebalances_workers_move_only_for_a_drain() {
+    Node a = cluster.start("a");
+    List<ProcessName> names = tallies.startAll(a, 30);
+    cluster.isStoreRebalancing = true;
+
+    Node b = cluster.start("b");
+    await().during(Duration.ofSeconds(1)).atMost(PATIENCE).until(() -> a.fleet.moves().isEmpty());
+
+    cluster.isStoreRebalancing = false;
+    tallies.awaitPlaced(b, names);
+    assertThat(perNode(b, names)).hasSize(2);
+
+    cluster.isStoreRebalancing = true;
+    assertThat(a.fleet.drain()).succeedsWithin(PATIENCE.dividedBy(2));
+  }
+
+  @Test
   void a_worker_is_wanted_once() {
     Node a = cluster.start("a");
     ProcessName name = new ProcessName("one");

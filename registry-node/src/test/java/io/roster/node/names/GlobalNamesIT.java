@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayNameGeneration;
@@ -544,7 +545,7 @@ class GlobalNamesIT {
     public void scan(Consumer<List<StoredName.Held>> found) {}
 
     @Override
-    public void onRepair(Runnable listener) {}
+    public void onRepair(Consumer<Predicate<ProcessName>> listener) {}
 
     @Override
     public void close() {}

@@ -194,7 +194,7 @@ public final class ClusterSim {
         Duration.ZERO,
         () -> {
           if (names.containsKey(id)) {
-            names(id).input(new Input.StoreRepaired());
+            names(id).input(new Input.StoreRepaired(_ -> true));
           }
         });
   }

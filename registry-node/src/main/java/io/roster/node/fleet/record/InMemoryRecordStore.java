@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Stores records in the memory of one JVM: for a node that runs alone, for nodes that share a JVM,
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 public final class InMemoryRecordStore implements RecordStore {
 
   private final ConcurrentHashMap<ProcessName, WorkerRecord> records = new ConcurrentHashMap<>();
-  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<Predicate<ProcessName>>> listeners = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
   @Override
@@ -41,7 +42,7 @@ public final class InMemoryRecordStore implements RecordStore {
   }
 
   @Override
-  public void onRepair(Runnable listener) {
+  public void onRepair(Consumer<Predicate<ProcessName>> listener) {
     listeners.add(listener);
   }
 
@@ -65,12 +66,12 @@ public final class InMemoryRecordStore implements RecordStore {
   /** Joins the records of {@code other} into this store, as a healed cluster does. */
   public void merge(InMemoryRecordStore other) {
     other.records.forEach((name, record) -> records.merge(name, record, WorkerRecord::join));
-    listeners.forEach(Runnable::run);
+    listeners.forEach(listener -> listener.accept(_ -> true));
   }
 
   /** Loses a record, as a cluster does when all nodes with a copy fail at once. */
   public void lose(ProcessName name) {
     records.remove(name);
-    listeners.forEach(Runnable::run);
+    listeners.forEach(listener -> listener.accept(_ -> true));
   }
 }

@@ -46,8 +46,10 @@ public sealed interface RecordOperation {
     }
 
     private static Stored stored(WorkerRecord record) {
+      var branches = record.branches();
       return new Stored(
-          record.version(), record.branches().stream().filter(b -> !b.isKept()).toList());
+          record.version(),
+          branches.isEmpty() ? branches : branches.stream().filter(b -> !b.isKept()).toList());
     }
   }
 

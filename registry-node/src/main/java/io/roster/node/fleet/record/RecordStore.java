@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Stores the records of workers, replicated. Thread-safe.
@@ -37,11 +38,19 @@ public interface RecordStore extends AutoCloseable {
   }
 
   /**
-   * Registers a listener for events after which records may be lost or joined: a lost partition, a
-   * merge, a restart of the store on this node. Every running worker then confirms its record. The
-   * listener must not block.
+   * Whether the store is copying records between nodes. Moves would be slow meanwhile, so only a
+   * drain begins any.
    */
-  void onRepair(Runnable listener);
+  default boolean isRebalancing() {
+    return false;
+  }
+
+  /**
+   * Registers a listener for events after which records may be lost or joined: a lost partition, a
+   * merge, a restart of the store on this node. The listener gets a test for the affected names,
+   * and must not block.
+   */
+  void onRepair(Consumer<Predicate<ProcessName>> listener);
 
   /**
    * Registers a listener for records that were joined with those of another part of the cluster,

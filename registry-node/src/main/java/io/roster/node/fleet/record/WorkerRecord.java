@@ -170,10 +170,12 @@ public record WorkerRecord(
    */
   public WorkerRecord written(ByteString next, List<Epoch> merged, List<Epoch> kept) {
     List<Branch> rest =
-        branches.stream()
-            .filter(branch -> !merged.contains(branch.epoch))
-            .map(branch -> branch.kept(kept.contains(branch.epoch)))
-            .toList();
+        branches.isEmpty()
+            ? branches
+            : branches.stream()
+                .filter(branch -> !merged.contains(branch.epoch))
+                .map(branch -> branch.kept(kept.contains(branch.epoch)))
+                .toList();
     return new WorkerRecord(
         name,
         generation,

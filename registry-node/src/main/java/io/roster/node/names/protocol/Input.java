@@ -7,6 +7,7 @@ import io.roster.node.names.store.StoreAnswer;
 import io.roster.node.names.store.StoredName;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** What a {@link NameTable} hears of. Immutable. */
 public sealed interface Input {
@@ -94,7 +95,7 @@ public sealed interface Input {
   record Stored(long ticket, StoreAnswer answer) implements Input {}
 
   /** The arbiter may have lost records. */
-  record StoreRepaired() implements Input {}
+  record StoreRepaired(Predicate<ProcessName> affected) implements Input {}
 
   /**
    * Records that the arbiter keeps on this node.

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Keeps the arbiter in step with the truth: writes this node's claims back, gives up what ended,
@@ -46,8 +47,11 @@ final class Keeper {
     toAssert.put(name, over);
   }
 
-  void writeBackAll() {
-    holdings.own.claims().forEach(claim -> toAssert.putIfAbsent(claim.name(), Set.of()));
+  void writeBackAll(Predicate<ProcessName> chosen) {
+    holdings.own.claims().stream()
+        .map(Claim::name)
+        .filter(chosen)
+        .forEach(name -> toAssert.putIfAbsent(name, Set.of()));
   }
 
   void release(ProcessName name, RegistrationId id) {

@@ -10,6 +10,7 @@ import io.roster.node.names.protocol.NamesMessage.Registered;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /*
  * Three rules carry everything.
@@ -49,7 +50,12 @@ public final class NameTable {
   private long nowNanos;
   private long digestNanos;
   private long writeBackNanos;
-  private boolean repairing;
+
+  /**
+   * Which claims the store may have lost; they are written back together at {@link #repairNanos}.
+   */
+  private final List<Predicate<ProcessName>> repairs = new ArrayList<>();
+
   private long repairNanos;
 
   /**
@@ -112,7 +118,7 @@ public final class NameTable {
    * Whether nothing waits for an answer or for its time: ticks may then be as rare as the digests.
    */
   public boolean isAtRest() {
-    return !repairing
+    return repairs.isEmpty()
         && registrations.waiting() == 0
         && disputes.isAtRest()
         && keeper.backlog() == 0;
@@ -161,9 +167,9 @@ public final class NameTable {
       }
       case Input.MemberDown(NodeId node) -> memberDown(node);
       case Input.Stored(long ticket, var answer) -> tickets.answered(ticket, answer, nowNanos);
-      case Input.StoreRepaired() -> {
-        repairNanos = repairing ? repairNanos : nowNanos + REPAIR_NANOS;
-        repairing = true;
+      case Input.StoreRepaired(var affected) -> {
+        repairNanos = repairs.isEmpty() ? nowNanos + REPAIR_NANOS : repairNanos;
+        repairs.add(affected);
       }
       case Input.Scanned(var held) -> keeper.scanned(held);
       case Input.Tick() -> tick();
@@ -277,10 +283,13 @@ public final class NameTable {
       holdings.peers.reachable().forEach(peer -> holdings.outbox.send(peer, digest));
     }
     boolean due = nowNanos - writeBackNanos >= options.writeBackInterval().toNanos();
-    if (due || (repairing && nowNanos - repairNanos >= 0)) {
+    if (due) {
       writeBackNanos = nowNanos;
-      repairing = false;
-      keeper.writeBackAll();
+      keeper.writeBackAll(_ -> true);
+    }
+    if (!repairs.isEmpty() && nowNanos - repairNanos >= 0) {
+      repairs.forEach(keeper::writeBackAll);
+      repairs.clear();
     }
   }
 

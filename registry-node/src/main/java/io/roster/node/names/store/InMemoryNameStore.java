@@ -9,6 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * An arbiter in the memory of one JVM: for a node that runs alone, for nodes that share a JVM, and
@@ -21,7 +22,7 @@ public final class InMemoryNameStore implements NameStore {
 
   private final ConcurrentHashMap<ProcessName, StoredName> records = new ConcurrentHashMap<>();
   private final BlockingQueue<StoredName> freed = new ArrayBlockingQueue<>(FREED_MAX);
-  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<Predicate<ProcessName>>> listeners = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
   @Override
@@ -66,7 +67,7 @@ public final class InMemoryNameStore implements NameStore {
   }
 
   @Override
-  public void onRepair(Runnable listener) {
+  public void onRepair(Consumer<Predicate<ProcessName>> listener) {
     listeners.add(listener);
   }
 
@@ -83,12 +84,12 @@ public final class InMemoryNameStore implements NameStore {
   /** Joins the records of {@code other} into this store, as a healed cluster does. */
   public void merge(InMemoryNameStore other) {
     other.records.forEach((name, stored) -> records.merge(name, stored, StoredName::join));
-    listeners.forEach(Runnable::run);
+    listeners.forEach(listener -> listener.accept(_ -> true));
   }
 
   /** Forgets everything, as a cluster does that lost all copies of its records. */
   public void forget() {
     records.clear();
-    listeners.forEach(Runnable::run);
+    listeners.forEach(listener -> listener.accept(_ -> true));
   }
 }

@@ -1,7 +1,9 @@
 package io.roster.node.names.store;
 
+import io.roster.core.identity.ProcessName;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The arbiter of names: one record for each name, changed by {@link StoreOperation} alone, atomic
@@ -28,9 +30,10 @@ public interface NameStore extends AutoCloseable {
 
   /**
    * Tells {@code listener} whenever records may have been lost: after a merge, a lost partition or
-   * a fresh start of the store. Owners then write their claims back. It must not block.
+   * a fresh start of the store. Owners then write back the claims whose names pass the given test.
+   * It must not block.
    */
-  void onRepair(Runnable listener);
+  void onRepair(Consumer<Predicate<ProcessName>> listener);
 
   /** Stops taking operations; those that wait are answered {@link StoreAnswer.Unavailable}. */
   @Override

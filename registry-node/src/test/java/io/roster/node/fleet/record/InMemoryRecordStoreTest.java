@@ -28,7 +28,7 @@ class InMemoryRecordStoreTest {
     store.submit(write(opened, "a"), answers::add);
     other.submit(new RecordOperation.Close(NAME, epoch(1), false), answers::add);
     var repairs = new ArrayList<String>();
-    store.onRepair(() -> repairs.add("repaired"));
+    store.onRepair(_ -> repairs.add("repaired"));
 
     store.merge(other);
 

@@ -288,7 +288,7 @@ final class SimNames {
           }
         });
     apart.forEach(Runnable::run);
-    after(1_500, () -> nodes().forEach(node -> node.step(new Input.StoreRepaired())));
+    after(1_500, () -> nodes().forEach(node -> node.step(new Input.StoreRepaired(_ -> true))));
   }
 
   void runFor(long millis) {

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.record.wire;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
@@ -74,7 +75,10 @@ public final class RecordCodec {
   }
 
   private static Write encode(RecordOperation.Write write) {
-    return Write.newBuilder()
+    var builder = Write.newBuilder();
+    write.merged().forEach(epoch -> builder.addMerged(RecordWire.toProto(epoch)));
+    write.kept().forEach(epoch -> builder.addKept(RecordWire.toProto(epoch)));
+    return builder
         .setName(write.name().value())
         .setEpoch(RecordWire.toProto(write.epoch()))
         .setVersion(write.version())
@@ -83,8 +87,6 @@ public final class RecordCodec {
                 .setOffset(write.change().offset())
                 .setRemoved(write.change().removed())
                 .setInserted(write.change().inserted()))
-        .addAllMerged(write.merged().stream().map(RecordWire::toProto).toList())
-        .addAllKept(write.kept().stream().map(RecordWire::toProto).toList())
         .build();
   }
 
@@ -156,7 +158,7 @@ public final class RecordCodec {
           builder.setStored(
               Stored.newBuilder()
                   .setVersion(version)
-                  .addAllUnmerged(unmerged.stream().map(RecordWire::toProto).toList()));
+                  .addAllUnmerged(Lists.transform(unmerged, RecordWire::toProto)));
       case RecordAnswer.Superseded(var by, boolean isIncluded) ->
           builder.setSuperseded(
               Superseded.newBuilder().setBy(RecordWire.toProto(by)).setIncluded(isIncluded));

@@ -69,9 +69,8 @@ final class RecordWire {
     }
     record.state().ifPresent(builder::setState);
     record.writer().ifPresent(writer -> builder.setWriter(toProto(writer)));
-    return builder
-        .addAllBranches(record.branches().stream().map(RecordWire::toProto).toList())
-        .build();
+    record.branches().forEach(branch -> builder.addBranches(toProto(branch)));
+    return builder.build();
   }
 
   static WorkerRecord fromProto(io.roster.proto.records.WorkerRecord record) throws WireException {

@@ -1,0 +1,46 @@
+package io.roster.node.hazelcast;
+
+import com.hazelcast.partition.MigrationListener;
+import com.hazelcast.partition.MigrationState;
+import com.hazelcast.partition.ReplicaMigrationEvent;
+import io.roster.core.time.Ticker;
+import java.time.Duration;
+
+/** Tracks whether Hazelcast is copying partitions between any members. Thread-safe. */
+final class Migrations implements MigrationListener {
+
+  /** A master that fails does not report the end of its migrations. */
+  private static final long SILENCE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final Ticker ticker;
+  private volatile long untilNanos;
+
+  Migrations(Ticker ticker) {
+    this.ticker = ticker;
+    this.untilNanos = ticker.nowNanos();
+  }
+
+  boolean areRunning() {
+    return ticker.nowNanos() - untilNanos < 0;
+  }
+
+  @Override
+  public void migrationStarted(MigrationState state) {
+    untilNanos = ticker.nowNanos() + SILENCE_NANOS;
+  }
+
+  @Override
+  public void replicaMigrationCompleted(ReplicaMigrationEvent event) {
+    untilNanos = ticker.nowNanos() + SILENCE_NANOS;
+  }
+
+  @Override
+  public void replicaMigrationFailed(ReplicaMigrationEvent event) {
+    // No progress: migrations that keep failing must not hold workers back.
+  }
+
+  @Override
+  public void migrationFinished(MigrationState state) {
+    untilNanos = ticker.nowNanos();
+  }
+}
