@@ -18,6 +18,10 @@ import java.util.List;
 public record JvmLaunch(
     String name, String mainClass, List<String> arguments, List<String> jvmOptions, Place place) {
 
+  /** The option for a JVM to log as a node does. Without it, Logback prints every debug line. */
+  public static final String NODE_LOGGING =
+      "-Dlogback.configurationFile=io/roster/node/cli/logback.xml";
+
   /** Copies the lists. */
   public JvmLaunch {
     arguments = List.copyOf(arguments);

@@ -1,5 +1,6 @@
 package io.roster.testkit.journal;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
 import io.roster.node.RosterNode;
@@ -13,8 +14,9 @@ import java.util.function.Consumer;
 
 /**
  * Does what a drill asks a node for: {@code start ID COUNT} starts journals, {@code state ID} tells
- * how the node sees the cluster, {@code copies ID} whether every record has its copies, {@code kept
- * ID} which states could not be merged after a split. Confined to one thread.
+ * how the node sees the cluster, {@code placed ID} whether all journals run where they belong,
+ * {@code copies ID} whether every record has its copies, {@code kept ID} which states could not be
+ * merged after a split. Confined to one thread.
  */
 final class JournalAgent {
 
@@ -32,11 +34,12 @@ final class JournalAgent {
     switch (line.verb()) {
       case "start" -> tell.accept(start(line.number(0), line.number(1)));
       case "state" -> tell.accept(state(line.number(0)));
+      case "placed" -> tell.accept(AgentLine.of("placed", line.number(0), areAllPlaced()));
       case "kept" -> tell.accept(kept(line.number(0)));
       case "copies" -> tell.accept(AgentLine.of("copies", line.number(0), node.hasAllCopies()));
       default ->
           throw new IllegalArgumentException(
-              "expected start, state, kept or copies, got: " + line.verb());
+              "expected start, state, placed, kept or copies, got: " + line.verb());
     }
   }
 
@@ -55,6 +58,11 @@ final class JournalAgent {
           }
         });
     return AgentLine.of("started", words.toArray());
+  }
+
+  private boolean areAllPlaced() {
+    return node.fleet().workers().stream()
+        .allMatch(worker -> worker.pid().map(Pid::nodeName).equals(worker.belongsOn()));
   }
 
   /* Tells what every kept state holds, and then how many there are. */

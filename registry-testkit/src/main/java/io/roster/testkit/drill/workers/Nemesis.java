@@ -130,6 +130,7 @@ final class Nemesis {
       cluster.start(number);
       cluster.awaitReady(number);
       cluster.awaitWhole();
+      cluster.awaitShare(number);
     }
   }
 

@@ -33,7 +33,7 @@ final class WorkerCluster implements AutoCloseable {
   static final String NAME = "drill";
 
   private static final List<String> CLIENT_OPTIONS =
-      List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+      List.of(JvmLaunch.NODE_LOGGING, "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
   private static final Duration READY_WITHIN = Duration.ofMinutes(1);
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(20);
@@ -186,8 +186,26 @@ final class WorkerCluster implements AutoCloseable {
    * @throws IllegalStateException if that takes too long
    */
   void awaitWhole() throws InterruptedException {
+    await(this::whatIsWrong);
+  }
+
+  /** Waits until a node that has joined runs its share of the journals. */
+  void awaitShare(int number) throws InterruptedException {
+    await(
+        () ->
+            Boolean.parseBoolean(ask(number, "placed").word(1))
+                ? whatIsWrong()
+                : Optional.of("n%d does not have its share".formatted(number)));
+  }
+
+  @FunctionalInterface
+  private interface Check {
+    Optional<String> problem() throws InterruptedException;
+  }
+
+  private static void await(Check check) throws InterruptedException {
     long deadline = System.nanoTime() + WHOLE_WITHIN.toNanos();
-    var wrong = whatIsWrong();
+    var wrong = check.problem();
     while (wrong.isPresent()) {
       if (System.nanoTime() - deadline > 0) {
         throw new IllegalStateException(
@@ -195,7 +213,7 @@ final class WorkerCluster implements AutoCloseable {
                 .formatted(WHOLE_WITHIN.toSeconds(), wrong.get()));
       }
       Thread.sleep(POLL);
-      wrong = whatIsWrong();
+      wrong = check.problem();
     }
   }
 
