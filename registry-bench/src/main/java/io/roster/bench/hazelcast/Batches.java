@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes records in batches: each partition has one operation under way, and the next one takes
- * what has arrived meanwhile. Unlike {@code IMap.submitToKeys}, the operation completes only when
- * the backups have answered. Thread-safe.
+ * what has arrived meanwhile. Hazelcast answers this operation without waiting for its backups.
+ * Thread-safe.
  */
 final class Batches {
 

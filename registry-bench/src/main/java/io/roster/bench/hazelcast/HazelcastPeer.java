@@ -60,7 +60,7 @@ public final class HazelcastPeer implements Peer {
     var arguments = new ArrayList<>(List.of(ports.get(index), String.join(",", ports)));
     arguments.addAll(more);
     return JvmLaunch.of("member-" + index, RecordMember.class.getName(), arguments)
-        .withJvmOptions(List.of("-Xms1g", "-Xmx1g"));
+        .withJvmOptions(List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", JvmLaunch.NODE_LOGGING));
   }
 
   private static List<String> freePorts() throws IOException {

@@ -64,7 +64,8 @@ public final class BenchCluster implements AutoCloseable {
     var joined =
         others.start(
             JvmLaunch.of(name, BenchNode.class.getName(), arguments)
-                .withJvmOptions(List.of("-Xms1g", "-Xmx1g")));
+                .withJvmOptions(
+                    List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", JvmLaunch.NODE_LOGGING)));
     var _ = joined.awaitReady(PATIENCE);
     return joined;
   }

@@ -7,6 +7,7 @@ import io.roster.bench.Unit;
 import io.roster.bench.Work;
 import io.roster.bench.remote.BenchCluster;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.WorkerView;
 import io.roster.testkit.cluster.JvmNode;
@@ -22,6 +23,9 @@ final class FleetWorks {
 
   private static final int WORKERS = 20_000;
   private static final int WARM_UPS = 3;
+
+  /** Some of this many workers belong on a node that has joined. */
+  private static final int SAMPLE = 100;
 
   /** Long enough for what the start has left to be done. */
   private static final Duration SETTLING = Duration.ofSeconds(15);
@@ -107,9 +111,17 @@ final class FleetWorks {
     var _ = start(effort);
     var joined = Optional.of(new NodeName("bench-d"));
     var _ = cluster.join("bench-d");
+    long begun = System.nanoTime();
+    var fleet = cluster.node().fleet();
+    var names = names("worker-", effort);
+    Workers.awaitEach(
+        names,
+        name ->
+            nodeOf(name).equals(fleet.placeOf(name))
+                && names.stream().limit(SAMPLE).map(fleet::placeOf).anyMatch(joined::equals));
     return Workers.await(
         cluster.node(),
-        System.nanoTime(),
+        begun,
         workers ->
             workers.stream().anyMatch(worker -> worker.belongsOn().equals(joined))
                 && workers.stream().allMatch(FleetWorks::isWhereItBelongs));
@@ -123,6 +135,9 @@ final class FleetWorks {
     long begun = System.nanoTime();
     killed.kill();
     var gone = new NodeName(killed.name());
+    Workers.awaitEach(
+        names("worker-", effort),
+        name -> nodeOf(name).filter(node -> !node.equals(gone)).isPresent());
     return Workers.await(
         cluster.node(),
         begun,
@@ -130,6 +145,10 @@ final class FleetWorks {
             workers.stream()
                 .flatMap(worker -> worker.pid().stream())
                 .noneMatch(pid -> pid.node().name().equals(gone)));
+  }
+
+  private Optional<NodeName> nodeOf(ProcessName name) {
+    return cluster.node().names().whereis(name).map(Pid::nodeName);
   }
 
   private static boolean isWhereItBelongs(WorkerView worker) {

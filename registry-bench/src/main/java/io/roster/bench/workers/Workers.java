@@ -26,6 +26,7 @@ final class Workers {
     for (ProcessName name : names) {
       var _ = node.fleet().startAsync(name, StoredCounter.TYPE, "");
     }
+    awaitEach(names, name -> node.names().whereis(name).isPresent());
     var wanted = Set.copyOf(names);
     return await(
         node,
@@ -38,9 +39,16 @@ final class Workers {
   /** Stops all workers and waits until they have ended. */
   static void stop(RosterNode node, Collection<ProcessName> names) throws InterruptedException {
     names.forEach(name -> node.fleet().stop(name));
+    awaitEach(names, name -> node.names().whereis(name).isEmpty());
+  }
+
+  /** Waits for one name after the other, which takes less processor time than {@link #await}. */
+  static void awaitEach(Collection<ProcessName> names, Predicate<ProcessName> isDone)
+      throws InterruptedException {
+    long begun = System.nanoTime();
     for (ProcessName name : names) {
-      while (node.names().whereis(name).isPresent()) {
-        Thread.sleep(LOOK_MILLIS);
+      while (!isDone.test(name)) {
+        pause(begun, LOOK_MILLIS / 10);
       }
     }
   }
@@ -57,10 +65,14 @@ final class Workers {
       if (workers.stream().allMatch(worker -> worker.pid().isPresent()) && isRight.test(workers)) {
         return (System.nanoTime() - begun) / NANOS_PER_SECOND;
       }
-      if (System.nanoTime() - begun > 5 * Stage.PATIENCE.toNanos()) {
-        throw new IllegalStateException("expected all workers to run within five minutes");
-      }
-      Thread.sleep(LOOK_MILLIS);
+      pause(begun, LOOK_MILLIS);
     }
+  }
+
+  private static void pause(long begun, long millis) throws InterruptedException {
+    if (System.nanoTime() - begun > 5 * Stage.PATIENCE.toNanos()) {
+      throw new IllegalStateException("expected all workers to be done within five minutes");
+    }
+    Thread.sleep(millis);
   }
 }
