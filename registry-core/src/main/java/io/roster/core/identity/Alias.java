@@ -1,5 +1,7 @@
 package io.roster.core.identity;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A reply address that its maker can revoke; what is sent to it afterwards is dropped. Immutable.
  *
@@ -13,6 +15,17 @@ public record Alias(NodeId node, long id) implements Destination {
   @Override
   public NodeName nodeName() {
     return node.name();
+  }
+
+  /** See {@link NodeName#equals}. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Alias that && id == that.id && node.equals(that.node);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(node.incarnation()) + Long.hashCode(id);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.roster.core.identity;
 
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One start of a node. Immutable.
@@ -32,6 +33,19 @@ public record NodeId(NodeName name, long incarnation) implements Comparable<Node
   @Override
   public int compareTo(NodeId other) {
     return ORDER.compare(this, other);
+  }
+
+  /** See {@link NodeName#equals}. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NodeId that
+        && incarnation == that.incarnation
+        && name.equals(that.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * name.hashCode() + Long.hashCode(incarnation);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.roster.core.identity;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The name of a node, unique among the nodes of a cluster that run at one time.
  *
@@ -39,6 +41,20 @@ public record NodeName(String value) implements Comparable<NodeName> {
   @Override
   public int compareTo(NodeName other) {
     return value.compareTo(other.value);
+  }
+
+  /**
+   * Written out because each message needs it: the generated methods of all records share one call
+   * site, which the JIT compiler cannot inline.
+   */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NodeName that && value.equals(that.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value.hashCode();
   }
 
   @Override

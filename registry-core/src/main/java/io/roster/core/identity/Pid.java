@@ -1,6 +1,7 @@
 package io.roster.core.identity;
 
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A process of the cluster. Immutable; never used again for another process.
@@ -33,6 +34,12 @@ public record Pid(NodeId node, long serial) implements Destination, Comparable<P
   @Override
   public int hashCode() {
     return 31 * Long.hashCode(node.incarnation()) + Long.hashCode(serial);
+  }
+
+  /** See {@link NodeName#equals}. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Pid that && serial == that.serial && node.equals(that.node);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.roster.core.identity;
 
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A name that a process goes by, on its node or in the cluster. Immutable.
@@ -67,6 +68,17 @@ public record ProcessName(String value) implements Comparable<ProcessName> {
   @Override
   public int compareTo(ProcessName other) {
     return value.compareTo(other.value);
+  }
+
+  /** See {@link NodeName#equals}. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ProcessName that && value.equals(that.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value.hashCode();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.roster.core.identity;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A monitor or a timer, unique in the cluster. Immutable.
  *
@@ -13,6 +15,12 @@ public record Ref(NodeId node, long id) {
   @Override
   public int hashCode() {
     return 31 * Long.hashCode(node.incarnation()) + Long.hashCode(id);
+  }
+
+  /** See {@link NodeName#equals}. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Ref that && id == that.id && node.equals(that.node);
   }
 
   @Override

@@ -73,12 +73,14 @@ public sealed interface Signal {
 
     /** The same message with another monitor, or with none. */
     public Message withMonitor(@Nullable Ref other) {
-      return new Message(body, deadlineNanos, other, traceparent);
+      return other == null && monitor == null
+          ? this
+          : new Message(body, deadlineNanos, other, traceparent);
     }
 
     /** The same message as a part of a trace. */
     public Message withTrace(String parent) {
-      return new Message(body, deadlineNanos, monitor, parent);
+      return parent.equals(traceparent) ? this : new Message(body, deadlineNanos, monitor, parent);
     }
 
     /** Whether it is a part of a trace. */

@@ -69,7 +69,7 @@ public final class MessageTypes {
 
   /** The aliases of all types, in the order of their registration. */
   public Set<String> aliases() {
-    return byAlias.keySet();
+    return Collections.unmodifiableSet(byAlias.keySet());
   }
 
   /**
@@ -135,7 +135,10 @@ public final class MessageTypes {
   }
 
   Entry entryOf(Object message) throws CodecException {
-    var entry = byClass.get(keyOf(message));
+    var entry = byClass.get(message.getClass());
+    if (entry == null) {
+      entry = byClass.get(keyOf(message));
+    }
     if (entry == null) {
       throw new CodecException(
           Kind.UNKNOWN_TYPE,
@@ -299,12 +302,7 @@ public final class MessageTypes {
               classes.put(variant, entries.getFirst());
             }
           });
-      var types =
-          new MessageTypes(
-              Collections.unmodifiableMap(new LinkedHashMap<>(byAlias)),
-              Map.copyOf(classes),
-              dynamic,
-              limits);
+      var types = new MessageTypes(new LinkedHashMap<>(byAlias), classes, dynamic, limits);
       dynamic.complete(types);
       return types;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordCodec implements MessageBody {
 
   private final Class<?> type;
-  private List<Component> components = List.of();
+  private Component[] components = {};
   private Map<Integer, Integer> indexByNumber = Map.of();
   private @Nullable MethodHandle constructor;
 
@@ -27,7 +27,7 @@ final class RecordCodec implements MessageBody {
    * @param constructor from an array of all values to the record
    */
   void complete(List<Component> components, MethodHandle constructor) {
-    this.components = components;
+    this.components = components.toArray(Component[]::new);
     this.constructor = constructor;
     var byNumber = new HashMap<Integer, Integer>();
     for (int i = 0; i < components.size(); i++) {
@@ -59,14 +59,14 @@ final class RecordCodec implements MessageBody {
 
   @Override
   public Object readBody(WireReader in) throws CodecException, IOException {
-    var values = new @Nullable Object[components.size()];
+    var values = new @Nullable Object[components.length];
     for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
-      Integer index = indexByNumber.get(WireFormat.getTagFieldNumber(tag));
-      if (index == null) {
+      int index = indexOf(WireFormat.getTagFieldNumber(tag));
+      if (index < 0) {
         in.in().skipField(tag);
         continue;
       }
-      var component = components.get(index);
+      var component = components[index];
       try {
         values[index] = component.shape().read(in, WireFormat.getTagWireType(tag), values[index]);
       } catch (CodecException e) {
@@ -75,12 +75,19 @@ final class RecordCodec implements MessageBody {
     }
     for (int i = 0; i < values.length; i++) {
       try {
-        values[i] = components.get(i).shape().finish(values[i]);
+        values[i] = components[i].shape().finish(values[i]);
       } catch (CodecException e) {
-        throw located(components.get(i), e);
+        throw located(components[i], e);
       }
     }
     return construct(values);
+  }
+
+  /** -1 for an unknown field. Most records number their components in order. */
+  private int indexOf(int number) {
+    return number <= components.length && components[number - 1].number() == number
+        ? number - 1
+        : indexByNumber.getOrDefault(number, -1);
   }
 
   private Object construct(@Nullable Object[] values) throws CodecException {

@@ -3,6 +3,7 @@ package io.roster.net.codec;
 import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,9 @@ final class SealedCodec implements MessageBody {
   }
 
   void complete(Map<Class<?>, Variant> byClass, Map<String, Variant> byName) {
-    this.byClass = byClass;
-    this.byName = byName;
+    // Lookups in the immutable maps of the JDK are slower.
+    this.byClass = new HashMap<>(byClass);
+    this.byName = new HashMap<>(byName);
   }
 
   /** The classes of the variants. */
