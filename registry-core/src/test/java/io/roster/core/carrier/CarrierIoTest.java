@@ -70,7 +70,10 @@ class CarrierIoTest {
   }
 
   @Test
-  void io_is_done_while_more_threads_compute_than_there_can_be_carriers() {
+  void io_is_done_while_more_threads_compute_than_there_can_be_carriers()
+      throws InterruptedException {
+    // Not a probe: a thread could park in its lock.
+    var computing = new CountDownLatch(CarrierRule.of(1).most());
     var carriers = new Carriers(1);
     carriers.startWatch();
     carriers.begin(wire);
@@ -79,13 +82,13 @@ class CarrierIoTest {
       start(
           carriers,
           () -> {
-            ran.put("computes");
+            computing.countDown();
             while (!over.get()) {
               Thread.onSpinWait();
             }
           });
     }
-    var _ = ran.next(CarrierRule.of(1).most());
+    computing.await();
 
     wire.arrives(() -> ran.put("came"));
 
@@ -93,7 +96,9 @@ class CarrierIoTest {
   }
 
   @Test
-  void a_thread_that_the_last_io_of_an_ending_carrier_wakes_runs_on_another() {
+  void a_thread_that_the_last_io_of_an_ending_carrier_wakes_runs_on_another()
+      throws InterruptedException {
+    var computing = new CountDownLatch(2);
     var carriers = new Carriers(2);
     var ran = new Probe<String>();
     var second = new AtomicBoolean();
@@ -101,13 +106,13 @@ class CarrierIoTest {
       start(
           carriers,
           () -> {
-            ran.put("computes");
+            computing.countDown();
             while (!until.get()) {
               Thread.onSpinWait();
             }
           });
     }
-    var _ = ran.next(2);
+    computing.await();
     carriers.begin(wire);
     carriers.resize(1);
     wire.arrives(

@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -140,10 +141,14 @@ class DeafNodeIT {
     void sayToClient() throws IOException {
       var payload = ClientWire.encode(new Response(999, new Said.Delivered()));
       var frame = LinkWire.encode(new LinkMessage.Data(Feature.CLIENT.number(), payload));
-      var out = new DataOutputStream(client.element().getOutputStream());
-      out.writeInt(frame.size());
-      out.write(frame.toByteArray());
-      out.flush();
+      try {
+        var out = new DataOutputStream(client.element().getOutputStream());
+        out.writeInt(frame.size());
+        out.write(frame.toByteArray());
+        out.flush();
+      } catch (SocketException e) {
+        // The client has closed the connection in the meantime.
+      }
     }
 
     @Override

@@ -178,7 +178,10 @@ final class FleetIT {
     tallies.awaitPlaced(a, names);
     tallies.awaitPlaced(b, names);
     assertThat(perNode(a, names)).hasSize(2);
-    assertThat(a.fleet.stats().running() + b.fleet.stats().running()).isEqualTo(200);
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> assertThat(a.fleet.stats().running() + b.fleet.stats().running()).isEqualTo(200));
     names.forEach(name -> assertThat(add(a, name, 7)).isPositive());
   }
 

@@ -92,7 +92,8 @@ final class LostStateIT {
     Node last = cluster.nodes().stream().filter(node -> node != first).findFirst().orElseThrow();
     await()
         .atMost(PATIENCE)
-        .until(() -> last.names.whereis(name).isPresent() && home(name) == last);
+        .until(
+            () -> last.names.whereis(name).filter(pid -> pid.node().equals(last.id)).isPresent());
     awaitRefusal(last, name);
   }
 

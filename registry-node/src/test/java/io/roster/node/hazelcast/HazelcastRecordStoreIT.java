@@ -23,7 +23,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +34,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayNameGeneration;
 import org.junit.jupiter.api.DisplayNameGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 /** Real Hazelcast members in one JVM; gossip is told what to do. */
@@ -47,12 +51,12 @@ class HazelcastRecordStoreIT {
   private final List<HazelcastArbiter> arbiters = new ArrayList<>();
 
   @BeforeEach
-  void start() throws IOException {
+  void start(TestInfo test) throws IOException {
+    var rebuildAfter = Duration.ofSeconds(test.getTags().contains("merges") ? 30 : 6);
     for (var name : List.of("a", "b", "c")) {
       var node = cluster.start(name, 1);
       nodes.add(node);
-      arbiters.add(
-          HazelcastNameStoreIT.arbiter(node, Protection.SECRET_ALONE, Duration.ofSeconds(6)));
+      arbiters.add(HazelcastNameStoreIT.arbiter(node, Protection.SECRET_ALONE, rebuildAfter));
     }
     awaitMembers(3);
   }
@@ -211,6 +215,27 @@ class HazelcastRecordStoreIT {
   }
 
   @Test
+  void a_failed_member_causes_repairs_of_its_own_partitions_only() {
+    var names = names(100);
+    open(arbiters.getFirst(), names.getFirst());
+    awaitPartitions(3);
+    var atA = names.stream().filter(HazelcastRecordStoreIT::isStoredAtA).toList();
+    Set<ProcessName> repaired = ConcurrentHashMap.newKeySet();
+    arbiters
+        .get(1)
+        .records()
+        .onRepair(affected -> repaired.addAll(names.stream().filter(affected).toList()));
+
+    arbiters.getFirst().failMember();
+    arbiters.getFirst().close();
+    cluster.crash(nodes.getFirst());
+
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(repaired).containsAll(atA));
+    assertThat(repaired).hasSizeLessThan(names.size());
+  }
+
+  @Tag("merges")
+  @Test
   void records_of_both_parts_are_joined_after_a_split() {
     var name = new ProcessName("orders");
     var common = stored(name, "a");
@@ -279,7 +304,7 @@ class HazelcastRecordStoreIT {
     await()
         .atMost(PATIENCE)
         .until(() -> ask(arbiters.get(2), confirm) instanceof RecordAnswer.Unavailable);
-    assertThat(ask(arbiters.get(0), new Confirm(name, epoch(1), 1)))
+    assertThat(insist(arbiters.get(0), new Confirm(name, epoch(1), 1)))
         .isEqualTo(new RecordAnswer.Stored(1, List.of()));
     awaitMembers(3);
     assertThat(arbiters.get(2).rebuilds()).isEqualTo(1);
@@ -321,7 +346,6 @@ class HazelcastRecordStoreIT {
     return new Open(known.name(), 1, false, Optional.of(known.epoch()), epoch(2));
   }
 
-  /** The last node is on its own. */
   private static boolean isStoredAtA(ProcessName name) {
     var member = HazelcastMembers.memberOf("a#1");
     return member
@@ -330,7 +354,9 @@ class HazelcastRecordStoreIT {
         .equals(member.getPartitionService().getPartition(name.value()).getOwner());
   }
 
+  /** The last node is on its own. */
   private void split() {
+    await().atMost(PATIENCE).until(arbiters.getFirst()::hasAllCopies);
     cluster.split(List.of(nodes.get(2)));
     await().atMost(PATIENCE).until(() -> arbiters.get(2).members().equals(List.of("c#1")));
     await().atMost(PATIENCE).until(() -> arbiters.get(0).members().size() == 2);

@@ -1,14 +1,15 @@
 package io.roster.node.names.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Claims;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -202,15 +203,11 @@ public interface NameStoreContract {
 
     var found = new java.util.concurrent.ConcurrentHashMap<ProcessName, Claim>();
     for (var each : List.of(store(), other())) {
-      var done = new CompletableFuture<Optional<Claim>>();
-      each.scan(
-          held -> {
-            held.forEach(one -> found.put(one.name(), one.claim()));
-            done.complete(Optional.empty());
-          });
-      done.orTimeout(30, TimeUnit.SECONDS).join();
+      each.scan(held -> held.forEach(one -> found.put(one.name(), one.claim())));
     }
 
-    assertThat(found).containsEntry(claim.name(), claim);
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(() -> assertThat(found).containsEntry(claim.name(), claim));
   }
 }
