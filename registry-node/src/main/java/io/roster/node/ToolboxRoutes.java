@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.nodes.PingResult;
+import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.RpcResult;
 import io.roster.node.admin.AdminRoutes;
@@ -28,6 +29,8 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
 
   record FunctionRow(String function, String argument, String result) {}
 
+  record ProcessTypeRow(String type, String argument) {}
+
   record GroupRow(String scope, String group, int members, int local) {}
 
   record MemberRow(String node, String pid) {}
@@ -43,6 +46,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     routes.post("/nodes/{node}/ping", this::ping);
     routes.post("/nodes/{node}/disconnect", this::disconnect);
     routes.get("/functions", _ -> tools.rpc().functions().stream().map(this::row).toList());
+    routes.get("/process-types", _ -> tools.rpc().processTypes().stream().map(this::row).toList());
     routes.post("/nodes/{node}/functions/{name}", request -> call(function(request), request));
     routes.get("/groups", _ -> tools.groups().scopes().stream().flatMap(this::groups).toList());
     routes.get("/groups/{scope}/{group}", this::members);
@@ -63,6 +67,10 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
   private FunctionRow row(RemoteFunction<?, ?> function) {
     return new FunctionRow(
         function.name(), function.argument().getSimpleName(), function.result().getSimpleName());
+  }
+
+  private ProcessTypeRow row(ProcessType<?> type) {
+    return new ProcessTypeRow(type.name(), type.argument().getSimpleName());
   }
 
   private LockRow row(Locks.Info lock) {

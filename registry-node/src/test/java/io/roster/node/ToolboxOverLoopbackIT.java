@@ -71,6 +71,7 @@ class ToolboxOverLoopbackIT extends ToolboxContract {
           assertThat(roster(0, "nodes", "ping", "there")).startsWith("there answered in");
           assertThat(roster(1, "nodes", "disconnect", "nowhere")).contains("no link to nowhere");
           assertThat(roster(0, "rpc")).containsPattern("run +String +String");
+          assertThat(roster(0, "rpc", "types")).containsPattern("puppet +[A-Z]");
           assertThat(roster(0, "rpc", "call", "there", "run", "\"hi\""))
               .contains("\"hi on there\"");
           assertThat(roster(1, "rpc", "call", "there", "run", "throw")).contains("disk full");

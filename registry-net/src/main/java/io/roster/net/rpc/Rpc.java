@@ -81,6 +81,13 @@ public final class Rpc {
         .toList();
   }
 
+  /** The process types that this node has registered, sorted by name. */
+  public List<ProcessType<?>> processTypes() {
+    return exports.processes.entrySet().stream()
+        .<ProcessType<?>>map(one -> new ProcessType<>(one.getKey(), one.getValue().argument()))
+        .toList();
+  }
+
   /** Runs {@code function} in a new process on {@code node} and waits for the result. */
   public <A, R> RpcResult<R> call(
       NodeName node, RemoteFunction<A, R> function, A argument, Duration timeout) {

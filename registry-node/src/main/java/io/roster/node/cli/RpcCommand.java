@@ -21,6 +21,14 @@ public final class RpcCommand implements RosterCommand {
 
   @Command(
       mixinStandardHelpOptions = true,
+      name = "types",
+      description = "Shows the process types that other nodes can start on this one.")
+  int types(@Mixin Listing admin) {
+    return admin.print("/process-types", "type", "argument");
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
       name = "call",
       description = "Runs a function on a node and prints its result as JSON.")
   int run(
