@@ -88,7 +88,7 @@ final class Answering {
   private CompletionStage<Said> send(Question question, Destination to) {
     SendResult result;
     try {
-      // The client would not hear of it if only the owner's node refused the type.
+      // The client would get no error if only the owner's node refused the type.
       types.require(question.deliver().type());
       var message = new Signal.Message(body(question, to, Optional.empty()));
       result =

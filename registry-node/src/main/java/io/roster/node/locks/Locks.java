@@ -40,7 +40,7 @@ public final class Locks {
   private static final String OWNER = "owner";
   private static final int OWNER_CHARS_MAX = 200;
 
-  /** This node hears of its own release first. Without a pause it would always win. */
+  /** This node sees its own release first. Without a pause it would always win. */
   private static final Duration HEAD_START = Duration.ofMillis(2);
 
   /** The least pause between two attempts while this node has not heard of the holder. */

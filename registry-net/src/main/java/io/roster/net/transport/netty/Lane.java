@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /*
- * Writing: any thread puts a frame into the buffer and, if nobody has yet, asks the channel's thread
+ * Writing: any thread puts a frame into the buffer and, if it was empty, asks the channel's thread
  * to drain it. The drain writes whatever has gathered and flushes once, so a busy
  * lane costs one system call for many frames and an idle one sends at once. It stops while the
  * socket is full and goes on when it is not.
