@@ -6,7 +6,6 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
-import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.WorkerStart;
@@ -131,7 +130,9 @@ public final class Lobby implements GenServer<Fleet, Lobby.Message> {
         fleet.workers().stream().filter(w -> w.workerType().equals(ChatTypes.WORKER)).toList();
     var roomsByNode = new TreeMap<String, Long>();
     membership.members().stream()
-        .filter(Member::isUp)
+
+        // A node gets no rooms before its store is ready.
+        .filter(member -> member.isUp() && member.metadata().arbiterReady())
         .forEach(member -> roomsByNode.put(member.id().name().value(), 0L));
     workers.stream()
         .flatMap(worker -> worker.pid().stream())
