@@ -444,6 +444,10 @@ public final class HazelcastArbiter implements AutoCloseable {
     var inside = new HazelcastInside(present);
     var hazelcast = inside.members();
     var views = Views.compare(self, membership.members(), hazelcast);
+    boolean isOutnumbered = !ViewGuard.isMostOf(membership.members(), hazelcast);
+    if (isOutnumbered != membership.self().metadata().arbiterOutnumbered()) {
+      membership.updateMetadata(metadata -> metadata.withArbiterOutnumbered(isOutnumbered));
+    }
     if (cannotReach(views)) {
       // If it joined, writes would stall until Hazelcast has excluded a member again.
       repair = repair.ended(ticker.nowNanos());
@@ -481,7 +485,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   private NodeMetadata announced(NodeMetadata metadata, boolean ready) {
-    return metadata.withArbiter(address).withArbiterReady(ready);
+    return metadata.withArbiter(address).withArbiterReady(ready).withArbiterOutnumbered(false);
   }
 
   /* Hazelcast wants to know its port beforehand, for others read it in the gossip. */

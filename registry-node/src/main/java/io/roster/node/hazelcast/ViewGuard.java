@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,17 +83,21 @@ final class ViewGuard implements Supplier<@Nullable String> {
   }
 
   /**
-   * As {@link #isMostOf}, and of two halves the one with the first node. That is enough for names:
-   * their owners restore what this half lacks.
+   * As {@link #isMostOf}; if no part has most nodes, the one with the first node. That is enough
+   * for names: their owners restore what this part lacks.
    */
   static boolean decidesNames(List<Member> members, Collection<String> seen) {
     int lead = lead(members, seen);
-    return lead > 0
-        || (lead == 0
-            && members.stream()
-                .filter(member -> member.isUp() && member.metadata().arbiterReady())
-                .limit(1)
-                .anyMatch(first -> seen.contains(first.id().toString())));
+    var storing =
+        members.stream()
+            .filter(member -> member.isUp() && member.metadata().arbiterReady())
+            .toList();
+    Predicate<Member> isHere = member -> seen.contains(member.id().toString());
+    boolean isNoMajority =
+        lead == 0
+            || storing.stream()
+                .allMatch(isHere.or(member -> member.metadata().arbiterOutnumbered()));
+    return lead > 0 || (isNoMajority && storing.stream().limit(1).anyMatch(isHere));
   }
 
   private static int lead(List<Member> members, Collection<String> seen) {

@@ -126,6 +126,28 @@ class GossipDrivenTest {
     }
 
     @Test
+    void without_a_larger_part_names_are_decided_by_the_part_with_the_first_node() {
+      var apart =
+          members.stream()
+              .map(
+                  m ->
+                      new Member(
+                          m.id(),
+                          m.gossipAddress(),
+                          m.state(),
+                          m.version(),
+                          m.metadata().withArbiterOutnumbered(true)))
+              .toList();
+
+      assertThat(ViewGuard.decidesNames(apart, List.of("a#1"))).isTrue();
+      assertThat(ViewGuard.decidesNames(apart, List.of("b#1"))).isFalse();
+      assertThat(
+              ViewGuard.decidesNames(
+                  List.of(apart.get(0), apart.get(1), members.get(2)), List.of("a#1")))
+          .isFalse();
+    }
+
+    @Test
     void no_member_that_has_ended() {
       try (var cluster = new InMemoryCluster()) {
         var guard =

@@ -56,7 +56,8 @@ public final class PartitionDrillCommand implements RosterCommand {
   @Option(
       names = "--cut",
       paramLabel = "A-B",
-      description = "Cut only the connection between two nodes, such as a-b or 1-2.")
+      description =
+          "Cut only the connection between two nodes, such as a-b or 1-2; several as a-b,c-d.")
   private @Nullable String cut;
 
   @Option(
@@ -158,9 +159,7 @@ public final class PartitionDrillCommand implements RosterCommand {
       out.printf(
           Locale.ROOT,
           "%s, replicas agreed %s after its end%n",
-          cut == null
-              ? "cut noticed by all after " + millis(verdict.detectMs())
-              : "one connection was cut",
+          cut == null ? "cut noticed by all after " + millis(verdict.detectMs()) : "cut " + cut,
           millis(verdict.healMs()));
     }
     folder.close(verdict.isPass(), spec);

@@ -1,9 +1,11 @@
 package io.roster.testkit.drill;
 
+import com.google.common.collect.Lists;
 import io.roster.testkit.network.NetnsNetwork;
 import io.roster.testkit.network.NetnsNetwork.Direction;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,11 +30,31 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
   }
 
   /**
-   * Reads one connection, such as {@code a-b}, {@code 1-2} or {@code n1-n2}. All nodes stay on one
+   * Reads connections, such as {@code a-b}, {@code n1-n2} or {@code 1-2,3-4}. All nodes stay on one
    * side.
    */
   public static Split parseCut(String text, int nodes) {
     var all = IntStream.rangeClosed(1, nodes).boxed().toList();
+    var dropped =
+        Arrays.stream(text.split(",", -1))
+            .flatMap(one -> parseConnection(one, all).stream())
+            .toList();
+    var reached = new HashSet<>(List.of(1));
+    for (int hop = 1; hop < nodes; hop++) {
+      for (int from : List.copyOf(reached)) {
+        all.stream().filter(to -> !dropped.contains(new Direction(from, to))).forEach(reached::add);
+      }
+    }
+    if (reached.size() < nodes) {
+      throw new IllegalArgumentException(
+          "expected connections whose loss leaves a path between all nodes, got: " + text);
+    }
+    return new Split(List.of(all), dropped);
+  }
+
+  /** Both directions, the one from the first node first. */
+  private static List<Direction> parseConnection(String text, List<Integer> all) {
+    int nodes = all.size();
     var ends = Arrays.stream(text.split("-", -1)).map(Split::parseNode).toList();
     if (nodes < 3
         || ends.size() != 2
@@ -42,9 +64,8 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
           "expected two of at least three nodes, such as a-b or 1-2, got: %s of %d nodes"
               .formatted(text, nodes));
     }
-    return new Split(
-        List.of(all),
-        List.of(new Direction(ends.get(0), ends.get(1)), new Direction(ends.get(1), ends.get(0))));
+    return List.of(
+        new Direction(ends.get(0), ends.get(1)), new Direction(ends.get(1), ends.get(0)));
   }
 
   private static int parseNode(String name) {
@@ -62,7 +83,7 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
     return new Split(
         sides,
         sides.size() == 1
-            ? dropped.subList(0, 1)
+            ? Lists.partition(dropped, 2).stream().map(List::getFirst).toList()
             : dropped.stream().filter(way -> sideOf(way.from()) < sideOf(way.to())).toList());
   }
 

@@ -76,6 +76,7 @@ final class Values {
     var builder =
         Metadata.newBuilder()
             .setArbiterReady(metadata.arbiterReady())
+            .setArbiterOutnumbered(metadata.arbiterOutnumbered())
             .setLeaving(metadata.leaving())
             .setWeight(metadata.weight())
             .addAllRoles(metadata.roles())
@@ -106,7 +107,8 @@ final class Values {
         metadata.getWeight(),
         Collections.unmodifiableSortedSet(new TreeSet<>(metadata.getRolesList())),
         protocols(metadata),
-        load(metadata.getLoad()));
+        load(metadata.getLoad()),
+        metadata.getArbiterOutnumbered());
   }
 
   private static int load(int load) throws MalformedGossip {

@@ -244,6 +244,7 @@ class GossipCodecTest {
             .withLink(IPV6)
             .withArbiter(InetSocketAddress.createUnresolved("db.example.org", 5_701))
             .withArbiterReady(true)
+            .withArbiterOutnumbered(true)
             .asLeaving()
             .withWeight(Integer.MAX_VALUE)
             .withRoles(new TreeSet<>(Set.of("workers", "ä-ö")))
