@@ -1,6 +1,7 @@
 package io.roster.testkit.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.testkit.agent.AgentLine;
 import java.util.List;
@@ -16,6 +17,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TrafficCheckerTest {
 
   private final TrafficChecker checker = new TrafficChecker(Split.parseCut("a-b", 3));
+
+  @Test
+  void several_connections_can_be_cut_if_a_path_remains() {
+    assertThat(Split.parseCut("a-b,d-c", 4).oneWay()).hasToString("n1 → n2, n4 → n3");
+    assertThatThrownBy(() -> Split.parseCut("a-b,a-c", 3))
+        .hasMessageContaining("a path between all nodes");
+  }
 
   @BeforeEach
   void a_history_that_passes() {

@@ -122,8 +122,18 @@ final class WorkerCluster implements AutoCloseable {
     var launch =
         JvmLaunch.of("n" + number, "io.roster.node.cli.Main", arguments)
             .withJvmOptions(JVM_OPTIONS)
+            .withJvmOptions(classCache())
             .withPlace(place(number));
     running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
+  }
+
+  /**
+   * The launcher provides one. It halves the processor time that a start takes from the other
+   * nodes.
+   */
+  private static List<String> classCache() {
+    String file = System.getProperty("roster.drill.aot");
+    return file == null ? List.of() : List.of("-XX:AOTCache=" + file, "-Xlog:aot=off,cds=off");
   }
 
   private void on(AgentLine line) {
