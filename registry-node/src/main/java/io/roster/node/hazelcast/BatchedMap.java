@@ -18,6 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -229,10 +230,10 @@ final class BatchedMap<V, O, A> {
 
   /**
    * Answers operations that may wait for a backup which is none any more, or for a message that was
-   * lost. To be called for a while when a member or a connection has failed: Hazelcast itself gives
-   * up only after seconds.
+   * lost. To be called for a while when a member or a connection has failed, or a partition has
+   * migrated: Hazelcast itself gives up only after seconds.
    */
-  void giveUp() {
+  void giveUp(IntPredicate partitions) {
     var present = hazelcast;
     if (present == null) {
       return;
@@ -241,7 +242,7 @@ final class BatchedMap<V, O, A> {
     lanes.forEach(
         (partition, lane) -> {
           var flight = lane.flight;
-          if (flight == null) {
+          if (flight == null || !partitions.test(partition)) {
             return;
           }
           boolean mayBeLost =

@@ -18,6 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells a Hazelcast member what gossip knows of failed nodes, and so shortens its waits. Confined
- * to the arbiter's thread, except for {@link #later}, {@link #connectionLost} and {@link #merging}.
+ * to the arbiter's thread, except for {@link #later}, {@link #migrated}, {@link #connectionLost}
+ * and {@link #merging}.
  */
 final class Failover {
 
@@ -43,6 +45,9 @@ final class Failover {
 
   /** By so much nodes differ in when they take another for dead. */
   private static final long TAKE_OVER_MILLIS = 300;
+
+  /** When to check a partition after its migration. */
+  private static final List<Long> MIGRATED_MILLIS = List.of(300L, 600L);
 
   private static final long BACK_MILLIS = 200;
 
@@ -168,7 +173,7 @@ final class Failover {
           repeat(
               () -> {
                 withMember(HazelcastInside::resumeMigration);
-                giveUp();
+                giveUp(_ -> true);
               });
         });
   }
@@ -202,16 +207,24 @@ final class Failover {
     }
   }
 
-  private void giveUp() {
-    names.giveUp();
-    records.giveUp();
+  private void giveUp(IntPredicate partitions) {
+    names.giveUp(partitions);
+    records.giveUp(partitions);
+  }
+
+  /**
+   * A backup that arrives before or after its member holds the partition is dropped without an
+   * answer.
+   */
+  void migrated(int partition) {
+    MIGRATED_MILLIS.forEach(millis -> later(millis, () -> giveUp(one -> one == partition)));
   }
 
   /** A connection between members has ended, with the messages on it. */
   void connectionLost() {
     names.connectionLost();
     records.connectionLost();
-    repeat(this::giveUp);
+    repeat(() -> giveUp(_ -> true));
   }
 
   /**

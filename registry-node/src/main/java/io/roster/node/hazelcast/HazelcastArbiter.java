@@ -120,6 +120,7 @@ public final class HazelcastArbiter implements AutoCloseable {
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("arbiter@" + self.name()).factory());
     this.failover = new Failover(membership, ticker, thread, () -> instance, names, records);
+    records.onMigrated(failover::migrated);
   }
 
   /**
@@ -452,6 +453,7 @@ public final class HazelcastArbiter implements AutoCloseable {
       // If it joined, writes would stall until Hazelcast has excluded a member again.
       repair = repair.ended(ticker.nowNanos());
     } else if (!views.missing().isEmpty() && search != null) {
+      inside.connect(readyAddresses());
       search.begin();
     }
     var step = repair.compare(views, ticker.nowNanos());

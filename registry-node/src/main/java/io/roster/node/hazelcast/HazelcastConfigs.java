@@ -46,7 +46,7 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.partial.member.disconnection.resolution.heartbeat.count", "3"),
           Map.entry("hazelcast.merge.first.run.delay.seconds", String.valueOf(Integer.MAX_VALUE)),
           Map.entry("hazelcast.merge.next.run.delay.seconds", "1"),
-          Map.entry("hazelcast.socket.connect.timeout.seconds", "1"),
+
           // What is sent on a connection that breaks, Hazelcast awaits for so long.
           Map.entry("hazelcast.operation.call.timeout.millis", "2000"),
           // A busy cluster takes this long. Of members that fail, gossip tells sooner.
@@ -123,6 +123,9 @@ final class HazelcastConfigs {
     var host = address.getAddress().getHostAddress();
     var endpoint =
         new ServerSocketEndpointConfig().setPort(address.getPort()).setPortAutoIncrement(false);
+    // The property for this does not apply to endpoints. Without a limit, an attempt that began
+    // during a split waits for TCP's next retransmission, and delays the merge by seconds.
+    endpoint.setSocketConnectTimeoutSeconds(1);
     endpoint.getInterfaces().setEnabled(true).addInterface(host);
     endpoint.setPublicAddress(host + ":" + address.getPort());
     network.setMemberEndpointConfig(endpoint);

@@ -3,6 +3,7 @@ package io.roster.node.hazelcast;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.MembersViewMetadata;
@@ -188,6 +189,15 @@ final class HazelcastInside {
       cluster.getClusterJoinManager().sendJoinRequest(new Address(other));
     }
     return true;
+  }
+
+  /**
+   * Opens the connections that are missing. A search for other clusters tries only once in five
+   * seconds.
+   */
+  void connect(Collection<InetSocketAddress> others) {
+    var connections = node().getServer().getConnectionManager(EndpointQualifier.MEMBER);
+    others.forEach(other -> connections.getOrConnect(new Address(other), true));
   }
 
   /** Whether anything has come from {@code node} for less than {@code silence}. */

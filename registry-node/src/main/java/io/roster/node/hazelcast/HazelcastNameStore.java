@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +76,8 @@ final class HazelcastNameStore implements NameStore {
   }
 
   /** See {@link BatchedMap#giveUp}. */
-  void giveUp() {
-    map.giveUp();
+  void giveUp(IntPredicate partitions) {
+    map.giveUp(partitions);
   }
 
   /** Answers operations that have waited for too long. To be called at intervals. */

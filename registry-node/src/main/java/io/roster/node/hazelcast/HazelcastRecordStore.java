@@ -19,6 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,14 +99,19 @@ final class HazelcastRecordStore implements RecordStore {
     repairListeners.forEach(listener -> listener.accept(name -> map.mayBeIn(partition, name)));
   }
 
+  /** Sets the listener for partitions that have a new replica. */
+  void onMigrated(IntConsumer listener) {
+    migrations.onCompleted(listener);
+  }
+
   /** See {@link BatchedMap#connectionLost}. */
   void connectionLost() {
     map.connectionLost();
   }
 
   /** See {@link BatchedMap#giveUp}. */
-  void giveUp() {
-    map.giveUp();
+  void giveUp(IntPredicate partitions) {
+    map.giveUp(partitions);
   }
 
   /** Answers operations that have waited for too long, and goes on storing saved records. */

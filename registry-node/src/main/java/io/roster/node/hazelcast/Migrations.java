@@ -5,6 +5,7 @@ import com.hazelcast.partition.MigrationState;
 import com.hazelcast.partition.ReplicaMigrationEvent;
 import io.roster.core.time.Ticker;
 import java.time.Duration;
+import java.util.function.IntConsumer;
 
 /** Tracks whether Hazelcast is copying partitions between any members. Thread-safe. */
 final class Migrations implements MigrationListener {
@@ -14,10 +15,15 @@ final class Migrations implements MigrationListener {
 
   private final Ticker ticker;
   private volatile long untilNanos;
+  private volatile IntConsumer completed = _ -> {};
 
   Migrations(Ticker ticker) {
     this.ticker = ticker;
     this.untilNanos = ticker.nowNanos();
+  }
+
+  void onCompleted(IntConsumer listener) {
+    completed = listener;
   }
 
   boolean areRunning() {
@@ -31,6 +37,7 @@ final class Migrations implements MigrationListener {
 
   @Override
   public void replicaMigrationCompleted(ReplicaMigrationEvent event) {
+    completed.accept(event.getPartitionId());
     untilNanos = ticker.nowNanos() + SILENCE_NANOS;
   }
 
