@@ -1,5 +1,6 @@
 package io.roster.net.transport.netty;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPromise;
@@ -48,6 +49,9 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
   /** Tasks between two looks at the sockets: a steady sender adds them as fast as they run. */
   private static final int TASKS_MAX = 16;
 
+  /** How long the loop polls before it sleeps: about what it costs to wake a core. */
+  private static final long SPIN_NANOS = 50_000;
+
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicReference<@Nullable Thread> holder = new AtomicReference<>();
 
@@ -57,6 +61,9 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
   private final IoHandler handler;
   private final Context context = new Context();
   private boolean isInitialized;
+
+  /** Whether the last wait was so short that polling is likely to save the next. */
+  private boolean wasQuick;
 
   /** Whether anybody has run the loop since {@link #isNeglected} was last asked. */
   private volatile boolean hasRun;
@@ -156,12 +163,34 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
     }
     try {
       runTasks();
-      context.mayWait = mayWait;
-      handler.run(context);
+      if (mayWait == null) {
+        runIo(null);
+      } else {
+        awaitIo(mayWait);
+      }
       runTasks();
     } catch (RuntimeException e) {
       LOG.error("links: the carriers' event loop failed", e);
     }
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck") // the peer may need this core to answer
+  private void awaitIo(BooleanSupplier mayWait) {
+    long begun = System.nanoTime();
+    while (wasQuick && System.nanoTime() - begun < SPIN_NANOS) {
+      if (runIo(null) > 0 || !tasks.isEmpty() || !mayWait.getAsBoolean()) {
+        return;
+      }
+      Thread.yield();
+    }
+    wasQuick = runIo(mayWait) > 0 && System.nanoTime() - begun < 2 * SPIN_NANOS;
+  }
+
+  /** Returns how many events there were. */
+  @CanIgnoreReturnValue
+  private int runIo(@Nullable BooleanSupplier mayWait) {
+    context.mayWait = mayWait;
+    return handler.run(context);
   }
 
   private void runTasks() {
