@@ -111,7 +111,6 @@ final class Prober {
     boolean slow;
     boolean accepted;
     boolean refused;
-    boolean isSpared;
     int helpers;
     int nacks;
 
@@ -214,11 +213,9 @@ final class Prober {
     echo.ask();
     context.agenda.at(probe.overAtNanos, new Agenda.Alarm.ProbeOver(asked));
     var target = probe.target;
-    // Each further datagram would put a slow process further behind.
-    probe.isSpared = view.isSlow(target);
     var helpers =
         context.table.pick(
-            probe.isSpared ? 0 : context.options.probes().indirect(),
+            context.options.probes().indirect(),
             member ->
                 member.state() == MemberState.ALIVE
                     && !member.id().name().equals(target.id().name()));
@@ -278,8 +275,8 @@ final class Prober {
    * Either of two datagrams may be lost, hardly all of many. But a suspect is asked by all members
    * in every interval: once others are asked too, no more is sent to it.
    */
-  private boolean insists(Probe probe) {
-    return (!probe.slow || !isSuspect(probe)) && !view.isSlow(probe.target);
+  private static boolean insists(Probe probe) {
+    return !probe.slow || !isSuspect(probe);
   }
 
   private static boolean isSuspect(Probe probe) {
@@ -428,7 +425,7 @@ final class Prober {
       }
     }
     // After lookAround: a node that is cut off alone would probe the others several times slower.
-    doubt(probe.helpers > 0 || probe.isSpared ? probe.helpers - probe.nacks : 1);
+    doubt(probe.helpers > 0 ? probe.helpers - probe.nacks : 1);
     if (!hearsItself) {
       probe.check.again().ifPresent(once -> check(probe.target.id().name(), once));
     }

@@ -92,12 +92,6 @@ final class Suspicions {
     return suspicion != null && suspicion.isAcceptedSince(context.nowNanos - ACCEPTED_NANOS);
   }
 
-  /** Whether the host of a suspect has accepted a connection since the suspicion began. */
-  boolean isAccepted(NodeName name) {
-    var suspicion = running.get(name);
-    return suspicion != null && suspicion.isAccepted();
-  }
-
   /** A suspect answers questions of a while ago: it runs, but is behind. */
   void answered(NodeName name) {
     var suspicion = running.get(name);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberState;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayNameGeneration;
 import org.junit.jupiter.api.DisplayNameGenerator;
@@ -116,35 +115,6 @@ class PauseTest extends OneMachine {
 
     assertThat(paused).isGreaterThanOrEqualTo(GossipOptions.lan().suspicion().pause());
     assertThat(silent).isLessThan(paused);
-  }
-
-  @Test
-  void a_suspect_whose_host_accepts_connections_gets_one_datagram_for_each_probe() {
-    know(PEER);
-    know(OTHER);
-    probe();
-    assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
-
-    var effects = probe();
-
-    assertThat(bodies(sentTo(effects, PEER), Packet.Ping.class)).hasSize(1);
-    assertThat(bodies(sentTo(effects, OTHER), Packet.PingRequest.class)).isEmpty();
-  }
-
-  /** One probe of a peer that accepts connections and answers nothing. */
-  private List<Effect> probe() {
-    long end = now + 3 * GossipOptions.lan().probes().interval().toNanos();
-    var all = new ArrayList<>(step(new Input.Check(PEER.id().name())));
-    opens(all).forEach(open -> step(new Input.StreamAccepted(open.stream())));
-    while (swim.wakeAtNanos() <= end) {
-      now = Math.max(now, swim.wakeAtNanos());
-      var effects = step(new Input.Wake());
-      for (var request : bodies(sentTo(effects, OTHER), Packet.PingRequest.class)) {
-        packet(OTHER, new Packet.Nack(((Packet.PingRequest) request.body()).sequence()));
-      }
-      all.addAll(effects);
-    }
-    return all;
   }
 
   /** For how long a member that answers nothing is suspected. */
