@@ -107,7 +107,10 @@ final class Prober {
     final List<Long> repeats = new ArrayList<>();
     Optional<Agenda.Entry> again = Optional.empty();
     final List<Long> streams = new ArrayList<>();
+
+    /** When the indirect probes are due, or were sent once it is {@link #slow}. */
     long slowAtNanos;
+
     boolean slow;
     boolean accepted;
     boolean refused;
@@ -208,10 +211,12 @@ final class Prober {
     if (probe == null) {
       return;
     }
+    // The stall that made this timer late may have held up the target too.
+    long late = context.nowNanos - probe.slowAtNanos;
     probe.slow = true;
     probe.slowAtNanos = context.nowNanos;
     echo.ask();
-    context.agenda.at(probe.overAtNanos, new Agenda.Alarm.ProbeOver(asked));
+    context.agenda.at(probe.overAtNanos + late, new Agenda.Alarm.ProbeOver(asked));
     var target = probe.target;
     var helpers =
         context.table.pick(
@@ -354,9 +359,10 @@ final class Prober {
     underProbe.put(target.id().name(), asked);
     long now = context.nowNanos;
     var options = context.options.probes();
-    var alarm =
-        context.agenda.at(now + scaled(options.timeout()), new Agenda.Alarm.ProbeSlow(asked));
+    long slowAt = now + scaled(options.timeout());
+    var alarm = context.agenda.at(slowAt, new Agenda.Alarm.ProbeSlow(asked));
     var probe = new Probe(target, check, now, now + scaled(options.interval()), alarm);
+    probe.slowAtNanos = slowAt;
     probes.put(asked, probe);
     var ping = new Packet.Ping(asked, new Packet.Named(target.id().name()));
     var charge = charge(target, check);
