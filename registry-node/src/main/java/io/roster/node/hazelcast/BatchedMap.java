@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +56,8 @@ final class BatchedMap<V, O, A> {
   private final Supplier<@Nullable String> objection;
   private final Executor sender;
   private final Map<Integer, Lane<O, A>> lanes = new ConcurrentHashMap<>();
+  private final List<Consumer<Predicate<ProcessName>>> repairListeners =
+      new CopyOnWriteArrayList<>();
   private volatile @Nullable HazelcastInside hazelcast;
 
   /** When a connection between members was last lost, with the messages on it. */
@@ -204,8 +208,23 @@ final class BatchedMap<V, O, A> {
     }
   }
 
+  /** Adds a listener that receives a filter for the entries that may have been lost. */
+  void onRepair(Consumer<Predicate<ProcessName>> listener) {
+    repairListeners.add(listener);
+  }
+
+  /** Reports that any entry may have been lost or merged. */
+  void repaired() {
+    repairListeners.forEach(listener -> listener.accept(_ -> true));
+  }
+
+  /** Reports that the entries of one partition may have been lost. */
+  void partitionLost(int partition) {
+    repairListeners.forEach(listener -> listener.accept(key -> mayBeIn(partition, key)));
+  }
+
   /** Whether the entry belongs to {@code partition}; true if there is no member to ask. */
-  boolean mayBeIn(int partition, ProcessName key) {
+  private boolean mayBeIn(int partition, ProcessName key) {
     var present = hazelcast;
     try {
       return present == null || present.partition(key.value()) == partition;

@@ -62,8 +62,7 @@ final class Failover {
   private final NodeId self;
   private final ScheduledExecutorService thread;
   private final Supplier<@Nullable HazelcastInstance> instance;
-  private final HazelcastNameStore names;
-  private final HazelcastRecordStore records;
+  private final List<BatchedMap<?, ?, ?>> maps;
 
   /** When nodes began to be silent. */
   private final Map<NodeName, Long> silentNanos = new HashMap<>();
@@ -73,15 +72,13 @@ final class Failover {
       Ticker ticker,
       ScheduledExecutorService thread,
       Supplier<@Nullable HazelcastInstance> instance,
-      HazelcastNameStore names,
-      HazelcastRecordStore records) {
+      List<BatchedMap<?, ?, ?>> maps) {
     this.membership = membership;
     this.ticker = ticker;
     this.self = membership.self().id();
     this.thread = thread;
     this.instance = instance;
-    this.names = names;
-    this.records = records;
+    this.maps = maps;
   }
 
   /** Gossip gets no answer of {@code node}. */
@@ -208,8 +205,7 @@ final class Failover {
   }
 
   private void giveUp(IntPredicate partitions) {
-    names.giveUp(partitions);
-    records.giveUp(partitions);
+    maps.forEach(map -> map.giveUp(partitions));
   }
 
   /**
@@ -222,8 +218,7 @@ final class Failover {
 
   /** A connection between members has ended, with the messages on it. */
   void connectionLost() {
-    names.connectionLost();
-    records.connectionLost();
+    maps.forEach(BatchedMap::connectionLost);
     repeat(() -> giveUp(_ -> true));
   }
 

@@ -65,6 +65,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private final ExecutorService sender;
   private final HazelcastNameStore names;
   private final HazelcastRecordStore records;
+  private final List<BatchedMap<?, ?, ?>> maps;
   private final MemberPort port;
   private final ScheduledExecutorService thread;
   private final Failover failover;
@@ -115,11 +116,12 @@ public final class HazelcastArbiter implements AutoCloseable {
             HazelcastConfigs.recordsMap(options),
             new ViewGuard(membership, () -> instance, ViewGuard::isMostOf),
             sender);
+    this.maps = List.of(names.map(), records.map());
     this.port = new MemberPort(self.name(), options.security(), ticker);
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("arbiter@" + self.name()).factory());
-    this.failover = new Failover(membership, ticker, thread, () -> instance, names, records);
+    this.failover = new Failover(membership, ticker, thread, () -> instance, maps);
     records.onMigrated(failover::migrated);
   }
 
@@ -309,7 +311,7 @@ public final class HazelcastArbiter implements AutoCloseable {
         return;
       }
       port.logRefusals();
-      names.tick();
+      maps.forEach(BatchedMap::refuseOverdue);
       records.tick();
       var present = instance;
       if (present == null) {
@@ -419,7 +421,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   private void repaired() {
-    names.repaired();
+    names.map().repaired();
     records.repaired();
   }
 
@@ -427,8 +429,7 @@ public final class HazelcastArbiter implements AutoCloseable {
    * Hazelcast reports this for every partition of a failed member, even if a backup had all of it.
    */
   private void partitionLost(int partition) {
-    names.partitionLost(partition);
-    records.partitionLost(partition);
+    maps.forEach(map -> map.partitionLost(partition));
   }
 
   private void drop() {

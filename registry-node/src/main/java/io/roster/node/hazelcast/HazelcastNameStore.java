@@ -13,10 +13,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +33,7 @@ final class HazelcastNameStore implements NameStore {
   private final String mapName;
   private final Supplier<@Nullable String> objection;
   private final BatchedMap<StoredName, StoreOperation, StoreAnswer> map;
-  private final List<Consumer<Predicate<ProcessName>>> repairListeners =
-      new CopyOnWriteArrayList<>();
+
   private volatile @Nullable HazelcastInstance instance;
 
   /**
@@ -56,33 +53,12 @@ final class HazelcastNameStore implements NameStore {
     this.instance = instance;
     map.use(instance);
     if (instance != null) {
-      repaired();
+      map.repaired();
     }
   }
 
-  /** Tells everybody that records may have been lost. */
-  void repaired() {
-    repairListeners.forEach(listener -> listener.accept(_ -> true));
-  }
-
-  /** Reports that the entries of one partition may have been lost. */
-  void partitionLost(int partition) {
-    repairListeners.forEach(listener -> listener.accept(name -> map.mayBeIn(partition, name)));
-  }
-
-  /** See {@link BatchedMap#connectionLost}. */
-  void connectionLost() {
-    map.connectionLost();
-  }
-
-  /** See {@link BatchedMap#giveUp}. */
-  void giveUp(IntPredicate partitions) {
-    map.giveUp(partitions);
-  }
-
-  /** Answers operations that have waited for too long. To be called at intervals. */
-  void tick() {
-    map.refuseOverdue();
+  BatchedMap<?, ?, ?> map() {
+    return map;
   }
 
   @Override
@@ -176,7 +152,7 @@ final class HazelcastNameStore implements NameStore {
 
   @Override
   public void onRepair(Consumer<Predicate<ProcessName>> listener) {
-    repairListeners.add(listener);
+    map.onRepair(listener);
   }
 
   @Override

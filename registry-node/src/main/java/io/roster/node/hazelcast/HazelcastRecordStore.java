@@ -20,7 +20,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +38,7 @@ final class HazelcastRecordStore implements RecordStore {
   private final String mapName;
   private final BatchedMap<WorkerRecord, RecordOperation, RecordAnswer> map;
   private final Supplier<@Nullable String> objection;
-  private final List<Consumer<Predicate<ProcessName>>> repairListeners =
-      new CopyOnWriteArrayList<>();
+
   private final List<Consumer<ProcessName>> joinListeners = new CopyOnWriteArrayList<>();
 
   /** What this member stored before it joined another cluster, until it is stored there. */
@@ -91,12 +89,11 @@ final class HazelcastRecordStore implements RecordStore {
   /** Tells everybody that records may have been lost or joined. */
   void repaired() {
     isChangingCluster = false;
-    repairListeners.forEach(listener -> listener.accept(_ -> true));
+    map.repaired();
   }
 
-  /** Reports that the entries of one partition may have been lost. */
-  void partitionLost(int partition) {
-    repairListeners.forEach(listener -> listener.accept(name -> map.mayBeIn(partition, name)));
+  BatchedMap<?, ?, ?> map() {
+    return map;
   }
 
   /** Sets the listener for partitions that have a new replica. */
@@ -104,19 +101,8 @@ final class HazelcastRecordStore implements RecordStore {
     migrations.onCompleted(listener);
   }
 
-  /** See {@link BatchedMap#connectionLost}. */
-  void connectionLost() {
-    map.connectionLost();
-  }
-
-  /** See {@link BatchedMap#giveUp}. */
-  void giveUp(IntPredicate partitions) {
-    map.giveUp(partitions);
-  }
-
-  /** Answers operations that have waited for too long, and goes on storing saved records. */
+  /** Goes on storing saved records. */
   void tick() {
-    map.refuseOverdue();
     if (isChangingCluster) {
       return;
     }
@@ -198,7 +184,7 @@ final class HazelcastRecordStore implements RecordStore {
 
   @Override
   public void onRepair(Consumer<Predicate<ProcessName>> listener) {
-    repairListeners.add(listener);
+    map.onRepair(listener);
   }
 
   @Override
