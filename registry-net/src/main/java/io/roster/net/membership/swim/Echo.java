@@ -109,4 +109,13 @@ final class Echo {
     }
     return !pending && askedAtNanos >= sinceNanos;
   }
+
+  /** Whether this node is behind in reading its own socket by more than a probe timeout. */
+  boolean isOverdue() {
+    long age = context.nowNanos - askedAtNanos;
+    return proven
+        && pending
+        && age > context.options.probes().timeout().toNanos()
+        && age <= PATIENCE_NANOS;
+  }
 }

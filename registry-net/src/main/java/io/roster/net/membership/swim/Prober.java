@@ -114,6 +114,7 @@ final class Prober {
     boolean slow;
     boolean accepted;
     boolean refused;
+    boolean isSpared;
     int helpers;
     int nacks;
 
@@ -211,6 +212,13 @@ final class Prober {
     if (probe == null) {
       return;
     }
+    if (isDispensable(probe)) {
+
+      echo.ask();
+      doubt(1);
+      end(asked, probe);
+      return;
+    }
     // The stall that made this timer late may have held up the target too.
     long late = context.nowNanos - probe.slowAtNanos;
     probe.slow = true;
@@ -218,9 +226,11 @@ final class Prober {
     echo.ask();
     context.agenda.at(probe.overAtNanos + late, new Agenda.Alarm.ProbeOver(asked));
     var target = probe.target;
+    // Each further datagram would put a slow process further behind.
+    probe.isSpared = view.isSlow(target);
     var helpers =
         context.table.pick(
-            context.options.probes().indirect(),
+            probe.isSpared ? 0 : context.options.probes().indirect(),
             member ->
                 member.state() == MemberState.ALIVE
                     && !member.id().name().equals(target.id().name()));
@@ -280,8 +290,17 @@ final class Prober {
    * Either of two datagrams may be lost, hardly all of many. But a suspect is asked by all members
    * in every interval: once others are asked too, no more is sent to it.
    */
-  private static boolean insists(Probe probe) {
-    return !probe.slow || !isSuspect(probe);
+  private boolean insists(Probe probe) {
+    return (!probe.slow || !isSuspect(probe))
+        && !view.isSlow(probe.target)
+        && !isDispensable(probe);
+  }
+
+  /**
+   * The answer may wait in this node's own socket. More traffic would put this node further behind.
+   */
+  private boolean isDispensable(Probe probe) {
+    return echo.isOverdue() && probe.check.equals(Check.GLANCE);
   }
 
   private static boolean isSuspect(Probe probe) {
@@ -419,7 +438,7 @@ final class Prober {
     if (probe.refused) {
       view.refused(probe.target);
     } else {
-      doubt(probe.helpers > 0 ? probe.helpers - probe.nacks : 1);
+      doubt(probe.helpers > 0 || probe.isSpared ? probe.helpers - probe.nacks : 1);
       if (echo.hearsSince(probe.slowAtNanos)) {
         view.unanswered(probe.target, probe.check.charge());
         if (probe.accepted) {

@@ -19,6 +19,7 @@ final class Suspicion {
 
   private long acceptedAtNanos = NEVER;
   private long answeredAtNanos = NEVER;
+  private long accuserStalledNanos;
 
   private final SequencedSet<NodeName> accusers = new LinkedHashSet<>();
 
@@ -70,6 +71,15 @@ final class Suspicion {
   /** How long after its beginning the last answer came; negative if none did. */
   long lastAnswerNanos() {
     return answeredAtNanos - startedAtNanos;
+  }
+
+  void accuserStalled(long nanos) {
+    accuserStalledNanos += nanos;
+  }
+
+  /** How late this node's own timers were in total since the suspicion began. */
+  long accuserStalledNanos() {
+    return accuserStalledNanos;
   }
 
   long startedAtNanos() {

@@ -92,12 +92,23 @@ final class Suspicions {
     return suspicion != null && suspicion.isAcceptedSince(context.nowNanos - ACCEPTED_NANOS);
   }
 
+  /** Whether the host of a suspect has accepted a connection since the suspicion began. */
+  boolean isAccepted(NodeName name) {
+    var suspicion = running.get(name);
+    return suspicion != null && suspicion.isAccepted();
+  }
+
   /** A suspect answers questions of a while ago: it runs, but is behind. */
   void answered(NodeName name) {
     var suspicion = running.get(name);
     if (suspicion != null) {
       suspicion.answered(context.nowNanos);
     }
+  }
+
+  /** This node's own timer was late. Whatever starves it may starve the suspects too. */
+  void stalled(long nanos) {
+    running.values().forEach(suspicion -> suspicion.accuserStalled(nanos));
   }
 
   /** Nothing is known of that name any more. */
@@ -175,8 +186,9 @@ final class Suspicions {
    */
   private long minNanos(NodeName name, Suspicion suspicion, long max) {
     long paused = suspicion.isAccepted() ? patience(name, suspicion) : 0;
+    long shared = suspicion.isAccepted() ? PAUSE_FACTOR * suspicion.accuserStalledNanos() : 0;
     long late = suspicion.lastAnswerNanos() + context.options.suspicion().pause().toNanos();
-    return Math.max(least(), Math.min(max, Math.max(paused, late)));
+    return Math.max(least(), Math.min(max, Math.max(paused, late) + shared));
   }
 
   private long least() {

@@ -410,6 +410,9 @@ public final class Swim {
     long tolerance = context.options.health().pauseTolerance().toNanos();
     long due = wakeAtNanos();
     long late = due == Agenda.NEVER ? 0 : nowNanos - due;
+    if (tolerance > 0 && late > context.options.probes().timeout().toNanos()) {
+      suspicions.stalled(late);
+    }
     if (tolerance > 0 && late > tolerance) {
       pausedNanos += late;
       context.health.worse(1);

@@ -48,7 +48,7 @@ final class Sync {
     context.afterAbout(
         Duration.ofNanos((long) (context.options.pushPull().interval().toNanos() * factor)),
         new Agenda.Alarm.SyncNow());
-    withAnybody();
+    withAny(1);
   }
 
   /**
@@ -72,12 +72,13 @@ final class Sync {
       context.after(Duration.ofNanos(left), new Agenda.Alarm.SyncSettled());
     } else {
       isSettling = false;
-      withAnybody();
+      // One stream may fail, and one member may have missed the same news.
+      withAny(2);
     }
   }
 
-  private void withAnybody() {
-    context.table.pick(1, member -> member.state() == MemberState.ALIVE).stream()
+  private void withAny(int members) {
+    context.table.pick(members, member -> member.state() == MemberState.ALIVE).stream()
         .map(Member::gossipAddress)
         .forEach(this::with);
   }

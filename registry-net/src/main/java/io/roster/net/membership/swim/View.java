@@ -195,6 +195,14 @@ final class View {
     return suspicions.isJustAccepted(target.id().name());
   }
 
+  /**
+   * Whether {@code target} is a suspect whose host is reachable, so that its process is paused or
+   * slow.
+   */
+  boolean isSlow(Member target) {
+    return suspicions.isAccepted(target.id().name());
+  }
+
   /** This node itself found that nobody listens at {@code target}'s address any more. */
   void refused(Member target) {
     context

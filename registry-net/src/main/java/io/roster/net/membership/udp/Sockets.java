@@ -26,6 +26,12 @@ final class Sockets {
   private static final int DATAGRAM_BYTES_MAX = 65_535;
   private static final int RECEIVE_BUFFER = 1 << 20;
 
+  /**
+   * The allocator's default is one. A starved node would then serve all its streams between two
+   * queued probes.
+   */
+  private static final int DATAGRAMS_PER_READ = 128;
+
   private final EventLoop loop;
   private final Channel server;
   private final Channel datagrams;
@@ -131,7 +137,8 @@ final class Sockets {
                   .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER)
                   .option(
                       ChannelOption.RECVBUF_ALLOCATOR,
-                      new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX))
+                      new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX)
+                          .maxMessagesPerRead(DATAGRAMS_PER_READ))
                   .handler(
                       new ChannelInitializer<Channel>() {
                         @Override

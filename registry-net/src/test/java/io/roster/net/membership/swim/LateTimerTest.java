@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.DisplayNameGeneration;
 import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
@@ -27,5 +29,26 @@ class LateTimerTest extends OneMachine {
   private void wakeAfter(long millis) {
     now += Duration.ofMillis(millis).toNanos();
     step(new Input.Wake());
+  }
+
+  @Test
+  void a_node_that_is_behind_in_reading_its_socket_opens_no_streams_for_probes() {
+    packet(PEER, new Packet.News(), new Rumor.Told(PEER));
+    var echoes = new ArrayList<Effect.Echo>();
+    step(new Input.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
+    echo(echoes.getFirst());
+
+    // The first late probe sends the echo that does not come back.
+    assertThat(probeStreamsWithin(Duration.ofSeconds(5))).isEqualTo(1);
+    assertThat(state(PEER)).isEqualTo(MemberState.ALIVE);
+  }
+
+  private long probeStreamsWithin(Duration time) {
+    var opened = new ArrayList<Effect.Open>();
+    for (long end = now + time.toNanos(); now < end; ) {
+      now = Math.max(now, swim.wakeAtNanos());
+      opened.addAll(opens(step(new Input.Wake())));
+    }
+    return opened.stream().filter(open -> open.first() instanceof StreamMessage.Probe).count();
   }
 }

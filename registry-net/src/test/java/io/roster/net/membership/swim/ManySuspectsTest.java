@@ -38,6 +38,9 @@ class ManySuspectsTest extends OneMachine {
     var effects = new ArrayList<>(accuse(suspect, accusers));
     run(effects, 1_000_000_000L);
 
+    // What the suspect itself is told names this node alone.
+    effects.removeIf(
+        effect -> effect instanceof Effect.Send(var to, _) && to.equals(suspect.gossipAddress()));
     assertThat(accusations(effects, suspect))
         .isNotEmpty()
         .allMatch(passed -> passed.accusers().equals(accusers.subList(0, confirmed())));

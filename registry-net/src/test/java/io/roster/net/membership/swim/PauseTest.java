@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayNameGeneration;
 import org.junit.jupiter.api.DisplayNameGenerator;
@@ -117,10 +118,49 @@ class PauseTest extends OneMachine {
     assertThat(silent).isLessThan(paused);
   }
 
+  @Test
+  void a_suspect_whose_host_accepts_connections_gets_one_datagram_for_each_probe() {
+    know(PEER);
+    know(OTHER);
+    probe();
+    assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
+
+    var effects = probe();
+
+    assertThat(bodies(sentTo(effects, PEER), Packet.Ping.class)).hasSize(1);
+    assertThat(bodies(sentTo(effects, OTHER), Packet.PingRequest.class)).isEmpty();
+  }
+
+  /** One probe of a peer that accepts connections and answers nothing. */
+  private List<Effect> probe() {
+    long end = now + 3 * GossipOptions.lan().probes().interval().toNanos();
+    var all = new ArrayList<>(step(new Input.Check(PEER.id().name())));
+    opens(all).forEach(open -> step(new Input.StreamAccepted(open.stream())));
+    while (swim.wakeAtNanos() <= end) {
+      now = Math.max(now, swim.wakeAtNanos());
+      var effects = step(new Input.Wake());
+      for (var request : bodies(sentTo(effects, OTHER), Packet.PingRequest.class)) {
+        packet(OTHER, new Packet.Nack(((Packet.PingRequest) request.body()).sequence()));
+      }
+      all.addAll(effects);
+    }
+    return all;
+  }
+
+  @Test
+  void a_node_that_is_starved_itself_waits_longer_for_a_paused_suspect_but_not_for_a_dead_host() {
+    var late = Duration.ofMillis(100);
+    var pause = GossipOptions.lan().suspicion().pause();
+
+    assertThat(new SuspicionTime(true).measure(late))
+        .isBetween(pause.multipliedBy(3), Duration.ofSeconds(8));
+    assertThat(new SuspicionTime(false).measure(late)).isLessThan(pause);
+  }
+
   /** For how long a member that answers nothing is suspected. */
   private Duration suspicion(boolean accepted) {
     var swim = new SuspicionTime(accepted);
-    return swim.measure();
+    return swim.measure(Duration.ZERO);
   }
 
   private static final class SuspicionTime extends OneMachine {
@@ -130,15 +170,17 @@ class PauseTest extends OneMachine {
       this.accepted = accepted;
     }
 
-    Duration measure() {
+    /** Every timer is {@code late}. */
+    Duration measure(Duration late) {
       know(PEER);
+      step(new Input.Start(List.of()));
       long since = 0;
       var effects = step(new Input.Check(PEER.id().name()));
       while (state(PEER) != MemberState.DEAD) {
         if (accepted) {
           opens(effects).forEach(open -> step(new Input.StreamAccepted(open.stream())));
         }
-        now = Math.max(now, swim.wakeAtNanos());
+        now = Math.max(now, swim.wakeAtNanos()) + late.toNanos();
         effects = step(new Input.Wake());
         since = since == 0 && state(PEER) == MemberState.SUSPECT ? now : since;
       }

@@ -40,7 +40,9 @@ class SettlingTest extends OneMachine {
 
     run(Duration.ofSeconds(10));
 
-    assertThat(comparedAfter).containsExactly(SETTLING.plusSeconds(2));
+    assertThat(comparedAfter)
+        .as("with both members")
+        .containsExactly(SETTLING.plusSeconds(2), SETTLING.plusSeconds(2));
   }
 
   @Test
@@ -52,7 +54,8 @@ class SettlingTest extends OneMachine {
 
     run(Duration.ofSeconds(10));
 
-    assertThat(comparedAfter).containsExactly(SETTLING, SETTLING.plusSeconds(4));
+    assertThat(comparedAfter)
+        .containsExactly(SETTLING, SETTLING.plusSeconds(4), SETTLING.plusSeconds(4));
   }
 
   private void meet(Member member) {
