@@ -136,7 +136,10 @@ final class GossipHosts implements AutoCloseable {
   /** Whether nobody has suspected anybody for so long. */
   boolean isCalm(Duration time) {
     return since(System.nanoTime() - time.toNanos()).stream()
-        .noneMatch(sighting -> sighting.kind() != Sighting.Kind.REFUTED);
+        .noneMatch(
+            sighting ->
+                sighting.kind() != Sighting.Kind.REFUTED
+                    && sighting.kind() != Sighting.Kind.STALLED);
   }
 
   /** Whether each of these nodes sees each of those alive, unsuspected. */
@@ -147,6 +150,7 @@ final class GossipHosts implements AutoCloseable {
       switch (sighting.kind()) {
         case UP, REFUTED -> alive.add(pair);
         case DOWN, SUSPECTED -> alive.remove(pair);
+        case STALLED -> {}
       }
     }
     return observers.stream()
@@ -167,7 +171,7 @@ final class GossipHosts implements AutoCloseable {
         switch (sighting.kind()) {
           case DOWN -> down.add(sighting.observer());
           case UP -> down.remove(sighting.observer());
-          case SUSPECTED, REFUTED -> {}
+          case SUSPECTED, REFUTED, STALLED -> {}
         }
       }
     }
@@ -194,14 +198,10 @@ final class GossipHosts implements AutoCloseable {
 
   private static Optional<Sighting> sighting(int observer, AgentLine line) {
     int subject = Integer.parseInt(line.word(0).substring(1));
-    return subject == observer
+    var kind = Sighting.Kind.valueOf(line.verb());
+    return subject == observer && kind != Sighting.Kind.STALLED
         ? Optional.empty()
-        : Optional.of(
-            new Sighting(
-                observer,
-                subject,
-                Sighting.Kind.valueOf(line.verb()),
-                Long.parseLong(line.word(1))));
+        : Optional.of(new Sighting(observer, subject, kind, Long.parseLong(line.word(1))));
   }
 
   @Override

@@ -5,12 +5,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Says whether the nodes saw a fault right: those that are gone for others are seen to go, by every
  * one of these, once and in time, and to come back as often; nobody else is. Pure.
  */
 public final class GossipJudge {
+
+  /** From the start of a stall until all nodes have heard of the suspicion. */
+  private static final Duration SUSPECTED_WITHIN = Duration.ofMillis(1_500);
 
   private final GossipDrillOptions options;
   private final Bounds bounds;
@@ -96,12 +100,36 @@ public final class GossipJudge {
               .formatted(early));
     }
     if (accusations > 0 && options.fault() == Fault.BUSY) {
-      complaints.add("%d times a node was suspected that could be reached".formatted(accusations));
+      judgeAccusations(accusations);
     }
     if (!round.whole()) {
       complaints.add("at the end not every node sees all others alive");
     }
     return new Judgement(seen, first(), falseDeaths + early, accusations, complaints);
+  }
+
+  /** To suspect a node that did not run is correct. The round still fails, but on time. */
+  private void judgeAccusations(int accusations) {
+    long stalled =
+        round.sightings().stream()
+            .filter(sighting -> sighting.kind() == Kind.SUSPECTED && followsStall(sighting))
+            .count();
+    if (stalled > 0) {
+      complaints.add(
+          "%d times a node was suspected that had stalled; its answer was expected within %d ms"
+              .formatted(stalled, GossipNodeMain.STALL.toMillis()));
+    }
+    if (accusations > stalled) {
+      complaints.add(
+          "%d times a node was suspected that could be reached".formatted(accusations - stalled));
+    }
+  }
+
+  private boolean followsStall(Sighting suspicion) {
+    return Stream.concat(round.before().stream(), round.sightings().stream())
+        .filter(one -> one.kind() == Kind.STALLED && one.subject() == suspicion.subject())
+        .map(stall -> suspicion.atNanos() - stall.atNanos())
+        .anyMatch(nanos -> nanos >= 0 && nanos < SUSPECTED_WITHIN.toNanos());
   }
 
   private void look(int observer, List<Integer> subjects, Duration bound) {

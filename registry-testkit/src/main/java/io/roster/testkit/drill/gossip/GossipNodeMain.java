@@ -16,8 +16,10 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A node that does nothing but gossip, in a JVM of its own: {@code NAME ADDRESS PORT SECRET-FILE
@@ -28,6 +30,10 @@ public final class GossipNodeMain {
   /** By which line it says that it is ready. */
   static final String READY = "ready";
 
+  /** The shortest stall that is reported. */
+  static final Duration STALL = GossipOptions.lan().probes().interval().dividedBy(2);
+
+  private static final Duration STALL_POLL = Duration.ofMillis(20);
   private static final String CLUSTER = "drill";
 
   private GossipNodeMain() {}
@@ -49,11 +55,24 @@ public final class GossipNodeMain {
             .withSeeds(() -> seeds);
     try (var membership = GossipMembership.start(settings)) {
       membership.subscribe(GossipNodeMain::tell);
+      Thread.ofPlatform().daemon().start(() -> reportStalls(membership));
       say(AgentLine.of(READY));
       var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       while (in.readLine() != null) {
         // There is nothing to ask of it.
       }
+    }
+  }
+
+  private static void reportStalls(GossipMembership membership) {
+    for (long before = System.nanoTime(); ; ) {
+      LockSupport.parkNanos(STALL_POLL.toNanos());
+      var _ = membership.pulse(); // waits for the gossip thread
+      long now = System.nanoTime();
+      if (now - before > STALL.plus(STALL_POLL).toNanos()) {
+        say(AgentLine.of(Sighting.Kind.STALLED.name(), membership.self().id().name(), before));
+      }
+      before = now;
     }
   }
 

@@ -19,6 +19,8 @@ public record Sighting(int observer, int subject, Kind kind, long atNanos) {
     /** It is suspected to have failed. */
     SUSPECTED,
     /** It is not suspected any more. */
-    REFUTED
+    REFUTED,
+    /** Its own gossip thread did not run from this moment for half a probe interval or more. */
+    STALLED
   }
 }

@@ -181,6 +181,20 @@ class GossipJudgeTest {
   }
 
   @Test
+  void a_stall_explains_only_suspicions_of_that_node_at_that_time() {
+    saw(1, 1, Kind.STALLED, 11_700);
+    saw(3, 1, Kind.SUSPECTED, 11_000);
+    saw(3, 1, Kind.SUSPECTED, 12_000);
+    saw(1, 2, Kind.SUSPECTED, 12_000);
+    saw(3, 1, Kind.SUSPECTED, 15_000);
+
+    assertThat(judge(Fault.BUSY, 3).complaints())
+        .containsExactly(
+            "1 times a node was suspected that had stalled; its answer was expected within 100 ms",
+            "3 times a node was suspected that could be reached");
+  }
+
+  @Test
   void a_cluster_that_is_not_whole_at_the_end_fails() {
     var judgement =
         GossipJudge.judge(
