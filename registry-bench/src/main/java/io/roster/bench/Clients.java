@@ -3,6 +3,8 @@ package io.roster.bench;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult.Delivered;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
 import io.roster.core.server.ServerRef;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -71,8 +73,20 @@ public final class Clients {
               LockSupport.parkNanos(FULL_WAIT_NANOS);
             }
           }
-          var _ = server.call(EchoServer.Get::new, Stage.PATIENCE).orElseThrow();
+          awaitHandled(server);
         });
+  }
+
+  /** Other senders may keep the mailbox full, which refuses a call too. */
+  private static void awaitHandled(ServerRef<EchoServer.Message> server) {
+    while (true) {
+      var result = server.call(EchoServer.Get::new, Stage.PATIENCE);
+      if (!(result instanceof CallResult.Failed<?>(CallFailure.Overloaded _))) {
+        var _ = result.orElseThrow();
+        return;
+      }
+      LockSupport.parkNanos(FULL_WAIT_NANOS);
+    }
   }
 
   private static void together(

@@ -115,10 +115,9 @@ final class FleetWorks {
     var fleet = cluster.node().fleet();
     var names = names("worker-", effort);
     Workers.awaitEach(
-        names,
-        name ->
-            nodeOf(name).equals(fleet.placeOf(name))
-                && names.stream().limit(SAMPLE).map(fleet::placeOf).anyMatch(joined::equals));
+        names.subList(0, 1),
+        _ -> names.stream().limit(SAMPLE).map(fleet::placeOf).anyMatch(joined::equals));
+    Workers.awaitEach(names, name -> nodeOf(name).equals(fleet.placeOf(name)));
     return Workers.await(
         cluster.node(),
         begun,

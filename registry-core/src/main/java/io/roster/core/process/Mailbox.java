@@ -39,6 +39,7 @@ final class Mailbox {
     }
   }
 
+  private static final long BACK_OFF_NANOS = 3_000;
   private static final Object CLOSED = new Object();
   private static final VarHandle TAIL;
   private static final VarHandle HEAD;
@@ -124,6 +125,15 @@ final class Mailbox {
         last.next = node;
         return Offer.TAKEN;
       }
+      backOff();
+    }
+  }
+
+  /** Lets the producer that won append many messages while the tail stays in its core's cache. */
+  private static void backOff() {
+    long began = System.nanoTime();
+    while (System.nanoTime() - began < BACK_OFF_NANOS) {
+      Thread.onSpinWait();
     }
   }
 

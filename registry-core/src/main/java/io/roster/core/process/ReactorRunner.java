@@ -10,8 +10,16 @@ import org.jspecify.annotations.Nullable;
 /** Runs a {@link Reactor}: a thread while there is something to do, none otherwise. */
 final class ReactorRunner implements Runner {
 
-  /** Messages in one go before the next in the carrier's queue gets its turn. */
+  /**
+   * A server with a backlog yields after a multiple of this many messages, once its slice is over.
+   */
   private static final int BATCH = 256;
+
+  /**
+   * Lets a fast server keep up with several senders, each of which has a turn between two of its
+   * own.
+   */
+  private static final long SLICE_NANOS = 100_000;
 
   /** Pauses between two looks for more of what was cast, see {@link Patience}. */
   private static final int PAUSES = 32;
@@ -199,6 +207,7 @@ final class ReactorRunner implements Runner {
     }
     int taken = 0;
     boolean asked = false;
+    long sliceBegan = turnBegan;
     while (cell.isAlive() && !cell.isSuspended()) {
       Object item = cell.mailbox().poll();
       if (item == null && taken > 0 && nobodyElseWaits(cell, running)) {
@@ -216,8 +225,9 @@ final class ReactorRunner implements Runner {
       if (!Threads.ON_CARRIERS && taken % LOOK == 0 && System.nanoTime() - rowBegan > ROW_NANOS) {
         break;
       }
-      if (taken % BATCH == 0) {
+      if (taken % BATCH == 0 && System.nanoTime() - sliceBegan > SLICE_NANOS) {
         giveWay();
+        sliceBegan = System.nanoTime();
       }
     }
   }
