@@ -54,8 +54,11 @@ final class Failover {
   private static final long JOIN_ASK_MILLIS = 200;
   private static final int JOIN_ASKS_MAX = 25;
 
-  /** TCP has repeated what was lost in a shorter silence within about as much time. */
-  private static final long SILENT_MILLIS = 300;
+  /**
+   * After a shorter silence TCP retransmits within a second. Replacing a connection loses the
+   * messages on it, which can cost more.
+   */
+  private static final long SILENT_MILLIS = 700;
 
   private final Membership membership;
   private final Ticker ticker;
