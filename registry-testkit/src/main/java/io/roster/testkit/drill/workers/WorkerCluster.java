@@ -131,7 +131,12 @@ final class WorkerCluster implements AutoCloseable {
    * The launcher provides one. It halves the processor time that a start takes from the other
    * nodes.
    */
-  private static List<String> classCache() {
+  private List<String> classCache() {
+    String output = System.getProperty("roster.drill.aotOutput");
+    if (output != null && !clients.nodes().isEmpty()) {
+      // Only a node that joins under load runs the code of migrations and moves.
+      return List.of("-XX:AOTCacheOutput=" + output);
+    }
     String file = System.getProperty("roster.drill.aot");
     return file == null ? List.of() : List.of("-XX:AOTCache=" + file, "-Xlog:aot=off,cds=off");
   }
