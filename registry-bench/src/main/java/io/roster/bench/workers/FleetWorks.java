@@ -51,8 +51,7 @@ final class FleetWorks {
     return new Group(
         "fleet",
         List.of(
-            Work.of(
-                "20,000 workers run in JVMs that have just started", Unit.SECONDS, this::warmUp),
+            Work.of("the first 20,000 workers run after their start", Unit.SECONDS, this::warmUp),
             Work.of("20,000 workers run after their start", Unit.SECONDS, this::start)
                 .alone(new Goal.AtMost(5)),
             Work.of(
