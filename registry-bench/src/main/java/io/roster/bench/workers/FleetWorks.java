@@ -113,9 +113,8 @@ final class FleetWorks {
     long begun = System.nanoTime();
     var fleet = cluster.node().fleet();
     var names = names("worker-", effort);
-    Workers.awaitEach(
-        names.subList(0, 1),
-        _ -> names.stream().limit(SAMPLE).map(fleet::placeOf).anyMatch(joined::equals));
+    Workers.awaitUntil(
+        begun, () -> names.stream().limit(SAMPLE).map(fleet::placeOf).anyMatch(joined::equals));
     Workers.awaitEach(names, name -> nodeOf(name).equals(fleet.placeOf(name)));
     return Workers.await(
         cluster.node(),

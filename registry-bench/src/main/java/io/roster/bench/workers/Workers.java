@@ -8,6 +8,7 @@ import io.roster.node.fleet.WorkerView;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Starts workers and waits for them. */
@@ -47,9 +48,14 @@ final class Workers {
       throws InterruptedException {
     long begun = System.nanoTime();
     for (ProcessName name : names) {
-      while (!isDone.test(name)) {
-        pause(begun, LOOK_MILLIS / 10);
-      }
+      awaitUntil(begun, () -> isDone.test(name));
+    }
+  }
+
+  /** Polls a cheap condition. The time limit counts from {@code begun}. */
+  static void awaitUntil(long begun, BooleanSupplier isDone) throws InterruptedException {
+    while (!isDone.getAsBoolean()) {
+      pause(begun, LOOK_MILLIS / 10);
     }
   }
 

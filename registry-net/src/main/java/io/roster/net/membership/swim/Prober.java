@@ -213,7 +213,6 @@ final class Prober {
       return;
     }
     if (isDispensable(probe)) {
-
       echo.ask();
       doubt(1);
       end(asked, probe);

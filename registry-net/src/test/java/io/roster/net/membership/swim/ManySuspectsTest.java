@@ -38,7 +38,7 @@ class ManySuspectsTest extends OneMachine {
     var effects = new ArrayList<>(accuse(suspect, accusers));
     run(effects, 1_000_000_000L);
 
-    // What the suspect itself is told names this node alone.
+    // Probes of the suspect list only this node as the accuser.
     effects.removeIf(
         effect -> effect instanceof Effect.Send(var to, _) && to.equals(suspect.gossipAddress()));
     assertThat(accusations(effects, suspect))
@@ -55,7 +55,7 @@ class ManySuspectsTest extends OneMachine {
     var effects = new ArrayList<>(accuse(suspect, accusers));
     run(effects, 500_000_000L);
 
-    // What the suspect itself is told names this node alone.
+    // Probes of the suspect list only this node as the accuser.
     assertThat(accusations(effects, suspect))
         .filteredOn(passed -> passed.accusers().size() > 1)
         .isEmpty();

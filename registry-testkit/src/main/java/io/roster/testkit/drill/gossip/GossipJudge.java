@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public final class GossipJudge {
 
-  /** From the start of a stall until all nodes have heard of the suspicion. */
+  /** Maximum time between the start of a stall and a suspicion that it explains. */
   private static final Duration SUSPECTED_WITHIN = Duration.ofMillis(1_500);
 
   private final GossipDrillOptions options;
@@ -108,7 +108,7 @@ public final class GossipJudge {
     return new Judgement(seen, first(), falseDeaths + early, accusations, complaints);
   }
 
-  /** To suspect a node that did not run is correct. The round still fails, but on time. */
+  /** Reports suspicions of a stalled node as a missed time limit, and all others as false. */
   private void judgeAccusations(int accusations) {
     long stalled =
         round.sightings().stream()
