@@ -436,19 +436,22 @@ final class Prober {
     end(asked, probe);
     if (probe.refused) {
       view.refused(probe.target);
-    } else {
-      doubt(probe.helpers > 0 || probe.isSpared ? probe.helpers - probe.nacks : 1);
-      if (echo.hearsSince(probe.slowAtNanos)) {
-        view.unanswered(probe.target, probe.check.charge());
-        if (probe.accepted) {
-          view.accepted(probe.target);
-        }
-        if (!isSuspect(probe)) {
-          lookAround();
-        }
-      } else {
-        probe.check.again().ifPresent(once -> check(probe.target.id().name(), once));
+      return;
+    }
+    boolean hearsItself = echo.hearsSince(probe.slowAtNanos);
+    if (hearsItself) {
+      view.unanswered(probe.target, probe.check.charge());
+      if (probe.accepted) {
+        view.accepted(probe.target);
       }
+      if (!isSuspect(probe)) {
+        lookAround();
+      }
+    }
+    // After lookAround: a node that is cut off alone would probe the others several times slower.
+    doubt(probe.helpers > 0 || probe.isSpared ? probe.helpers - probe.nacks : 1);
+    if (!hearsItself) {
+      probe.check.again().ifPresent(once -> check(probe.target.id().name(), once));
     }
   }
 
