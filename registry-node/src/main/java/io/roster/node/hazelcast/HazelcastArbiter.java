@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -63,6 +64,8 @@ public final class HazelcastArbiter implements AutoCloseable {
   private final Ticker ticker;
   private final NodeId self;
   private final ExecutorService sender;
+  private final Exclusions exclusions;
+  private final ViewGuard namesGuard;
   private final HazelcastNameStore names;
   private final HazelcastRecordStore records;
   private final List<BatchedMap<?, ?, ?>> maps;
@@ -106,11 +109,10 @@ public final class HazelcastArbiter implements AutoCloseable {
     this.sender =
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("store@" + self.name()).factory());
+    this.exclusions = new Exclusions(ticker);
+    this.namesGuard = new ViewGuard(membership, () -> instance, this::decidesNames);
     this.names =
-        new HazelcastNameStore(
-            HazelcastConfigs.namesMap(options),
-            new ViewGuard(membership, () -> instance, ViewGuard::decidesNames),
-            sender);
+        new HazelcastNameStore(HazelcastConfigs.namesMap(options), this::objectionToNames, sender);
     this.records =
         new HazelcastRecordStore(
             HazelcastConfigs.recordsMap(options),
@@ -158,6 +160,20 @@ public final class HazelcastArbiter implements AutoCloseable {
         : Set.of();
   }
 
+  /** Called when a view has changed, before the next operation uses it. */
+  private boolean decidesNames(List<Member> gossip, Collection<String> hazelcast) {
+    exclusions.update(
+        Set.copyOf(hazelcast), Views.compare(self, gossip, List.copyOf(hazelcast)).missing());
+    return ViewGuard.decidesNames(gossip, hazelcast);
+  }
+
+  private @Nullable String objectionToNames() {
+    String reason = namesGuard.get();
+    return reason == null && exclusions.areRecent()
+        ? "Hazelcast has just excluded several nodes"
+        : reason;
+  }
+
   private boolean cannotReach(Views views) {
     return views.missing().stream().map(Views::nameOf).anyMatch(isRelayed);
   }
@@ -192,6 +208,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     return present != null
         && present.getLifecycleService().isRunning()
         && disagreement().isZero()
+        && new HazelcastInside(present).silentMembers().isEmpty()
         && present.getPartitionService().isClusterSafe();
   }
 
@@ -446,6 +463,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     var inside = new HazelcastInside(present);
     var hazelcast = inside.members();
     var views = Views.compare(self, membership.members(), hazelcast);
+    exclusions.update(Set.copyOf(hazelcast), views.missing());
     boolean isOutnumbered = !ViewGuard.isMostOf(membership.members(), hazelcast);
     if (isOutnumbered != membership.self().metadata().arbiterOutnumbered()) {
       membership.updateMetadata(metadata -> metadata.withArbiterOutnumbered(isOutnumbered));
@@ -457,6 +475,7 @@ public final class HazelcastArbiter implements AutoCloseable {
       inside.connect(readyAddresses());
       search.begin();
     }
+    resumeHeartbeats(inside, views);
     var step = repair.compare(views, ticker.nowNanos());
     repair = step.next();
     switch (step.action()) {
@@ -476,6 +495,19 @@ public final class HazelcastArbiter implements AutoCloseable {
         drop();
       }
     }
+  }
+
+  /**
+   * Two members that suspect each other send each other no heartbeats. The master would exclude one
+   * of them even though their connection works again.
+   */
+  private void resumeHeartbeats(HazelcastInside inside, Views views) {
+    var silent = inside.silentMembers();
+    inside.beat(
+        node ->
+            silent.contains(node)
+                && views.expected().contains(node)
+                && !isRelayed.test(Views.nameOf(node)));
   }
 
   private List<InetSocketAddress> readyAddresses() {

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -42,6 +43,9 @@ final class HazelcastInside {
   private static final Pattern NODE =
       Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}#[1-9][0-9]{0,17}");
 
+  /** One and a half heartbeat intervals. */
+  private static final long MISSED_HEARTBEAT_MILLIS = 3_000;
+
   private final HazelcastInstance instance;
 
   HazelcastInside(HazelcastInstance instance) {
@@ -51,6 +55,18 @@ final class HazelcastInside {
   /** The nodes that Hazelcast counts as members, by the text of their ids, the oldest first. */
   List<String> members() {
     return instance.getCluster().getMembers().stream()
+        .map(HazelcastInside::attribute)
+        .filter(HazelcastInside::isNode)
+        .toList();
+  }
+
+  /** The nodes whose members have missed a heartbeat. */
+  List<String> silentMembers() {
+    var cluster = node().getClusterService();
+    long since = cluster.getClusterTime() - MISSED_HEARTBEAT_MILLIS;
+    return instance.getCluster().getMembers().stream()
+        .filter(member -> !member.localMember())
+        .filter(member -> cluster.getClusterHeartbeatManager().getLastHeartbeatTime(member) < since)
         .map(HazelcastInside::attribute)
         .filter(HazelcastInside::isNode)
         .toList();
@@ -159,6 +175,11 @@ final class HazelcastInside {
    * that up to a second later, at its next regular heartbeat, and could not merge before.
    */
   void beat() {
+    beat(_ -> true);
+  }
+
+  /** Sends a heartbeat to the members of the chosen nodes, also if this member suspects them. */
+  void beat(Predicate<String> nodes) {
     var node = node();
     var cluster = node.getClusterService();
     var view =
@@ -168,7 +189,7 @@ final class HazelcastInside {
             cluster.getMasterAddress(),
             cluster.getMemberListVersion());
     for (var member : instance.getCluster().getMembers()) {
-      if (!member.localMember()) {
+      if (!member.localMember() && nodes.test(attribute(member))) {
         var beat = new HeartbeatOp(view, member.getUuid(), cluster.getClusterTime(), List.of());
         engine().getOperationService().send(beat, member.getAddress());
       }

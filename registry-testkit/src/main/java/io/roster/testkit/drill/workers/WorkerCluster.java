@@ -254,10 +254,12 @@ final class WorkerCluster implements AutoCloseable {
     if (wrong.isPresent()) {
       return wrong;
     }
-    int any = running().getFirst();
-    return Boolean.parseBoolean(ask(any, "copies").word(1))
-        ? Optional.empty()
-        : Optional.of("n%d says that records lack copies".formatted(any));
+    for (int number : running()) {
+      if (!Boolean.parseBoolean(ask(number, "copies").word(1))) {
+        return Optional.of("n%d says that records lack copies".formatted(number));
+      }
+    }
+    return Optional.empty();
   }
 
   /** How many processes each journal has, on all nodes that run. */
