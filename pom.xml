@@ -356,6 +356,7 @@
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
+                junit.jupiter.displayname.generator.default = org.junit.jupiter.api.DisplayNameGenerator$ReplaceUnderscores
                 junit.jupiter.execution.timeout.default = 120 s
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
@@ -403,6 +404,7 @@
             <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
+                junit.jupiter.displayname.generator.default = org.junit.jupiter.api.DisplayNameGenerator$ReplaceUnderscores
                 junit.jupiter.execution.timeout.default = 120 s
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
@@ -544,6 +546,7 @@
               <forkedProcessTimeoutInSeconds>14400</forkedProcessTimeoutInSeconds>
               <properties>
                 <configurationParameters>
+                  junit.jupiter.displayname.generator.default = org.junit.jupiter.api.DisplayNameGenerator$ReplaceUnderscores
                   junit.jupiter.execution.timeout.default = 4 h
                 </configurationParameters>
               </properties>

@@ -20,8 +20,6 @@ import io.roster.testkit.requirement.Requires;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The image as it is shipped, with a module of the user's: three containers on one Docker network,
  * asked by a client outside, and one of them taken off the network and brought back.
  */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 @Requires(Requirement.DOCKER)
 class ContainerClusterIT {
 

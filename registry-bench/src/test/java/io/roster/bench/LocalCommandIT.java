@@ -14,12 +14,9 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Runs the whole suite, so small that its figures mean nothing, with the peers that are here. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LocalCommandIT {
 
   private final StringWriter out = new StringWriter();

@@ -12,12 +12,9 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** The application that embeds a node decides what is logged, and where. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LoggingBackendTest {
 
   @Test

@@ -7,13 +7,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the command says to bad input, before it starts anything. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DemoCommandTest {
 
   private final StringWriter err = new StringWriter();

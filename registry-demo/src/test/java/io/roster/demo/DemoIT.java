@@ -5,16 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.node.cli.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The whole demo, with its sample. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DemoIT {
 
-  // case 82
   @Test
   @Timeout(600)
   void nothing_is_lost_doubled_or_out_of_order_though_a_node_is_killed() {

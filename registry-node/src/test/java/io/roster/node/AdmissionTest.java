@@ -6,11 +6,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.transport.netty.LinkProblem;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class AdmissionTest {
 
   private static final NodeName B = new NodeName("b");

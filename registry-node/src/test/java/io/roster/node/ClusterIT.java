@@ -46,13 +46,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Whole nodes in one JVM, over real sockets. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 @Timeout(180)
 class ClusterIT {
 
@@ -135,7 +132,6 @@ class ClusterIT {
     }
   }
 
-  // case 1
   @Test
   void a_name_registered_on_one_node_is_known_on_all_and_free_again_when_its_owner_ends()
       throws Exception {
@@ -157,7 +153,6 @@ class ClusterIT {
         .isEqualTo(new Registration.Registered(name, other));
   }
 
-  // case 4
   @Test
   void a_node_that_leaves_or_crashes_gives_its_names_up() throws Exception {
     var all = startThree();
@@ -177,7 +172,6 @@ class ClusterIT {
     await().atMost(PATIENCE).until(() -> up(all.getFirst()) == 1);
   }
 
-  // cases 3, 112
   @Test
   void a_named_server_answers_from_every_node() throws Exception {
     var all = startThree();
@@ -234,7 +228,6 @@ class ClusterIT {
     }
   }
 
-  // case 82
   @Test
   void workers_spread_move_with_their_state_and_survive_a_graceful_leave() throws Exception {
     var a = start("a");

@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A sample every five seconds; a level must have lasted for thirty, and five seconds a member. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LoadToldTest {
 
   private static final long START = Duration.ofDays(-3).toNanos();

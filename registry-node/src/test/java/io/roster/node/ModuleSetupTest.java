@@ -8,12 +8,9 @@ import io.roster.node.CounterModule.Counter;
 import io.roster.node.fleet.WorkerType;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What modules register, and under which aliases. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ModuleSetupTest {
 
   @Test

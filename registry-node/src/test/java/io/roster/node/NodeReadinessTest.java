@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.node.admin.NodeView.Check;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class NodeReadinessTest {
 
   @ParameterizedTest(name = "{0} ms: {1}")

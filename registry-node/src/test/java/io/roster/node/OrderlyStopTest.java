@@ -7,12 +7,9 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.Agent;
 import java.time.Duration;
 import java.util.Set;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 @Timeout(60)
 class OrderlyStopTest {
 

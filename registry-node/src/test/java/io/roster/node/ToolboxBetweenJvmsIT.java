@@ -2,10 +2,7 @@ package io.roster.node;
 
 import io.roster.node.config.HostPort;
 import java.nio.file.Path;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ToolboxBetweenJvmsIT extends ToolboxContract {
 
   @Override

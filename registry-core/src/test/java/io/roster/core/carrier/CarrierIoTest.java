@@ -11,14 +11,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @SuppressWarnings("ThreadPriorityCheck") // to give way is what is tested
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class CarrierIoTest {
 
   private final Wire wire = new Wire();

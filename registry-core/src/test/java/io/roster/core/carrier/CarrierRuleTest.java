@@ -3,11 +3,8 @@ package io.roster.core.carrier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.carrier.CarrierRule.Look;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class CarrierRuleTest {
 
   private final CarrierRule start = CarrierRule.of(2);

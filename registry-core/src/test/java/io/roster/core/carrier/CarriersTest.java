@@ -12,14 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @SuppressWarnings("ThreadPriorityCheck") // to give way is what is tested
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class CarriersTest {
 
   /** Ends what computes or talks for as long as a test runs. */

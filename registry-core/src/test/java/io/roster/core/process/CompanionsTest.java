@@ -6,13 +6,10 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class CompanionsTest {
 
   private final Companions companions = new Companions(Thread.ofVirtual().factory());

@@ -13,15 +13,12 @@ import io.roster.core.support.Probe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ExitSignalsTest {
 
   private static final ExitReason BOOM = new ExitReason.Crashed("boom");
@@ -33,11 +30,10 @@ class ExitSignalsTest {
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
   class Links {
 
     @Test
-    void two_links_to_one_process_fire_once() { // case 121
+    void two_links_to_one_process_fire_once() {
       node.inProcess(
           self -> {
             self.trapExits(true);
@@ -53,7 +49,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_link_to_a_dead_process_answers_no_process() { // case 122
+    void a_link_to_a_dead_process_answers_no_process() {
       node.inProcess(
           self -> {
             self.trapExits(true);
@@ -68,7 +64,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_link_to_a_dead_process_ends_who_does_not_trap() { // case 122
+    void a_link_to_a_dead_process_ends_who_does_not_trap() {
       Pid dead = node.system().spawn(_ -> {});
       node.system().awaitExit(dead, LocalNode.DEADLINE);
 
@@ -87,7 +83,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_link_to_an_unreachable_node_breaks_at_once() { // case 122
+    void a_link_to_an_unreachable_node_breaks_at_once() {
       node.inProcess(
           self -> {
             self.trapExits(true);
@@ -166,11 +162,10 @@ class ExitSignalsTest {
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
   class Exits {
 
     @Test
-    void a_kill_cannot_be_trapped_and_is_seen_as_killed() { // case 122
+    void a_kill_cannot_be_trapped_and_is_seen_as_killed() {
       Pid pid = node.trapping(new Probe<>());
       ExitWatch watch = node.system().watchExit(pid);
 
@@ -386,7 +381,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_large_reason_survives() { // case 120
+    void a_large_reason_survives() {
       var large = new ExitReason.Crashed("x".repeat(1 << 20));
       Pid pid = forever();
       ExitWatch watch = node.system().watchExit(pid);

@@ -8,15 +8,12 @@ import io.roster.core.signal.Signal;
 import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A process may say what it is about. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LabelTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();

@@ -10,15 +10,12 @@ import io.roster.core.signal.Signal;
 import io.roster.core.support.LocalNode;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Code that no compiler has checked for null cannot leave a process half dead. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class MissingReasonTest {
 
   private static final String REFUSED = "expected an exit reason, got: null";

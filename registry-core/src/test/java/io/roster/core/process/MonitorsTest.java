@@ -14,15 +14,12 @@ import io.roster.core.signal.Signal;
 import io.roster.core.support.LocalNode;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A monitor tells once of the end of what it watches. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class MonitorsTest {
 
   private static final ExitReason BOOM = new ExitReason.Crashed("boom");
@@ -34,7 +31,7 @@ class MonitorsTest {
   }
 
   @Test
-  void two_monitors_on_one_process_fire_twice() { // case 121
+  void two_monitors_on_one_process_fire_twice() {
     node.inProcess(
         self -> {
           Pid other = forever();
@@ -63,7 +60,7 @@ class MonitorsTest {
   }
 
   @Test
-  void an_active_monitor_ends_for_good() { // case 119
+  void an_active_monitor_ends_for_good() {
     node.inProcess(
         self -> {
           Pid other = forever();
@@ -78,7 +75,7 @@ class MonitorsTest {
   }
 
   @Test
-  void a_flush_removes_the_down_that_has_come() { // case 119
+  void a_flush_removes_the_down_that_has_come() {
     node.inProcess(
         self -> {
           Pid other = forever();
@@ -163,7 +160,7 @@ class MonitorsTest {
   }
 
   @Test
-  void a_monitor_of_an_unreachable_node_fires_at_once() { // case 122
+  void a_monitor_of_an_unreachable_node_fires_at_once() {
     node.inProcess(
         self -> {
           var far = new Pid(new NodeId(new NodeName("b"), 1), 5);

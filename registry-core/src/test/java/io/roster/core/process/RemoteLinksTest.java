@@ -10,8 +10,6 @@ import io.roster.core.support.TwoNodes;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,7 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Links and unlinks of two nodes whose signals cross, delivered one after the other. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RemoteLinksTest {
 
   private static final ExitReason BOOM = new ExitReason.Crashed("boom");
@@ -75,7 +72,7 @@ class RemoteLinksTest {
   }
 
   @Test
-  void an_unlink_that_crosses_with_a_link_undoes_it_at_both_ends() { // case 125
+  void an_unlink_that_crosses_with_a_link_undoes_it_at_both_ends() {
     nodes.holdBack();
     a.does(self -> self.link(b.pid));
     nodes.deliverAll();

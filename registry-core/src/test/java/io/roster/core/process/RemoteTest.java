@@ -17,15 +17,12 @@ import io.roster.core.support.TwoNodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The rules of signals, once more over a border. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RemoteTest {
 
   private static final ExitReason BOOM = new ExitReason.Crashed("boom");
@@ -250,7 +247,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_lost_node_ends_a_question() { // case 112
+  void a_lost_node_ends_a_question() {
     Request request = nodes.a().request();
     request.send(foreverOnB(), new Ask(request.alias()));
 

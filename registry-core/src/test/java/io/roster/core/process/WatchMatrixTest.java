@@ -15,8 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each way to watch a process against each way to lose it: one event, with the right reason. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
-class WatchMatrixTest { // case 125
+class WatchMatrixTest {
 
   private static final ProcessName NAME = new ProcessName("watched");
   private static final ExitReason BOOM = new ExitReason.Crashed("boom");

@@ -7,8 +7,6 @@ import io.roster.core.support.LocalNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 @ParameterizedClass(name = "{0} partitions by pid")
 @ValueSource(ints = {1, 4})
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DuplicateKeysTest {
 
   /** Keys that are alike without being equal. */

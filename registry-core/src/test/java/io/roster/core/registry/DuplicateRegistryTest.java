@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 @ParameterizedClass(name = "{0} partitions by pid")
 @ValueSource(ints = {1, 4})
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DuplicateRegistryTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();

@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.support.LocalNode;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A registry is found by its name. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class NamedRegistriesTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();

@@ -11,14 +11,11 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RegistryListenersTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();
@@ -60,7 +57,7 @@ class RegistryListenersTest {
   }
 
   @Test
-  void listeners_hear_of_a_claim_before_its_end() { // case 126
+  void listeners_hear_of_a_claim_before_its_end() {
     var events = new Events();
     registry.listen(events);
     Pid holder = forever();
@@ -72,7 +69,7 @@ class RegistryListenersTest {
   }
 
   @Test
-  void listeners_hear_of_every_claim_once_and_in_order_whatever_dies_meanwhile() { // case 126
+  void listeners_hear_of_every_claim_once_and_in_order_whatever_dies_meanwhile() {
     var race = new Race();
     var events = new Events();
     registry.listen(events);
@@ -92,7 +89,7 @@ class RegistryListenersTest {
   }
 
   @Test
-  void an_end_during_an_announcement_is_told_after_it() { // case 126
+  void an_end_during_an_announcement_is_told_after_it() {
     var ending = new Probe<Thread>();
     registry.listen(
         new RegistryListener<>() {

@@ -12,15 +12,12 @@ import io.roster.core.support.Probe;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A lock for each key, which is gone when nobody uses it. Case 126. */
+/** A lock for each key, which is gone when nobody uses it. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RegistryLocksTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();

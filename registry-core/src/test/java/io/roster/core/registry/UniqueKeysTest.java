@@ -16,15 +16,12 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What keys and values can be, and what is found by them. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class UniqueKeysTest {
 
   /** Keys that are alike without being equal. */

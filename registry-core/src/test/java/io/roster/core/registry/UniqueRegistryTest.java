@@ -15,14 +15,11 @@ import io.roster.core.signal.Signal;
 import io.roster.core.support.LocalNode;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class UniqueRegistryTest {
 
   private static final Duration LONG = LocalNode.DEADLINE;

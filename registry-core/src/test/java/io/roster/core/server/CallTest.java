@@ -19,14 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class CallTest {
 
   private static final Duration LONG = LocalNode.DEADLINE;
@@ -63,7 +60,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_to_a_dead_server_says_so() { // case 111
+  void a_call_to_a_dead_server_says_so() {
     ServerRef<Tape.Message> server = start();
     Pid pid = server.pid().orElseThrow();
     node.system().exit(pid, ExitReason.killed());
@@ -76,7 +73,7 @@ class CallTest {
   }
 
   @Test
-  void a_crash_during_the_call_is_its_end() { // case 111
+  void a_crash_during_the_call_is_its_end() {
     ServerRef<Tape.Message> server = start();
     Pid pid = server.pid().orElseThrow();
 
@@ -135,7 +132,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_to_an_unknown_node_says_so() { // case 111
+  void a_call_to_an_unknown_node_says_so() {
     var far =
         ServerRef.<Tape.Message>of(
             node.system(), new Named(new ProcessName("x"), new NodeName("nowhere")));
@@ -163,7 +160,7 @@ class CallTest {
   }
 
   @Test
-  void a_late_reply_is_dropped_and_says_so() { // case 111
+  void a_late_reply_is_dropped_and_says_so() {
     ServerRef<Tape.Message> server = start();
 
     PendingReply<Object> call = server.ask(Tape.Keep::new);
@@ -175,7 +172,7 @@ class CallTest {
   }
 
   @Test
-  void a_timed_out_call_leaves_no_monitor() { // case 116
+  void a_timed_out_call_leaves_no_monitor() {
     ServerRef<Tape.Message> server = start();
 
     PendingReply<Object> call = server.ask(Tape.Keep::new);

@@ -8,14 +8,11 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.support.LocalNode;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class CollectionTest {
 
   private static final Duration LONG = LocalNode.DEADLINE;
@@ -23,7 +20,7 @@ class CollectionTest {
   @RegisterExtension final LocalNode node = new LocalNode();
 
   @Test
-  void answers_are_taken_in_the_order_in_which_they_come() { // case 116
+  void answers_are_taken_in_the_order_in_which_they_come() {
     var first = new Tape();
     var second = new Tape();
     var replies = new PendingReplies<String, Object>(node.system());
@@ -52,7 +49,7 @@ class CollectionTest {
   }
 
   @Test
-  void cancelled_questions_leave_nothing_behind() { // case 116
+  void cancelled_questions_leave_nothing_behind() {
     ServerRef<Tape.Message> server = node.system().start(new Tape());
     var replies = new PendingReplies<String, Object>(node.system());
     replies.add("only", server.ask(Tape.Keep::new));
@@ -69,7 +66,7 @@ class CollectionTest {
   }
 
   @Test
-  void of_many_servers_those_that_are_gone_are_told_apart() { // case 114
+  void of_many_servers_those_that_are_gone_are_told_apart() {
     List<ServerRef<Tape.Message>> servers =
         List.of(
             node.system().start(new Tape()),

@@ -9,15 +9,12 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.TwoNodes;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A server does not handle a call of another node's process that has given up. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ExpiredRemoteCallTest {
 
   private static final Duration LONG = LocalNode.DEADLINE;

@@ -15,15 +15,12 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GenServerTest {
 
   private static final Duration LONG = LocalNode.DEADLINE;
@@ -44,8 +41,7 @@ class GenServerTest {
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
-  class Starting { // case 109
+  class Starting {
 
     private StartResult<ServerRef<Tape.Message>> start(Init<List<Object>> init) {
       return node.system().tryStart(new Tape(_ -> init), NAMED);
@@ -195,7 +191,6 @@ class GenServerTest {
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
   class Signals {
 
     @Test
@@ -255,7 +250,6 @@ class GenServerTest {
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
   class Ending {
 
     private Tape trapping() {

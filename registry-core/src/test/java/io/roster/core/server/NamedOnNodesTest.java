@@ -10,15 +10,12 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.TwoNodes;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Servers of one name on several nodes, some of which cannot be reached. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class NamedOnNodesTest {
 
   @RegisterExtension final TwoNodes nodes = new TwoNodes();

@@ -14,15 +14,12 @@ import io.roster.core.registry.UniqueRegistry;
 import io.roster.core.support.LocalNode;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How a server is found. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ServerRefTest {
 
   private static final Duration LONG = LocalNode.DEADLINE;

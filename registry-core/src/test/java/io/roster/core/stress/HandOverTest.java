@@ -19,15 +19,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Mailboxes and ties between a thread that gives and one that takes, ends or takes back. */
 @Timeout(120)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class HandOverTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();
@@ -137,7 +134,7 @@ class HandOverTest {
 
   @Test
   void a_demonitor_that_says_it_was_active_hears_no_end_and_one_that_does_not_has_heard_it() {
-    for (int i = 0; i < race.rounds(); i++) { // case 119
+    for (int i = 0; i < race.rounds(); i++) {
       Pid other = node.forever();
       var result = new Probe<Boolean>();
       var ready = new Probe<Boolean>();

@@ -9,15 +9,12 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.support.LocalNode;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A key that two threads change at the same time: whoever has it in the end gives it back. */
 @Timeout(120)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RegistryRacesTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();

@@ -6,14 +6,10 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.supervisor.TestWorker.Began;
 import io.roster.core.supervisor.TestWorker.Event;
 import io.roster.core.support.LocalNode;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Case 105. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class AutoShutdownTest extends SupervisorCase {
 
   private SupervisorRef startWith(AutoShutdown autoShutdown) {

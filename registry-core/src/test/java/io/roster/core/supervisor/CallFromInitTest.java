@@ -15,8 +15,6 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.support.Probe;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +22,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Children whose {@code init} asks their own supervisor something. */
 @Timeout(20)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class CallFromInitTest extends SupervisorCase {
 
   /** Asks the process {@code levels} above it for its children. */

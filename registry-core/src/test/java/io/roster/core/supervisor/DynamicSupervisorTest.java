@@ -25,13 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DynamicSupervisorTest extends SupervisorCase {
 
   private final AtomicBoolean broken = new AtomicBoolean();
@@ -99,7 +96,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void no_more_children_than_allowed() { // case 107
+  void no_more_children_than_allowed() {
     DynamicSupervisorRef none = start(DynamicSupervisor.create().withChildrenMax(0));
     DynamicSupervisorRef one = start(DynamicSupervisor.create().withChildrenMax(1));
 
@@ -138,7 +135,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_restarting_child_counts_as_one_that_is_not_active() { // case 102
+  void a_restarting_child_counts_as_one_that_is_not_active() {
     DynamicSupervisorRef supervisor =
         start(
             DynamicSupervisor.create()
@@ -155,7 +152,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_waits_for_a_restart_is_terminated_by_its_last_process() { // case 107
+  void a_child_that_waits_for_a_restart_is_terminated_by_its_last_process() {
     DynamicSupervisorRef supervisor =
         start(DynamicSupervisor.create().withLimit(RestartLimit.of(100, LONG)));
     Pid pid = supervisor.startChild(worker()).orElseThrow();
@@ -264,7 +261,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void too_many_restarts_end_it_with_all_its_children() { // case 107
+  void too_many_restarts_end_it_with_all_its_children() {
     DynamicSupervisorRef supervisor =
         start(DynamicSupervisor.create().withLimit(RestartLimit.of(0, LONG)));
     var watch = node.system().watchExit(supervisor.pid().orElseThrow());
@@ -278,7 +275,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void all_children_are_asked_to_stop_at_once() { // cases 92, 93
+  void all_children_are_asked_to_stop_at_once() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     var gate = new CountDownLatch(3);
     for (int i = 0; i < 3; i++) {
@@ -292,7 +289,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_deaf_child_is_killed_when_its_time_is_over() { // case 107
+  void a_deaf_child_is_killed_when_its_time_is_over() {
     node.allowZombies();
     var release = new AtomicBoolean();
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
@@ -413,7 +410,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_ends_badly_when_stopped_is_reported() { // case 93
+  void a_child_that_ends_badly_when_stopped_is_reported() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     Pid pid =
         supervisor

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -18,7 +16,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A child without a process is still a child, unless it is temporary: under each strategy. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class KeptChildTest extends SupervisorCase {
 
   private final AtomicBoolean ignores = new AtomicBoolean();
@@ -67,7 +64,7 @@ class KeptChildTest extends SupervisorCase {
 
   @ParameterizedTest(name = "{0}, {1}, kept: {2}")
   @MethodSource("all")
-  void a_terminated_child_is_kept_unless_temporary( // case 94
+  void a_terminated_child_is_kept_unless_temporary(
       RestartStrategy strategy, Restart restart, boolean kept) {
     SupervisorRef supervisor = start(strategy, restart);
 
@@ -78,7 +75,7 @@ class KeptChildTest extends SupervisorCase {
 
   @ParameterizedTest(name = "{0}, {1}, kept: {2}")
   @MethodSource("all")
-  void a_first_child_that_ignores_is_kept_unless_temporary( // cases 88 and 89
+  void a_first_child_that_ignores_is_kept_unless_temporary(
       RestartStrategy strategy, Restart restart, boolean kept) {
     ignores.set(true);
 
@@ -87,7 +84,7 @@ class KeptChildTest extends SupervisorCase {
 
   @ParameterizedTest(name = "{0}, {1}, kept: {2}")
   @MethodSource("all")
-  void an_added_child_that_ignores_is_kept_unless_temporary( // cases 88 and 89
+  void an_added_child_that_ignores_is_kept_unless_temporary(
       RestartStrategy strategy, Restart restart, boolean kept) {
     SupervisorRef supervisor = start(Supervisor.of(strategy, List.of(worker("a"), worker("c"))));
     ignores.set(true);
@@ -99,8 +96,7 @@ class KeptChildTest extends SupervisorCase {
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("restarted")
-  void a_child_that_ignores_when_restarted_is_kept( // case 88
-      RestartStrategy strategy, Restart restart) {
+  void a_child_that_ignores_when_restarted_is_kept(RestartStrategy strategy, Restart restart) {
     SupervisorRef supervisor = start(strategy, restart);
     ignores.set(true);
 

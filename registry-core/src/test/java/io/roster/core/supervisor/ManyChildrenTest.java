@@ -6,8 +6,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,10 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a child costs its supervisor is the same however many siblings it has. Counted, not timed:
- * the messages that the supervisor takes and the children that it walks past. Case 104.
+ * the messages that the supervisor takes and the children that it walks past.
  */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ManyChildrenTest extends SupervisorCase {
 
   private static final int MANY = 20_000;

@@ -10,15 +10,12 @@ import io.roster.core.process.ProcessSystem;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a supervisor answers that does not do what it is asked. Case 94. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+/** What a supervisor answers that does not do what it is asked. */
 class RefusalTest {
 
   private static final Pid PID = new Pid(new NodeId(new NodeName("a"), 1), 1);
@@ -103,7 +100,7 @@ class RefusalTest {
   }
 
   @ParameterizedTest(name = "{0} of at most {1}: {2}")
-  @CsvSource({ // case 107
+  @CsvSource({
     "0, 0, MaxChildren",
     "0, 1, none",
     "1, 1, MaxChildren",

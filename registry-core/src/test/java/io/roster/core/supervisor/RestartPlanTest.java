@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Four children in order, each a letter. Case 97. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+/** Four children in order, each a letter. */
 class RestartPlanTest {
 
   /** For each strategy, whom the end of each child takes along. */

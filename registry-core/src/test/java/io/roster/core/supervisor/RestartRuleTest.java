@@ -12,16 +12,10 @@ import io.roster.core.supervisor.RestartRule.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * What the end of a child comes to, for every reason under every kind of supervisor. Cases 95 and
- * 105.
- */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
+/** What the end of a child comes to, for every reason under every kind of supervisor. */
 class RestartRuleTest {
 
   private static final NodeName A = new NodeName("a");

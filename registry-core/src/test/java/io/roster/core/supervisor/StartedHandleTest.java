@@ -10,8 +10,6 @@ import io.roster.core.supervisor.TestWorker.Began;
 import io.roster.core.supervisor.TestWorker.Ended;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who has a child started gets what to talk to it with. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class StartedHandleTest extends SupervisorCase {
 
   @ParameterizedTest

@@ -13,15 +13,12 @@ import io.roster.core.support.Probe;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Children that end by themselves while their supervisor stops, of either kind. Case 93. */
+/** Children that end by themselves while their supervisor stops, of either kind. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class StoppingRaceTest extends SupervisorCase {
 
   /** Opened by a child that is asked to stop: the stop of the supervisor has begun. */

@@ -2,17 +2,14 @@ package io.roster.core.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules of what is kept and of automatic shutdown, as tables. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SupervisionRulesTest {
 
   @ParameterizedTest(name = "{0}, dynamic: {1}, forgotten: {2}")
-  @CsvSource({ // cases 78, 88 and 89
+  @CsvSource({
     "PERMANENT, false, false",
     "PERMANENT, true, true",
     "TRANSIENT, false, false",
@@ -32,7 +29,7 @@ class SupervisionRulesTest {
   }
 
   @ParameterizedTest(name = "{0}, significant: {1}, another left: {2}, due: {3}")
-  @CsvSource({ // case 105
+  @CsvSource({
     "NEVER, false, false, false",
     "NEVER, true, false, false",
     "NEVER, true, true, false",

@@ -15,14 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SupervisorRestartsTest extends SupervisorCase {
 
   /** The end of the supervisor at {@code pid}. */
@@ -31,11 +28,10 @@ class SupervisorRestartsTest extends SupervisorCase {
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
   class Restarts {
 
     @Test
-    void a_permanent_child_is_restarted_even_after_a_normal_end() { // case 95
+    void a_permanent_child_is_restarted_even_after_a_normal_end() {
       SupervisorRef supervisor = start(Supervisor.oneForOne(worker("a"), worker("b")));
       Began first = (Began) events.next();
       Began other = (Began) events.next();
@@ -50,7 +46,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void a_transient_child_stays_down_after_an_expected_end() { // case 95
+    void a_transient_child_stays_down_after_an_expected_end() {
       SupervisorRef supervisor =
           start(Supervisor.oneForOne(worker("a").withRestart(Restart.TRANSIENT)));
 
@@ -71,7 +67,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void restarts_count_across_all_children() { // case 96
+    void restarts_count_across_all_children() {
       SupervisorRef supervisor =
           start(
               Supervisor.oneForOne(worker("a"), worker("b"), worker("c"))
@@ -93,7 +89,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void one_for_all_restarts_all_in_order() { // case 97
+    void one_for_all_restarts_all_in_order() {
       SupervisorRef supervisor =
           start(Supervisor.oneForAll(trapping("a"), trapping("b"), trapping("c")));
       List<Event> before = events.next(3);
@@ -111,7 +107,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void rest_for_one_restarts_the_failed_and_the_later() { // case 97
+    void rest_for_one_restarts_the_failed_and_the_later() {
       SupervisorRef supervisor =
           start(Supervisor.restForOne(trapping("a"), trapping("b"), trapping("c")));
       events.next(3);
@@ -199,7 +195,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void between_failing_attempts_the_supervisor_answers() { // case 101
+    void between_failing_attempts_the_supervisor_answers() {
       for (RestartStrategy strategy : RestartStrategy.values()) {
         var broken = new AtomicBoolean();
         SupervisorRef supervisor =
@@ -214,7 +210,7 @@ class SupervisorRestartsTest extends SupervisorCase {
         LocalNode.eventually(
             "the child is restarting",
             () -> supervisor.restartChild("a").equals(new ChildResult.Restarting()));
-        assertThat(supervisor.counts().active()).isZero(); // case 102
+        assertThat(supervisor.counts().active()).isZero();
         assertThat(supervisor.deleteChild("a"))
             .isIn(new ChildResult.Restarting(), new ChildResult.Running());
         assertThat(supervisor.terminateChild("a")).isEqualTo(new ChildResult.Done());
@@ -226,7 +222,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void a_child_that_cannot_start_when_asked_to_stays_a_child() { // case 94
+    void a_child_that_cannot_start_when_asked_to_stays_a_child() {
       for (RestartStrategy strategy : RestartStrategy.values()) {
         var broken = new AtomicBoolean();
         SupervisorRef supervisor =
@@ -244,7 +240,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void attempts_that_fail_count_until_the_supervisor_gives_up() { // case 101
+    void attempts_that_fail_count_until_the_supervisor_gives_up() {
       var broken = new AtomicBoolean();
       SupervisorRef supervisor =
           start(

@@ -11,16 +11,12 @@ import io.roster.core.support.Probe;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Cases 92 and 93. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SupervisorStoppingTest extends SupervisorCase {
 
   @Test
@@ -82,7 +78,7 @@ class SupervisorStoppingTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_ends_badly_when_stopped_is_reported() { // case 93
+  void a_child_that_ends_badly_when_stopped_is_reported() {
     SupervisorRef supervisor =
         start(
             Supervisor.oneForOne(

@@ -14,22 +14,18 @@ import io.roster.core.supervisor.TestWorker.Event;
 import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.util.Optional;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SupervisorTest extends SupervisorCase {
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
   class Start {
 
     @Test
-    void children_start_in_order_and_stop_in_reverse() { // case 91
+    void children_start_in_order_and_stop_in_reverse() {
       SupervisorRef supervisor =
           start(Supervisor.oneForOne(trapping("a"), trapping("b"), trapping("c")));
       assertThat(events.next(3)).extracting(Event::id).containsExactly("a", "b", "c");
@@ -45,7 +41,7 @@ class SupervisorTest extends SupervisorCase {
     }
 
     @Test
-    void a_child_that_ignores_is_kept_without_a_process() { // case 88
+    void a_child_that_ignores_is_kept_without_a_process() {
       SupervisorRef supervisor =
           start(
               Supervisor.oneForOne(
@@ -57,7 +53,7 @@ class SupervisorTest extends SupervisorCase {
     }
 
     @Test
-    void a_temporary_child_that_ignores_is_forgotten() { // case 89
+    void a_temporary_child_that_ignores_is_forgotten() {
       SupervisorRef supervisor =
           start(
               Supervisor.oneForOne(
@@ -68,7 +64,7 @@ class SupervisorTest extends SupervisorCase {
     }
 
     @Test
-    void a_child_that_cannot_start_fails_the_supervisor_and_stops_the_others() { // case 90
+    void a_child_that_cannot_start_fails_the_supervisor_and_stops_the_others() {
       StartResult<SupervisorRef> result =
           node.system()
               .tryStart(
@@ -115,8 +111,7 @@ class SupervisorTest extends SupervisorCase {
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
-  class Administration { // case 94
+  class Administration {
 
     @Test
     void a_taken_id_is_refused_with_the_present_pid() {

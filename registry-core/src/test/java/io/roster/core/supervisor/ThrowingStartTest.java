@@ -11,17 +11,14 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A child whose start throws, under either kind of supervisor. Case 107. */
+/** A child whose start throws, under either kind of supervisor. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ThrowingStartTest extends SupervisorCase {
 
   private static final RestartLimit PATIENT = RestartLimit.of(1_000, LONG);
@@ -172,7 +169,7 @@ class ThrowingStartTest extends SupervisorCase {
 
   @ParameterizedTest(name = "{1}")
   @MethodSource("failuresOfTree")
-  void a_first_child_whose_start_throws_fails_its_supervisor( // case 90
+  void a_first_child_whose_start_throws_fails_its_supervisor(
       boolean dynamic, Throwable thrown, ExitReason reason) {
     StartResult<SupervisorRef> result =
         node.system()

@@ -9,15 +9,12 @@ import io.roster.core.supervisor.TestWorker.Began;
 import io.roster.core.supervisor.TestWorker.Ended;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A child that has unlinked itself, under either kind of supervisor. Case 100. */
+/** A child that has unlinked itself, under either kind of supervisor. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class UnlinkedChildTest extends SupervisorCase {
 
   private ChildSpec unlinked(boolean traps) {

@@ -14,8 +14,6 @@ import io.roster.core.support.Probe;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a task is as a process, and how its end reaches its owner. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class TaskRulesTest {
 
   private static final Duration LONG = LocalNode.DEADLINE;

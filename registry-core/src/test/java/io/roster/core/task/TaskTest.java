@@ -21,16 +21,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
-class TaskTest { // case 124
+class TaskTest {
 
   private static final Duration LONG = LocalNode.DEADLINE;
   private static final Duration SHORT = Duration.ofMillis(5);
@@ -246,7 +243,6 @@ class TaskTest { // case 124
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
   class Supervised {
 
     private TaskSupervisorRef start() {
@@ -337,7 +333,6 @@ class TaskTest { // case 124
   }
 
   @Nested
-  @DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
   class Streams {
 
     private final List<Integer> inputs = java.util.stream.IntStream.range(0, 50).boxed().toList();

@@ -3,11 +3,8 @@ package io.roster.demo.chat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ChatLogTest {
 
   private static final ChatEntry ONE = new ChatEntry(1, "ann", "hi");
@@ -22,7 +19,6 @@ class ChatLogTest {
     assertThat(log.entries()).containsExactly(ONE, TWO);
   }
 
-  // case 82
   @Test
   void a_post_that_comes_again_under_its_number_is_acknowledged_and_not_applied() {
     var log = ChatLog.of(List.of(ONE, TWO), 0);

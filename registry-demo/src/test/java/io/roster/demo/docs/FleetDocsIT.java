@@ -23,12 +23,9 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples of the fleet's page. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class FleetDocsIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);

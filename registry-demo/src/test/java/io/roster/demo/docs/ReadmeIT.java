@@ -11,12 +11,9 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Runs the program of the README. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ReadmeIT {
 
   @Test

@@ -3,11 +3,8 @@ package io.roster.demo.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class PaceTest {
 
   private static final Pace PACE = new Pace(Duration.ofSeconds(4));

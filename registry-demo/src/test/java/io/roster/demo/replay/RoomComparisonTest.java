@@ -6,11 +6,8 @@ import io.roster.demo.chat.ChatDigest;
 import io.roster.demo.chat.ChatEntry;
 import io.roster.demo.input.ChatPost;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RoomComparisonTest {
 
   private static final List<ChatPost> POSTS =

@@ -11,11 +11,8 @@ import io.roster.demo.replay.RoomReplay.Step.Abandoned;
 import io.roster.demo.replay.RoomReplay.Step.Finished;
 import io.roster.demo.replay.RoomReplay.Step.Send;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RoomReplayTest {
 
   @Test

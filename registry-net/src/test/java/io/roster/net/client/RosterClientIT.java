@@ -20,13 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RosterClientIT {
 
   /** Longer than a test may take. */
@@ -204,7 +201,7 @@ class RosterClientIT {
   }
 
   @Test
-  void sends_to_one_process_keep_their_order() throws Exception { // case 127
+  void sends_to_one_process_keep_their_order() throws Exception {
     var a = node("a", 1);
     var b = node("b", 1);
     link(a, b);

@@ -7,14 +7,11 @@ import io.roster.core.server.ReplyTo;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Sender and receiver have different versions of one message. */
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class MessageEvolutionTest {
 
   private final ProcessSystem system = ProcessSystem.local("codec");

@@ -7,12 +7,9 @@ import io.roster.fuzz.Fuzz;
 import io.roster.net.codec.MessageTypesTest.Holder;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Users' messages of every type that has a form on the wire, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class MessageTypesFuzzTest {
 
   private final MessageTypes types = new MessageTypesTest().types;

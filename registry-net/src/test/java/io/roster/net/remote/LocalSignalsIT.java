@@ -2,12 +2,9 @@ package io.roster.net.remote;
 
 import io.roster.core.process.ProcessSystem;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LocalSignalsIT implements SignalsContract {
 
   private final ProcessSystem system = ProcessSystem.local("here");

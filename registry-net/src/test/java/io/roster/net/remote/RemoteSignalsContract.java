@@ -36,8 +36,7 @@ interface RemoteSignalsContract extends SignalsContract {
   BlockingQueue<Report> reportsHere();
 
   @Test
-  default void a_broken_link_fires_links_and_monitors_once_with_no_connection()
-      throws Exception { // cases 121 and 122
+  default void a_broken_link_fires_links_and_monitors_once_with_no_connection() throws Exception {
     Pid pid =
         there()
             .spawn(
@@ -78,8 +77,7 @@ interface RemoteSignalsContract extends SignalsContract {
   }
 
   @Test
-  default void a_call_that_waits_when_the_link_breaks_ends_with_connection_lost()
-      throws Exception { // case 112
+  default void a_call_that_waits_when_the_link_breaks_ends_with_connection_lost() throws Exception {
     var result = new CompletableFuture<CallResult<String>>();
     ServerRef<EchoMessage> server = ServerRef.of(here(), echoPid());
     here().spawn(_ -> result.complete(server.call(EchoMessage.Keep::new, PATIENCE)));

@@ -103,7 +103,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_call_by_name_and_node_is_answered() { // case 112
+  default void a_call_by_name_and_node_is_answered() {
     there().start(new EchoServer(), StartOptions.named("echo"));
     ServerRef<EchoMessage> server =
         ServerRef.of(here(), new Named(new ProcessName("echo"), there().node().name()));
@@ -113,7 +113,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_call_to_an_unknown_name_fails_with_it() { // case 112
+  default void a_call_to_an_unknown_name_fails_with_it() {
     var name = new ProcessName("nobody");
     ServerRef<EchoMessage> server = ServerRef.of(here(), new Named(name, there().node().name()));
 
@@ -122,7 +122,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_call_to_the_dead_fails_with_no_process() { // case 111
+  default void a_call_to_the_dead_fails_with_no_process() {
     Pid pid = dead();
     ServerRef<EchoMessage> server = ServerRef.of(here(), pid);
 
@@ -131,7 +131,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_crash_during_a_call_fails_it_with_the_reason() { // case 111
+  default void a_crash_during_a_call_fails_it_with_the_reason() {
     CallResult<String> result =
         echo().<String>call(to -> new EchoMessage.Crash("out of luck", to), PATIENCE);
 
@@ -139,7 +139,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_call_to_an_unknown_node_fails_at_once() { // cases 111 and 113
+  default void a_call_to_an_unknown_node_fails_at_once() {
     var nowhere = new NodeName("nowhere");
     ServerRef<EchoMessage> server = ServerRef.of(here(), new Pid(new NodeId(nowhere, 1), 1));
 
@@ -150,7 +150,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_late_answer_is_dropped() throws Exception { // case 111
+  default void a_late_answer_is_dropped() throws Exception {
     var server = echo();
 
     Object left =
@@ -210,7 +210,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void two_monitors_fire_twice_and_two_links_once() throws Exception { // case 121
+  default void two_monitors_fire_twice_and_two_links_once() throws Exception {
     Pid pid = sleeper();
 
     List<Object> heard =
@@ -234,7 +234,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void demonitor_tells_whether_a_down_will_come() throws Exception { // case 119
+  default void demonitor_tells_whether_a_down_will_come() throws Exception {
     Pid pid = sleeper();
     Pid gone = dead();
 
@@ -256,7 +256,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_link_to_the_dead_is_an_exit_of_no_process() throws Exception { // case 122
+  default void a_link_to_the_dead_is_an_exit_of_no_process() throws Exception {
     Pid pid = dead();
 
     Signal.Exit exit =
@@ -272,7 +272,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void kill_cannot_be_trapped_and_links_hear_of_killed() throws Exception { // case 122
+  default void kill_cannot_be_trapped_and_links_hear_of_killed() throws Exception {
     Pid victim =
         there()
             .spawn(
@@ -319,7 +319,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_crash_keeps_its_typed_detail() throws Exception { // case 120
+  default void a_crash_keeps_its_typed_detail() throws Exception {
     Pid pid = there().spawn(self -> self.receive(String.class));
 
     Signal.Down down =
@@ -334,8 +334,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_crash_whose_detail_has_no_form_on_the_wire_keeps_its_summary() // case 120
-      throws Exception {
+  default void a_crash_whose_detail_has_no_form_on_the_wire_keeps_its_summary() throws Exception {
     Pid pid = there().spawn(self -> self.receive(String.class));
 
     Signal.Down down =
@@ -396,7 +395,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_reason_of_a_megabyte_arrives_whole() throws Exception { // case 120
+  default void a_reason_of_a_megabyte_arrives_whole() throws Exception {
     Pid pid = sleeper();
     var large = new ExitReason.Crashed("x".repeat(1 << 20));
 
@@ -463,7 +462,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void an_address_for_one_message_takes_one() throws Exception { // case 116
+  default void an_address_for_one_message_takes_one() throws Exception {
     List<Object> heard =
         inProcess(
             self -> {

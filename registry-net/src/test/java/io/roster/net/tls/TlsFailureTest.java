@@ -14,13 +14,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node says of peers that it refuses, with the exceptions that the JDK throws. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class TlsFailureTest {
 
   @TempDir private Path folder;

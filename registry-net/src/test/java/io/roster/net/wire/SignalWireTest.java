@@ -17,12 +17,9 @@ import io.roster.net.wire.SignalEnvelope.Content;
 import io.roster.proto.signals.SignalFrame;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What other versions and implementations make of signals. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SignalWireTest {
 
   private static final NodeId NODE = new NodeId(new NodeName("a"), 1);

@@ -27,12 +27,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Frames of links, signals and clients, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class WireFuzzTest {
 
   private static final NodeId NODE = new NodeId(new NodeName("n1"), 77);

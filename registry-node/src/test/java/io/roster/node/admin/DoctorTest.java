@@ -8,11 +8,8 @@ import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.NodeView.WorkerRow;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DoctorTest {
 
   private static final NameRow OF_A = new NameRow("x", "a", "<a#7.1>", 1);

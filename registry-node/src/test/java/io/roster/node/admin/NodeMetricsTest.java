@@ -3,11 +3,8 @@ package io.roster.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.process.SystemStats;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class NodeMetricsTest {
 
   @Test

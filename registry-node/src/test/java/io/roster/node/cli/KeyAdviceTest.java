@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.node.admin.KeyListing;
 import io.roster.node.admin.KeyListing.NodeKeys;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class KeyAdviceTest {
 
   private static KeyListing listing(boolean agreed, NodeKeys... nodes) {

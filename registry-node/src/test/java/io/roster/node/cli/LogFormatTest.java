@@ -13,12 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** The log lines of {@code roster node}. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LogFormatTest {
 
   private final LoggerContext context = new LoggerContext();

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.Members;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class MembersCommandTest {
 
   private static MemberRow member(String name, String state, long version, long micros) {

@@ -5,14 +5,11 @@ import static org.awaitility.Awaitility.await;
 import io.roster.net.transport.Feature;
 import io.roster.node.fleet.FleetCluster.Node;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Workers that a leaving node cannot hand over. */
 @Timeout(120)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 final class DrainIT {
 
   private static final int WORKERS = 20;

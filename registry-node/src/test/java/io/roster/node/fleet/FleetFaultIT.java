@@ -27,8 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ends of moves that die, and frames that are lost, under load. */
 @Timeout(120)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 final class FleetFaultIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -52,14 +49,14 @@ final class FleetFaultIT {
   @ParameterizedTest(name = "instead of saying {0}")
   @ValueSource(classes = {MoveMessage.Taken.class, MoveMessage.Received.class})
   void a_target_that_dies_leaves_every_worker_once_with_all_that_was_answered(
-      Class<? extends MoveMessage> last) { // case 83
+      Class<? extends MoveMessage> last) {
     diesInsteadOfSaying(last);
   }
 
   @ParameterizedTest(name = "instead of saying {0}")
   @ValueSource(classes = {MoveMessage.Offer.class, MoveMessage.Backlog.class})
   void a_source_that_dies_leaves_every_worker_once_with_all_that_was_answered(
-      Class<? extends MoveMessage> last) { // case 84
+      Class<? extends MoveMessage> last) {
     diesInsteadOfSaying(last);
   }
 
@@ -127,7 +124,7 @@ final class FleetFaultIT {
   }
 
   @Test
-  void after_a_split_each_worker_is_there_once_and_knows_what_both_sides_were_told() { // case 81
+  void after_a_split_each_worker_is_there_once_and_knows_what_both_sides_were_told() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     Node c = cluster.start("c");

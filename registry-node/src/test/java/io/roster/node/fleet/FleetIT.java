@@ -22,13 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 final class FleetIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -133,7 +130,7 @@ final class FleetIT {
   }
 
   @Test
-  void an_init_that_ignores_refuses_or_throws_leaves_no_wish() { // case 78
+  void an_init_that_ignores_refuses_or_throws_leaves_no_wish() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     ProcessName name = new ProcessName("one");
@@ -167,7 +164,7 @@ final class FleetIT {
   }
 
   @Test
-  void workers_of_a_dead_node_run_elsewhere_each_once() { // case 68
+  void workers_of_a_dead_node_run_elsewhere_each_once() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     Node c = cluster.start("c");
@@ -186,7 +183,7 @@ final class FleetIT {
   }
 
   @Test
-  void a_crashed_worker_starts_again_and_one_that_ended_normally_does_not() { // case 70
+  void a_crashed_worker_starts_again_and_one_that_ended_normally_does_not() {
     Node a = cluster.start("a");
     ProcessName crashing = new ProcessName("crashing");
     ProcessName finishing = new ProcessName("finishing");
@@ -242,7 +239,7 @@ final class FleetIT {
   }
 
   @Test
-  void workers_move_under_load_when_nodes_join_and_leave_and_lose_nothing() { // case 82
+  void workers_move_under_load_when_nodes_join_and_leave_and_lose_nothing() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     List<ProcessName> names = tallies.startAll(a, 60);

@@ -16,12 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** This node is {@code a}; starts wait for 1 s without news, moves for 2 s. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 final class FleetViewTest {
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();

@@ -7,12 +7,9 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** States and messages of workers that move, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class StateFuzzTest {
 
   @Test

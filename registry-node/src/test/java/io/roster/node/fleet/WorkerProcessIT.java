@@ -23,15 +23,12 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.MDC;
 
 /** What the process of a worker does around the user's server. */
 @Timeout(120)
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 final class WorkerProcessIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);

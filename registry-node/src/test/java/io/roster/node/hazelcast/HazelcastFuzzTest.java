@@ -10,12 +10,9 @@ import io.roster.node.names.store.StoreOperation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What another Hazelcast member may send, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class HazelcastFuzzTest {
 
   private final InternalSerializationService hazelcast =

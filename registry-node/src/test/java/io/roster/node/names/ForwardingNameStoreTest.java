@@ -13,11 +13,8 @@ import io.roster.node.names.store.StoreAnswer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ForwardingNameStoreTest implements NameStoreContract {
 
   private final LoopbackNetwork network = new LoopbackNetwork();

@@ -30,13 +30,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 @Timeout(60)
 class GlobalNamesIT {
 
@@ -71,7 +68,6 @@ class GlobalNamesIT {
   @Nested
   class Register {
 
-    // case 1, case 17, case 18
     @Test
     void the_owner_is_known_here_at_once_and_everywhere_soon() {
       var pid = a.spawn();
@@ -112,7 +108,6 @@ class GlobalNamesIT {
       assertThat(a.names().names()).isEmpty();
     }
 
-    // case 6
     @Test
     void any_node_can_register_a_process_of_another() {
       var pid = b.spawn();
@@ -269,7 +264,6 @@ class GlobalNamesIT {
       eventuallyEverywhere(ORDERS, next);
     }
 
-    // case 10
     @Test
     void all_names_of_a_process_go_and_no_other() {
       var other = a.spawn();
@@ -321,7 +315,6 @@ class GlobalNamesIT {
       assertThat(b.names().unregister(ORDERS, pid)).isFalse();
     }
 
-    // case 4
     @Test
     void the_names_of_a_node_that_is_gone_are_free() {
       var pid = a.spawn();
@@ -340,7 +333,6 @@ class GlobalNamesIT {
   @Nested
   class HandOver {
 
-    // case 2
     @Test
     void re_register_replaces_the_owner_and_lets_it_live() {
       var before = a.spawn();
@@ -473,7 +465,6 @@ class GlobalNamesIT {
   @Nested
   class Send {
 
-    // case 3
     @Test
     void a_message_reaches_the_owner_by_name() throws Exception {
       var received = new CompletableFuture<Object>();

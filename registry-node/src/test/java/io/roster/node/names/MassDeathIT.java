@@ -12,19 +12,15 @@ import io.roster.node.names.store.InMemoryNameStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 @Timeout(60)
 class MassDeathIT {
 
   private static final int NODES = 5;
   private static final int OWNERS = 40;
 
-  // case 14
   @Test
   void linked_owners_that_end_together_free_all_their_names_everywhere() {
     var store = new InMemoryNameStore();

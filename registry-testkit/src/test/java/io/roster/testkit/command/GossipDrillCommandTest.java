@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.node.cli.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GossipDrillCommandTest {
 
   @ParameterizedTest(name = "{0}")

@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.node.cli.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the command says to bad input, before it starts anything. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class PartitionDrillCommandTest {
 
   private final StringWriter out = new StringWriter();

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Parts add up. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class PartsTest {
 
   private static final List<String> PARTS =

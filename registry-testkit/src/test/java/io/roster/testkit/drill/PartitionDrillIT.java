@@ -10,14 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The drill against real nodes whose network is really cut. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 @Requires(Requirement.NETNS)
 @Timeout(600)
 class PartitionDrillIT {
@@ -29,7 +26,6 @@ class PartitionDrillIT {
   @TempDir Path logs;
   private final History history = new History(Ticker.SYSTEM);
 
-  // case 29
   @Test
   void a_split_leaves_every_name_with_one_owner_and_every_loser_told() throws Exception {
     var verdict = drill(NetnsNetwork::heal);

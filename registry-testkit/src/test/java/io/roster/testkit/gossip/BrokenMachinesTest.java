@@ -25,14 +25,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole clusters with one broken part each: that one invariant is named, with seed and trace. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class BrokenMachinesTest {
 
   private static final Duration SOON = Duration.ofSeconds(3);

@@ -11,13 +11,10 @@ import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Who has been gone for long is forgotten, by everybody and for good. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ForgettingTest {
 
   private static final Duration REMEMBERED = Duration.ofSeconds(60);

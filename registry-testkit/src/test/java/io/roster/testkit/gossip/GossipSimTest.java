@@ -18,15 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The gossip of small clusters, fault by fault, each under several seeds. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GossipSimTest {
 
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.GossipOptions;
 import io.roster.testkit.sim.Link;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Whose death counts as what; plain SWIM declares enough of them. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class TrialTest {
 
   @Test

@@ -6,11 +6,8 @@ import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.journal.Entries.Range;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class EntriesTest {
 
   @Test

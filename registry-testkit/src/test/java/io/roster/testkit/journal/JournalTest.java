@@ -8,11 +8,8 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerRef;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class JournalTest {
 
   private static final Duration WITHIN = Duration.ofSeconds(5);

@@ -11,13 +11,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Gossip and names together, from one seed each; {@code -Dsim.seed=42} runs one again. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ClusterSimTest {
 
   private static final Duration QUIET = Duration.ofSeconds(30);
@@ -36,7 +33,6 @@ class ClusterSimTest {
     return SeedRange.seeds(30);
   }
 
-  // case 29, case 31, case 55
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void names_have_one_owner_on_each_side_and_one_in_all_after_the_heal(long seed) {
@@ -67,7 +63,6 @@ class ClusterSimTest {
     assertThat(cluster.gossip().isConverged()).isTrue();
   }
 
-  // case 33
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewSeeds")
   void a_split_without_any_change_changes_nothing(long seed) {

@@ -16,13 +16,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 @Requires(Requirement.NETNS)
 @Timeout(120)
 class NetnsNetworkIT {
@@ -71,7 +68,6 @@ class NetnsNetworkIT {
     assertThat(reaches(3, 2)).isTrue();
   }
 
-  // case 41
   @Test
   void one_pair_is_cut_while_a_third_reaches_both() throws Exception {
     network.split(List.of(List.of(1), List.of(2)));

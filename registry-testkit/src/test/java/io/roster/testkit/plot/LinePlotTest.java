@@ -7,15 +7,12 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 import org.xml.sax.InputSource;
 
 /** What a drawing is made of. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LinePlotTest {
 
   private final LinePlot plot =

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** One table for terminals, for documents and for pages. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class TableTest {
 
   private final Table table =

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What the network loses, and what that costs. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SimNetworkTest {
 
   private static final int SENT = 10_000;

@@ -8,12 +8,9 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.roster.fuzz.Fuzz;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What strangers may say about seeds, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DiscoveryFuzzTest {
 
   @Test

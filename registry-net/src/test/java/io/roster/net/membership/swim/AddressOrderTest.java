@@ -6,12 +6,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Which of two addresses is the greater one, for everybody. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class AddressOrderTest {
 
   private static final AddressOrder ORDER = AddressOrder.INSTANCE;

@@ -9,12 +9,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGeneratorFactory;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** When news are passed on. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ContextTest {
 
   private static final long INTERVAL = GossipOptions.lan().dissemination().interval().toNanos();

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeName;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Whom one draw names. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DeadListTest {
 
   @Test

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
 import java.util.random.RandomGeneratorFactory;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** How late something that a node sent to itself is taken to be. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class EchoTest {
 
   private static final long QUICK = 30_000;

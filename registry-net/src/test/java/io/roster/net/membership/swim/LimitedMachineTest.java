@@ -6,12 +6,9 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** A machine that remembers four members and asks nobody out of turn. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LimitedMachineTest extends OneMachine {
 
   private static final Member THIRD = member("third", 1, 0);

@@ -10,14 +10,11 @@ import io.roster.net.membership.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Questions that are lost, and those that are asked in vain. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LostQuestionsTest extends OneMachine {
 
   @Test

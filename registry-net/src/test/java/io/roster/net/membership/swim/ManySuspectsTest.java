@@ -12,12 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What a node does when many are silent at once, as after a cut. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ManySuspectsTest extends OneMachine {
 
   private final List<Member> crowd =

@@ -6,11 +6,8 @@ import io.roster.core.identity.NodeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class NameOrderTest {
 
   private static NameOrder order(List<String> shared, String... added) {

@@ -7,15 +7,12 @@ import io.roster.net.membership.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Processes that do not run for a while: this node's own, and others'. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class PauseTest extends OneMachine {
 
   @ParameterizedTest(name = "{0} ms: reported {1}")

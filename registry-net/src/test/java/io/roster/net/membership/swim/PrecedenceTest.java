@@ -13,14 +13,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which statement is the later one (I2): a total order, so joins meet whatever comes first. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class PrecedenceTest {
 
   @ParameterizedTest(name = "{0}.{1} {2} < {3}.{4} {5}")

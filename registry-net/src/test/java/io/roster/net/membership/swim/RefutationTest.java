@@ -3,12 +3,9 @@ package io.roster.net.membership.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What a node does that is accused. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RefutationTest extends OneMachine {
 
   @Test

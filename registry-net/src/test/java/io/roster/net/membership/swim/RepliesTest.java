@@ -9,12 +9,9 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What whoever sends a datagram gets back. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RepliesTest extends OneMachine {
 
   @Test

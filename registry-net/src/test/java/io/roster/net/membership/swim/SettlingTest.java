@@ -7,12 +7,9 @@ import io.roster.net.membership.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Views are compared once more when nobody has been met for a while. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SettlingTest extends OneMachine {
 
   private static final Member THIRD = member("third", 1, 0);

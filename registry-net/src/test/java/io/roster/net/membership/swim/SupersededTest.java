@@ -8,12 +8,9 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import java.net.InetSocketAddress;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** When a node gives way to another start of its name, or to a twin. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SupersededTest extends OneMachine {
 
   @Test

@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.within;
 import io.roster.core.identity.NodeName;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How long a suspect has. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SuspicionTest {
 
   private static final long MIN = 1_000;

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.GossipOptions;
 import java.util.List;
 import java.util.random.RandomGeneratorFactory;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What a machine does follows from its inputs, their times and its random numbers alone. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SwimTest extends OneMachine {
 
   @Test

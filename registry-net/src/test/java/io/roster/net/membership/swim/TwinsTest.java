@@ -6,12 +6,9 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import java.net.InetSocketAddress;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Two processes with one name and one incarnation. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class TwinsTest extends OneMachine {
 
   private static final InetSocketAddress ELSEWHERE = OTHER.gossipAddress();

@@ -10,13 +10,10 @@ import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.swim.StreamMessage;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ConversationTest {
 
   private static final NodeName NAME = new NodeName("a");

@@ -9,12 +9,9 @@ import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.wire.PacketCodec;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Datagrams as they arrive, and keys as people write them, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class DatagramFuzzTest {
 
   private static final GossipKey KEY = GossipKey.of(new byte[GossipKey.BYTES]);

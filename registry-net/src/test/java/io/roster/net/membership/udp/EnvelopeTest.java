@@ -7,13 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Random;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** What opens, and all that must not. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class EnvelopeTest {
 
   private static final GossipKey KEY = GossipKey.generate();

@@ -16,11 +16,8 @@ import io.roster.net.membership.swim.Swim;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGeneratorFactory;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class PublishedViewTest {
 
   private static final Member PEER = member("b", 2);

@@ -11,11 +11,8 @@ import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.swim.Packet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class TrafficTest {
 
   private static final Member MEMBER =

@@ -21,15 +21,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Messages survive the wire, and nothing malformed does. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GossipCodecTest {
 
   private static final NodeName NAME = new NodeName("a".repeat(63));

@@ -5,12 +5,9 @@ import io.roster.core.identity.NodeName;
 import io.roster.fuzz.Fuzz;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Gossip as it is after decryption, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GossipFuzzTest {
 
   @Test

@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
 import io.roster.proto.gossip.Metadata;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node says of itself, with nodes of before and with nonsense. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class MetadataCodecTest {
 
   @Test

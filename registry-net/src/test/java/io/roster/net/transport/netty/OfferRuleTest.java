@@ -9,13 +9,10 @@ import io.roster.net.transport.netty.OfferRule.Present;
 import io.roster.net.transport.netty.OfferRule.Stage;
 import io.roster.net.wire.RefusalCode;
 import java.util.Optional;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class OfferRuleTest {
 
   private static final long LINK = 42;

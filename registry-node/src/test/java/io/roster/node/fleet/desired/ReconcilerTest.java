@@ -11,15 +11,12 @@ import io.roster.node.fleet.desired.Reconciler.Action;
 import io.roster.node.fleet.desired.Situation.Local;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** This node is {@code a}. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 final class ReconcilerTest {
 
   private static final NodeName A = new NodeName("a");
@@ -72,7 +69,7 @@ final class ReconcilerTest {
   }
 
   @Test
-  void a_running_worker_moves_when_the_cluster_is_calm_and_its_back_off_is_over() { // case 85
+  void a_running_worker_moves_when_the_cluster_is_calm_and_its_back_off_is_over() {
     Situation elsewhere = worker("b", true, Local.RUNNING);
 
     assertThat(decide(elsewhere, new Situation.View(A, false, true, false))).isEqualTo(NOTHING);
@@ -97,7 +94,7 @@ final class ReconcilerTest {
   }
 
   @Test
-  void a_temporary_worker_runs_once() { // case 70
+  void a_temporary_worker_runs_once() {
     var gone = new Situation(Optional.of(A), false, Local.NONE, 0, true, true);
 
     assertThat(Reconciler.decide(wish(Status.WANTED), gone, CALM)).isEqualTo(START);

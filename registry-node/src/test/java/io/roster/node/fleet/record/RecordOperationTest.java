@@ -24,11 +24,8 @@ import io.roster.node.fleet.record.WorkerRecord.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RecordOperationTest {
 
   private static RecordAnswer answer(RecordOperation operation, WorkerRecord present) {

@@ -5,12 +5,9 @@ import io.roster.fuzz.Fuzz;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.wire.FleetWire.Said;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Frames of the fleet, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class FleetFuzzTest {
 
   @Test

@@ -19,12 +19,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** A worker that has run before, and whose record the store does not have. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class LostRecordTest {
 
   private static final ProcessName NAME = new ProcessName("lobby");

@@ -21,13 +21,10 @@ import io.roster.node.fleet.worker.MoveMessage.Taken;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** A worker that moves, on both nodes. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class WorkerMoveTest extends WorkerMachineProbe {
 
   @Nested

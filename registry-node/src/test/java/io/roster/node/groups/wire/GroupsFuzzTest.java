@@ -8,11 +8,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.fuzz.Fuzz;
 import io.roster.net.wire.WireException;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GroupsFuzzTest {
 
   @Test

@@ -4,12 +4,9 @@ import io.roster.fuzz.Fuzz;
 import io.roster.node.hazelcast.port.SecretProofTest.Tape;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** What strangers send to Hazelcast's port, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SecretProofFuzzTest {
 
   @Test

@@ -11,13 +11,10 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class ResolverTest {
 
   private static final List<Resolver> ORDERED =
@@ -85,7 +82,6 @@ class ResolverTest {
     }
   }
 
-  // case 42
   @Test
   void keep_newer_prefers_the_later_tenure() {
     var older = Claims.claim("a", 1, 10);

@@ -9,15 +9,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two nodes lose the link between them while all others reach both, so that gossip keeps both. OTP
  * prevents such overlapping partitions by cutting further links; here the names bear them.
  */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class CutLinkTest {
 
   private static final ProcessName ORDERS = new ProcessName("orders");

@@ -7,12 +7,9 @@ import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Resolver;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Names of processes that replace each other, in the order of their fences. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class FenceTest {
 
   private static final ProcessName ORDERS = new ProcessName("orders");

@@ -9,11 +9,8 @@ import io.roster.node.names.store.StoredName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class HealTest {
 
   private static final ProcessName ORDERS = new ProcessName("orders");
@@ -24,7 +21,6 @@ class HealTest {
     return cluster;
   }
 
-  // case 29, case 48
   @Test
   void the_older_claim_stands_everywhere_and_the_loser_is_told() {
     var cluster = cluster(Resolver.KEEP_OLDER, "a", "b", "c");
@@ -91,7 +87,6 @@ class HealTest {
     assertThat(cluster.store("a").read(ORDERS).orElseThrow().isHeld()).isFalse();
   }
 
-  // case 33, case 39
   @Test
   void one_owner_known_on_both_sides_is_no_conflict() {
     var cluster = cluster(Resolver.KEEP_OLDER, "a", "b", "c");
@@ -112,7 +107,6 @@ class HealTest {
     }
   }
 
-  // case 32
   @Test
   void seven_isolated_claims_end_with_one_survivor() {
     var names = new String[] {"a", "b", "c", "d", "e", "f", "g"};
@@ -139,7 +133,6 @@ class HealTest {
     assertThat(cluster.nodes().stream().mapToInt(node -> node.told.size()).sum()).isEqualTo(6);
   }
 
-  // case 30 (notify all)
   @Test
   void with_keep_none_every_owner_is_told_and_the_name_is_free() {
     var cluster = cluster(Resolver.KEEP_NONE, "a", "b", "c");
@@ -166,7 +159,6 @@ class HealTest {
         .isEqualTo(new Registration.Registered(ORDERS, next));
   }
 
-  // case 49
   @Test
   void other_names_of_a_loser_go_when_it_ends() {
     var other = new ProcessName("invoices");

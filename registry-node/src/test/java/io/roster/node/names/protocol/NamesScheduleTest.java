@@ -12,13 +12,10 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random schedules; the seed in the name of a failing test replays it. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class NamesScheduleTest {
 
   private static final String[] NODES = {"a", "b", "c", "d", "e"};
@@ -32,7 +29,6 @@ class NamesScheduleTest {
         : LongStream.range(0, Integer.getInteger("sim.seeds", 200)).boxed();
   }
 
-  // case 31, case 55
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void after_the_last_heal_every_node_arbiter_and_process_agree(long seed) {

@@ -6,12 +6,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Resolver;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** A name whose owner's node is killed, as registrations on other nodes meet it. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class NodeLossTest {
 
   private static final ProcessName ORDERS = new ProcessName("orders");

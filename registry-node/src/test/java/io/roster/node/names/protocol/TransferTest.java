@@ -8,11 +8,8 @@ import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.protocol.Input.Mode.HandOver;
 import io.roster.node.names.store.StoredName;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class TransferTest {
 
   private static final ProcessName ORDERS = new ProcessName("orders");

@@ -3,11 +3,8 @@ package io.roster.node.names.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.names.claim.Claims;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class InMemoryNameStoreTest implements NameStoreContract {
 
   private final InMemoryNameStore store = new InMemoryNameStore();

@@ -7,12 +7,9 @@ import io.roster.node.names.store.StoreAnswer;
 import io.roster.node.names.store.StoreOperation;
 import io.roster.node.names.store.StoredName;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Messages about names and records of the name store, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class NamesFuzzTest {
 
   @Test

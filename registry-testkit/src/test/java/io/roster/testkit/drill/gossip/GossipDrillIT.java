@@ -6,15 +6,12 @@ import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The drill against real nodes. How fast they are is the command's verdict, not this test's. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 @Requires(Requirement.NETNS)
 @Timeout(180)
 class GossipDrillIT {

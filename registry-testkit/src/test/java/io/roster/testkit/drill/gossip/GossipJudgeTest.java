@@ -10,14 +10,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What passes and what does not, without any node. The fault lasts from second 10 to 20. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GossipJudgeTest {
 
   private static final long BEGIN = Duration.ofSeconds(10).toNanos();

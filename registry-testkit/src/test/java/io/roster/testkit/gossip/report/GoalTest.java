@@ -8,15 +8,12 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.roster.testkit.gossip.Scenario;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is said of a goal when the budget left out some, all or none of what it speaks of. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GoalTest {
 
   private static final Row FAST = row(Sweep.NODES, Scenario.CRASH, 3, 1_500, 1_600);

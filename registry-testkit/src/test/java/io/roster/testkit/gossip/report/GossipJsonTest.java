@@ -7,12 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.testkit.gossip.Scenario;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Which rows the one line speaks of. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class GossipJsonTest {
 
   @Test

@@ -12,12 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Small sweeps, run for real; the clock that budgets them stands still or moves by hand. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class SweepRunTest {
 
   private static final Duration PLENTY = Duration.ofHours(1);

@@ -16,12 +16,9 @@ import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.record.Records;
 import io.roster.node.fleet.record.WorkerRecord;
 import java.util.List;
-import org.junit.jupiter.api.DisplayNameGeneration;
-import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Records of workers, their operations and answers, damaged in every way. */
-@DisplayNameGeneration(DisplayNameGenerator.ReplaceUnderscores.class)
 class RecordFuzzTest {
 
   private static final WorkerRecord JOINED =
