@@ -105,17 +105,23 @@ class ArrowsTest {
 
   /** Inside the core: each package, and what it may import of the others. */
   private static final Map<String, Set<String>> CORE =
-      Map.of(
-          "identity", Set.of(),
-          "time", Set.of(),
-          "signal", Set.of("identity"),
-          "naming", Set.of("identity"),
-          "carrier", Set.of("identity", "time"),
-          "process", Set.of("identity", "time", "signal", "naming", "carrier"),
-          "server", Set.of("identity", "time", "signal", "naming", "process"),
-          "supervisor", Set.of("identity", "time", "signal", "naming", "process", "server"),
-          "task", Set.of("identity", "time", "signal", "naming", "process", "server", "supervisor"),
-          "registry", Set.of("identity", "time", "signal", "naming", "carrier", "process"));
+      Map.ofEntries(
+          Map.entry("identity", Set.of()),
+          Map.entry("time", Set.of()),
+          Map.entry("signal", Set.of("identity")),
+          Map.entry("naming", Set.of("identity")),
+          Map.entry("carrier", Set.of("identity", "time")),
+          Map.entry("process", Set.of("identity", "time", "signal", "naming", "carrier")),
+          Map.entry("server", Set.of("identity", "time", "signal", "naming", "process")),
+          Map.entry(
+              "supervisor", Set.of("identity", "time", "signal", "naming", "process", "server")),
+          Map.entry(
+              "task",
+              Set.of("identity", "time", "signal", "naming", "process", "server", "supervisor")),
+          Map.entry(
+              "machine", Set.of("identity", "time", "signal", "process", "server", "supervisor")),
+          Map.entry(
+              "registry", Set.of("identity", "time", "signal", "naming", "carrier", "process")));
 
   @ArchTest
   static void packages_of_the_core_import_what_lies_below_them(JavaClasses classes) {

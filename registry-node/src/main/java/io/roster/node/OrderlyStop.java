@@ -1,6 +1,7 @@
 package io.roster.node;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -51,6 +52,7 @@ final class OrderlyStop {
         .flatMap(Optional::stream)
         .filter(info -> info.ancestors().isEmpty())
         .map(ProcessInfo::pid)
+        .filter(root -> !root.equals(Part.supervisor(system)))
         .filter(root -> !root.equals(self) && !system.isAwaitedBy(root))
         .sorted(Comparator.reverseOrder())
         .toList();

@@ -1,0 +1,11 @@
+package io.roster.core.machine;
+
+import io.roster.core.time.Ticker;
+import io.roster.core.time.Timers;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs tasks and timers one at a time, tasks in the order of submission: a {@link Part}, a Netty
+ * event loop, or a simulated node. A closed scheduler drops new tasks.
+ */
+public interface Scheduler extends Executor, Timers, Ticker {}
