@@ -37,7 +37,7 @@ final class ServerReactor<S, M> implements Reactor {
     this.server = server;
     this.name = name;
     this.starting = starting;
-    this.messageType = MessageTypes.of(server.getClass());
+    this.messageType = MessageClass.of(server.getClass());
   }
 
   static <S, M> PendingStart<ServerRef<M>> begin(

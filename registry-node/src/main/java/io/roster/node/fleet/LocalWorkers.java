@@ -11,9 +11,9 @@ import io.roster.node.fleet.desired.DesiredWorker.Status;
 import io.roster.node.fleet.desired.WishMessage;
 import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.worker.Durability;
-import io.roster.node.fleet.worker.Effect.Event;
-import io.roster.node.fleet.worker.Input;
 import io.roster.node.fleet.worker.MoveMessage;
+import io.roster.node.fleet.worker.WorkerEffect.Event;
+import io.roster.node.fleet.worker.WorkerInput;
 import io.roster.node.fleet.worker.WorkerSetup;
 import java.time.Duration;
 import java.util.Collection;
@@ -83,7 +83,7 @@ final class LocalWorkers {
     return leftBehind;
   }
 
-  void tell(Hosted worker, Input input) {
+  void tell(Hosted worker, WorkerInput input) {
     WorkerProcess.tell(parts.ports().processes(), worker.pid, input);
   }
 
@@ -158,7 +158,7 @@ final class LocalWorkers {
     worker.phase = Phase.LEAVING;
     worker.whyHere = "its move to " + to + " was not over";
     moves.leaves(worker, to.name(), parts.now());
-    tell(worker, new Input.MoveTo(to));
+    tell(worker, new WorkerInput.MoveTo(to));
   }
 
   /** Takes what the other node of a move says. Any thread may call. */
@@ -166,7 +166,7 @@ final class LocalWorkers {
     if (message instanceof MoveMessage.Offer offer) {
       parts.post(() -> offered(from, offer));
     } else {
-      find(message.name()).ifPresent(worker -> tell(worker, new Input.Heard(from, message)));
+      find(message.name()).ifPresent(worker -> tell(worker, new WorkerInput.Heard(from, message)));
     }
   }
 
@@ -174,7 +174,7 @@ final class LocalWorkers {
     Optional<Hosted> present = find(offer.name());
     if (present.isPresent()) {
       // Either it comes by this very offer, or it is about to end: the offer is repeated.
-      tell(present.get(), new Input.Heard(from, offer));
+      tell(present.get(), new WorkerInput.Heard(from, offer));
       return;
     }
     Optional<DesiredWorker> wish =
@@ -195,7 +195,7 @@ final class LocalWorkers {
   void nodeDown(NodeId node) {
     for (Hosted worker : moves.underWay()) {
       if (worker.other.equals(node.name())) {
-        tell(worker, new Input.NodeDown(node));
+        tell(worker, new WorkerInput.NodeDown(node));
       }
     }
   }
@@ -204,12 +204,12 @@ final class LocalWorkers {
   void repaired(Predicate<ProcessName> affected) {
     byName.values().stream()
         .filter(worker -> affected.test(worker.name()))
-        .forEach(worker -> tell(worker, new Input.Repaired()));
+        .forEach(worker -> tell(worker, new WorkerInput.Repaired()));
   }
 
   /** The record was joined with that of another part of the cluster. Any thread may call. */
   void joined(ProcessName name) {
-    find(name).ifPresent(worker -> tell(worker, new Input.Repaired()));
+    find(name).ifPresent(worker -> tell(worker, new WorkerInput.Repaired()));
   }
 
   /**
@@ -222,14 +222,14 @@ final class LocalWorkers {
         () ->
             all().stream()
                 .filter(worker -> !worker.type.durability().holdsAnswers())
-                .forEach(worker -> tell(worker, new Input.Repaired())));
+                .forEach(worker -> tell(worker, new WorkerInput.Repaired())));
   }
 
   /** A name leads to {@code owner} now, or to nobody. Any thread may call. */
   void nameTaken(ProcessName name, Optional<Pid> owner) {
     find(name)
         .filter(worker -> !owner.equals(Optional.of(worker.pid)))
-        .ifPresent(worker -> tell(worker, new Input.NameLost()));
+        .ifPresent(worker -> tell(worker, new WorkerInput.NameLost()));
   }
 
   // What becomes of them
@@ -399,6 +399,6 @@ final class LocalWorkers {
   /** Ends a worker. */
   void stop(Hosted worker, ExitReason reason, boolean isForGood) {
     worker.phase = Phase.STOPPING;
-    tell(worker, new Input.Stop(reason, isForGood));
+    tell(worker, new WorkerInput.Stop(reason, isForGood));
   }
 }

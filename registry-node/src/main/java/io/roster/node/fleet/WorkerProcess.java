@@ -20,9 +20,9 @@ import io.roster.core.signal.Signal;
 import io.roster.node.fleet.desired.DesiredWorker;
 import io.roster.node.fleet.record.Epoch;
 import io.roster.node.fleet.record.WorkerRecord.Branch;
-import io.roster.node.fleet.worker.Effect;
-import io.roster.node.fleet.worker.Effect.Event;
-import io.roster.node.fleet.worker.Input;
+import io.roster.node.fleet.worker.WorkerEffect;
+import io.roster.node.fleet.worker.WorkerEffect.Event;
+import io.roster.node.fleet.worker.WorkerInput;
 import io.roster.node.fleet.worker.WorkerMachine;
 import io.roster.node.fleet.worker.WorkerSetup;
 import io.roster.node.names.claim.Claim;
@@ -87,10 +87,10 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
   private final Home home;
 
   /** Of the store and the names; any thread adds. */
-  private final Queue<Input> answers = new ConcurrentLinkedQueue<>();
+  private final Queue<WorkerInput> answers = new ConcurrentLinkedQueue<>();
 
   /** What the machine has yet to hear, in order. */
-  private final Queue<Input> inputs = new ArrayDeque<>();
+  private final Queue<WorkerInput> inputs = new ArrayDeque<>();
 
   private final HeldOutput output = new HeldOutput();
   private @Nullable ProcessContext context;
@@ -129,7 +129,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
   }
 
   /** Tells a worker's process something, behind the messages that wait already. */
-  static void tell(ProcessSystem system, Pid worker, Input input) {
+  static void tell(ProcessSystem system, Pid worker, WorkerInput input) {
     send(system, worker, input);
   }
 
@@ -154,13 +154,15 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     context = self;
     held = new HeldMessages(self.system(), home.ports().messages());
     machine = new WorkerMachine(setup.apply(self.pid()));
-    return Init.<Object>ok(name()).thenContinue(new Input.Begin());
+    return Init.<Object>ok(name()).thenContinue(new WorkerInput.Begin());
   }
 
   @Override
   public Next<Object> handle(Object message, Object shown) throws Exception {
     return take(
-        message instanceof Input || message instanceof Wake ? message : self().envelope(message));
+        message instanceof WorkerInput || message instanceof Wake
+            ? message
+            : self().envelope(message));
   }
 
   @Override
@@ -176,11 +178,11 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     try (var _ = MDC.putCloseable(LOG_KEY, name().value())) {
       switch (item) {
         case Wake _ -> {}
-        case Input.Tick tick -> {
+        case WorkerInput.Tick tick -> {
           tickNanos = NEVER;
           feed(tick);
         }
-        case Input input -> feed(input);
+        case WorkerInput input -> feed(input);
         default -> held().add(item);
       }
       hearAnswers();
@@ -275,7 +277,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     if (item instanceof Signal.Message message && type.durability().holdsAnswers()) {
       output.remember(message);
     }
-    feed(new Input.Handled(handled));
+    feed(new WorkerInput.Handled(handled));
     switch (next) {
       case Next.Proceed<S>(S _, Follow follow) -> follow(follow);
       case Next.Unhandled<S> _ -> reportUnhandled(item);
@@ -326,57 +328,59 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     feed(stop(new ExitReason.Crashed(String.valueOf(thrown))));
   }
 
-  private Input stop(ExitReason reason) {
-    return new Input.Stop(reason, type.endsFor(reason));
+  private WorkerInput stop(ExitReason reason) {
+    return new WorkerInput.Stop(reason, type.endsFor(reason));
   }
 
   // The machine
 
   private void hearAnswers() {
-    for (Input answer = answers.poll(); answer != null; answer = answers.poll()) {
+    for (WorkerInput answer = answers.poll(); answer != null; answer = answers.poll()) {
       feed(answer);
     }
   }
 
-  private void feed(Input first) {
+  private void feed(WorkerInput first) {
     WorkerMachine present = machine;
     if (present == null) {
       throw new IllegalStateException("invariant: a worker that runs has a machine");
     }
     inputs.add(first);
-    for (Input input = inputs.poll(); input != null; input = inputs.poll()) {
+    for (WorkerInput input = inputs.poll(); input != null; input = inputs.poll()) {
       present.handle(input, nowNanos()).forEach(this::perform);
     }
   }
 
-  private void perform(Effect effect) {
+  private void perform(WorkerEffect effect) {
     switch (effect) {
-      case Effect.Submit(var operation) ->
-          home.ports().records().submit(operation, answer -> answer(new Input.Answered(answer)));
-      case Effect.Refuse() -> {
+      case WorkerEffect.Submit(var operation) ->
+          home.ports()
+              .records()
+              .submit(operation, answer -> answer(new WorkerInput.Answered(answer)));
+      case WorkerEffect.Refuse() -> {
         isRefusing = true;
         self().setLabel(name() + ", state cannot be reached");
       }
-      case Effect.Load(var stored) -> {
+      case WorkerEffect.Load(var stored) -> {
         isRefusing = false;
         self().setLabel(name().value());
         inputs.add(load(stored));
       }
-      case Effect.TakeName(Epoch by) -> takeName(by);
-      case Effect.Act() -> isActing = true;
-      case Effect.Hold() -> isActing = false;
-      case Effect.Encode() -> inputs.add(encode());
-      case Effect.Release(long count) -> output.release(count);
-      case Effect.Merge(List<Branch> branches) -> inputs.add(merge(branches));
-      case Effect.Tell(var to, var message) -> {
+      case WorkerEffect.TakeName(Epoch by) -> takeName(by);
+      case WorkerEffect.Act() -> isActing = true;
+      case WorkerEffect.Hold() -> isActing = false;
+      case WorkerEffect.Encode() -> inputs.add(encode());
+      case WorkerEffect.Release(long count) -> output.release(count);
+      case WorkerEffect.Merge(List<Branch> branches) -> inputs.add(merge(branches));
+      case WorkerEffect.Tell(var to, var message) -> {
         var _ = home.links().send(to.name(), message);
       }
-      case Effect.GiveBacklog() -> inputs.add(new Input.Waiting(held().encode()));
-      case Effect.TakeBacklog(var messages) -> held().takeBacklog(messages);
-      case Effect.FindOwner(Epoch mine) -> findOwner(mine);
-      case Effect.PassOn(Pid to, int skipped) -> passOn(to, skipped);
-      case Effect.Report(Event event) -> report(event);
-      case Effect.End(ExitReason reason) -> end = reason;
+      case WorkerEffect.GiveBacklog() -> inputs.add(new WorkerInput.Waiting(held().encode()));
+      case WorkerEffect.TakeBacklog(var messages) -> held().takeBacklog(messages);
+      case WorkerEffect.FindOwner(Epoch mine) -> findOwner(mine);
+      case WorkerEffect.PassOn(Pid to, int skipped) -> passOn(to, skipped);
+      case WorkerEffect.Report(Event event) -> report(event);
+      case WorkerEffect.End(ExitReason reason) -> end = reason;
     }
   }
 
@@ -389,7 +393,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     }
   }
 
-  private Input load(Optional<ByteString> stored) {
+  private WorkerInput load(Optional<ByteString> stored) {
     try {
       GenServer<S, M> made = type.create(wish, home.ports());
       return switch (made.init(self())) {
@@ -404,15 +408,15 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
           if (type.durability().holdsAnswers()) {
             self().sendThrough(output);
           }
-          yield new Input.Loaded(initial);
+          yield new WorkerInput.Loaded(initial);
         }
-        case Init.Ignore<S>() -> new Input.Ignored();
-        case Init.Stop<S>(ExitReason reason) -> new Input.Stop(reason, false);
-        case Init.Fail<S>(ExitReason reason) -> new Input.Stop(reason, false);
+        case Init.Ignore<S>() -> new WorkerInput.Ignored();
+        case Init.Stop<S>(ExitReason reason) -> new WorkerInput.Stop(reason, false);
+        case Init.Fail<S>(ExitReason reason) -> new WorkerInput.Stop(reason, false);
       };
     } catch (Throwable thrown) {
       failure = thrown;
-      return new Input.Stop(new ExitReason.Crashed(String.valueOf(thrown)), false);
+      return new WorkerInput.Stop(new ExitReason.Crashed(String.valueOf(thrown)), false);
     }
   }
 
@@ -427,16 +431,16 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     }
   }
 
-  private Input encode() {
+  private WorkerInput encode() {
     try {
-      return new Input.Encoded(codec().encode(state()));
+      return new WorkerInput.Encoded(codec().encode(state()));
     } catch (Exception e) {
       LOG.error("worker {}: its state cannot be stored", name(), e);
       return stop(new ExitReason.Crashed("its state cannot be stored: " + e));
     }
   }
 
-  private Input merge(List<Branch> branches) {
+  private WorkerInput merge(List<Branch> branches) {
     var merged = new ArrayList<Epoch>();
     var kept = new ArrayList<Epoch>();
     for (Branch branch : branches) {
@@ -451,7 +455,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
       }
       kept.add(branch.epoch());
     }
-    return new Input.Merged(merged, kept);
+    return new WorkerInput.Merged(merged, kept);
   }
 
   private void takeName(Epoch by) {
@@ -463,8 +467,8 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
                 outcome ->
                     answer(
                         outcome instanceof Registration.Registered
-                            ? new Input.Named()
-                            : new Input.NotNamed()));
+                            ? new WorkerInput.Named()
+                            : new WorkerInput.NotNamed()));
   }
 
   private void findOwner(Epoch mine) {
@@ -475,9 +479,9 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
             .filter(claim -> claim.isFencing(mine.toText()))
             .map(Claim::owner);
     if (owner.isPresent()) {
-      inputs.add(new Input.OwnerFound(owner.get()));
+      inputs.add(new WorkerInput.OwnerFound(owner.get()));
     } else if (!home.isWanted().test(wish)) {
-      inputs.add(new Input.Stop(new ExitReason.Shutdown("no longer wanted"), true));
+      inputs.add(new WorkerInput.Stop(new ExitReason.Shutdown("no longer wanted"), true));
     }
   }
 
@@ -496,7 +500,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
   }
 
   /** Any thread may. */
-  private void answer(Input input) {
+  private void answer(WorkerInput input) {
     answers.add(input);
     send(self().system(), self().pid(), Wake.UP);
   }
@@ -513,7 +517,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
               .timers()
               .after(
                   Duration.ofNanos(tickNanos - nowNanos()),
-                  () -> tell(system, pid, new Input.Tick()));
+                  () -> tell(system, pid, new WorkerInput.Tick()));
     }
   }
 

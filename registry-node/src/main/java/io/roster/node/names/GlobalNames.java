@@ -8,7 +8,7 @@ import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.SendResult;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.protocol.Input.Mode;
+import io.roster.node.names.protocol.NamesInput.Mode;
 import io.roster.node.names.protocol.TableReport;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -8,9 +8,9 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
-import io.roster.node.names.protocol.Effect;
-import io.roster.node.names.protocol.Input;
 import io.roster.node.names.protocol.NameTable;
+import io.roster.node.names.protocol.NamesEffect;
+import io.roster.node.names.protocol.NamesInput;
 import io.roster.node.names.protocol.NamesMessage;
 import io.roster.node.names.wire.NamesCodec;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class NamesLoop implements AutoCloseable {
   private final NameTable table;
   private final Ticker ticker;
   private final Outgoing outgoing;
-  private final Consumer<Effect> performer;
+  private final Consumer<NamesEffect> performer;
   private final BlockingQueue<Work> queue = new LinkedBlockingQueue<>();
   private final AtomicInteger framesWaiting = new AtomicInteger();
   private final Thread thread;
@@ -53,14 +53,14 @@ final class NamesLoop implements AutoCloseable {
   /** Something to do on the thread. */
   private sealed interface Work {
 
-    record Step(Input input) implements Work {}
+    record Step(NamesInput input) implements Work {}
 
-    record FrameStep(Input.Received input) implements Work {}
+    record FrameStep(NamesInput.Received input) implements Work {}
 
     record Look(Consumer<NameTable> question) implements Work {}
   }
 
-  NamesLoop(NameTable table, Ticker ticker, Outgoing outgoing, Consumer<Effect> performer) {
+  NamesLoop(NameTable table, Ticker ticker, Outgoing outgoing, Consumer<NamesEffect> performer) {
     this.table = table;
     this.ticker = ticker;
     this.outgoing = outgoing;
@@ -106,11 +106,11 @@ final class NamesLoop implements AutoCloseable {
     thread.start();
   }
 
-  void offer(Input input) {
+  void offer(NamesInput input) {
     queue.add(new Work.Step(input));
   }
 
-  void offerFrame(Input.Received input) {
+  void offerFrame(NamesInput.Received input) {
     if (framesWaiting.incrementAndGet() > FRAMES_MAX) {
       framesWaiting.decrementAndGet();
       return;
@@ -157,11 +157,11 @@ final class NamesLoop implements AutoCloseable {
   }
 
   private void step(List<Work> batch) {
-    var inputs = new ArrayList<Input>(batch.size() + 1);
+    var inputs = new ArrayList<NamesInput>(batch.size() + 1);
     for (var work : batch) {
       switch (work) {
-        case Work.Step(Input input) -> inputs.add(input);
-        case Work.FrameStep(Input.Received input) -> {
+        case Work.Step(NamesInput input) -> inputs.add(input);
+        case Work.FrameStep(NamesInput.Received input) -> {
           framesWaiting.decrementAndGet();
           inputs.add(input);
         }
@@ -174,17 +174,17 @@ final class NamesLoop implements AutoCloseable {
     }
     if (ticker.nowNanos() - tickedNanos >= TICK_NANOS) {
       tickedNanos = ticker.nowNanos();
-      inputs.add(new Input.Tick());
+      inputs.add(new NamesInput.Tick());
     }
     decide(inputs);
   }
 
-  private void decide(List<Input> inputs) {
+  private void decide(List<NamesInput> inputs) {
     if (inputs.isEmpty()) {
       return;
     }
     for (var effect : table.step(inputs, ticker.nowNanos())) {
-      if (effect instanceof Effect.Send(NodeId to, NamesMessage message)) {
+      if (effect instanceof NamesEffect.Send(NodeId to, NamesMessage message)) {
         outgoing.send(to, message);
       } else {
         performer.accept(effect);

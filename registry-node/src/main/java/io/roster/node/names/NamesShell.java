@@ -14,9 +14,9 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.protocol.Effect;
-import io.roster.node.names.protocol.Input;
 import io.roster.node.names.protocol.NameTable;
+import io.roster.node.names.protocol.NamesEffect;
+import io.roster.node.names.protocol.NamesInput;
 import io.roster.node.names.protocol.NamesMessage;
 import io.roster.node.names.protocol.TableReport;
 import io.roster.node.names.wire.MalformedNamesException;
@@ -80,9 +80,9 @@ final class NamesShell implements AutoCloseable {
   void start() {
     ports.transport().onFrames(Feature.NAMES, this::frame);
     ports.transport().onLinks(new Links());
-    ports.transport().peers().forEach(peer -> loop.offer(new Input.LinkUp(peer)));
+    ports.transport().peers().forEach(peer -> loop.offer(new NamesInput.LinkUp(peer)));
     ports.membership().subscribe(this::memberEvent);
-    ports.store().onRepair(affected -> loop.offer(new Input.StoreRepaired(affected)));
+    ports.store().onRepair(affected -> loop.offer(new NamesInput.StoreRepaired(affected)));
     loop.start();
     scanLater();
   }
@@ -108,12 +108,12 @@ final class NamesShell implements AutoCloseable {
   }
 
   CompletableFuture<Registration> register(
-      ProcessName name, Pid pid, Map<String, String> metadata, Input.Mode mode) {
+      ProcessName name, Pid pid, Map<String, String> metadata, NamesInput.Mode mode) {
     // Bad arguments are the caller's to hear of, not the loop's.
     Objects.requireNonNull(name, "name");
     var checked = Claim.checkedMetadata(name, metadata);
     if (!pid.node().equals(self)) {
-      boolean replace = mode instanceof Input.Mode.Replace;
+      boolean replace = mode instanceof NamesInput.Mode.Replace;
       return ask(
           pid.node(),
           name,
@@ -131,7 +131,7 @@ final class NamesShell implements AutoCloseable {
     registrations.put(request, new Waiting(name, outcome));
     var time = ports.time();
     loop.offer(
-        new Input.Register(
+        new NamesInput.Register(
             request,
             name,
             pid,
@@ -141,7 +141,7 @@ final class NamesShell implements AutoCloseable {
             time.ticker().nowNanos() + options.registerTimeout().toNanos()));
     if (!replica.isAttached(pid)) {
       // It ended before the claim was offered, so its end may have been told too early.
-      loop.offer(new Input.Exited(pid));
+      loop.offer(new NamesInput.Exited(pid));
     }
     return outcome;
   }
@@ -150,7 +150,7 @@ final class NamesShell implements AutoCloseable {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(from, "from");
     if (to.node().equals(self)) {
-      return register(name, to, Map.of(), new Input.Mode.HandOver(from));
+      return register(name, to, Map.of(), new NamesInput.Mode.HandOver(from));
     }
     return ask(
         to.node(), name, request -> new NamesMessage.TransferRequest(request, name, from, to));
@@ -185,7 +185,7 @@ final class NamesShell implements AutoCloseable {
     var outcome = new CompletableFuture<Boolean>();
     removals.put(request, outcome);
     if (pid.node().equals(self)) {
-      loop.offer(new Input.Unregister(request, name, pid));
+      loop.offer(new NamesInput.Unregister(request, name, pid));
     } else {
       var question = new Question(pid.node(), () -> removed(request, false));
       var sent = ask(question, new NamesMessage.UnregisterRequest(request, name, pid));
@@ -265,7 +265,7 @@ final class NamesShell implements AutoCloseable {
 
   private void release(Pid pid) {
     replica.processEnded(pid);
-    loop.offer(new Input.Exited(pid));
+    loop.offer(new NamesInput.Exited(pid));
   }
 
   private void memberEvent(MemberEvent event) {
@@ -276,11 +276,11 @@ final class NamesShell implements AutoCloseable {
     switch (event) {
       case MemberEvent.Up(Member _) -> {
         replica.nodeUp(node);
-        loop.offer(new Input.MemberUp(node));
+        loop.offer(new NamesInput.MemberUp(node));
       }
       case MemberEvent.Down(Member _) -> {
         // Before lookups show it: whoever finds the name free can register it at once.
-        loop.offer(new Input.MemberDown(node));
+        loop.offer(new NamesInput.MemberDown(node));
         replica.nodeDown(node);
         for (var question : unanswered) {
           if (question.node().equals(node)) {
@@ -315,7 +315,7 @@ final class NamesShell implements AutoCloseable {
             NamesMessage.Verified _,
             NamesMessage.Contest _,
             NamesMessage.Verdicts _ ->
-            loop.offerFrame(new Input.Received(from, scoped.message()));
+            loop.offerFrame(new NamesInput.Received(from, scoped.message()));
       }
     } catch (MalformedNamesException e) {
       LOG.warn("node {}: {}", from, e.getMessage());
@@ -326,7 +326,8 @@ final class NamesShell implements AutoCloseable {
     if (!request.pid().node().equals(self)) {
       return;
     }
-    Input.Mode mode = request.replace() ? new Input.Mode.Replace() : new Input.Mode.Unique();
+    NamesInput.Mode mode =
+        request.replace() ? new NamesInput.Mode.Replace() : new NamesInput.Mode.Unique();
     var _ =
         register(request.name(), request.pid(), request.metadata(), mode)
             .thenAccept(
@@ -368,17 +369,20 @@ final class NamesShell implements AutoCloseable {
         : questions.sendOnce(to, message);
   }
 
-  private void perform(Effect effect) {
+  private void perform(NamesEffect effect) {
     switch (effect) {
-      case Effect.Publish publish -> publish(publish);
-      case Effect.Ask(long ticket, var operation) ->
-          ports.store().submit(operation, answer -> loop.offer(new Input.Stored(ticket, answer)));
-      case Effect.Answer(long request, Registration registration) -> answer(request, registration);
-      case Effect.Unregistered(long request, boolean held) -> removed(request, held);
-      case Effect.Displace(Claim lost, Claim winner) -> displace(lost, winner);
-      case Effect.Settled(Claim lost, Claim winner) ->
+      case NamesEffect.Publish publish -> publish(publish);
+      case NamesEffect.Ask(long ticket, var operation) ->
+          ports
+              .store()
+              .submit(operation, answer -> loop.offer(new NamesInput.Stored(ticket, answer)));
+      case NamesEffect.Answer(long request, Registration registration) ->
+          answer(request, registration);
+      case NamesEffect.Unregistered(long request, boolean held) -> removed(request, held);
+      case NamesEffect.Displace(Claim lost, Claim winner) -> displace(lost, winner);
+      case NamesEffect.Settled(Claim lost, Claim winner) ->
           conflicts.add(new Conflict(lost.name(), lost, winner, nowMillis()));
-      case Effect.Send _ -> throw new IllegalStateException("invariant: the loop sends");
+      case NamesEffect.Send _ -> throw new IllegalStateException("invariant: the loop sends");
     }
   }
 
@@ -386,7 +390,7 @@ final class NamesShell implements AutoCloseable {
     return HybridClock.millis(ports.time().hybrid().next());
   }
 
-  private void publish(Effect.Publish publish) {
+  private void publish(NamesEffect.Publish publish) {
     publish.now().ifPresent(claim -> ports.time().hybrid().observe(claim.since()));
     replica.publish(publish.name(), publish.now(), self);
     NameEvents.between(publish.name(), publish.before(), publish.now()).ifPresent(watches::tell);
@@ -422,7 +426,7 @@ final class NamesShell implements AutoCloseable {
                 options.table().writeBackInterval(),
                 () -> {
                   if (!loop.isClosed()) {
-                    ports.store().scan(held -> loop.offer(new Input.Scanned(held)));
+                    ports.store().scan(held -> loop.offer(new NamesInput.Scanned(held)));
                     scanLater();
                   }
                 });
@@ -432,12 +436,12 @@ final class NamesShell implements AutoCloseable {
 
     @Override
     public void onUp(NodeId peer) {
-      loop.offer(new Input.LinkUp(peer));
+      loop.offer(new NamesInput.LinkUp(peer));
     }
 
     @Override
     public void onDown(NodeId peer) {
-      loop.offer(new Input.LinkDown(peer));
+      loop.offer(new NamesInput.LinkDown(peer));
     }
   }
 }

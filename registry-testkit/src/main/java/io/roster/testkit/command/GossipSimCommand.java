@@ -14,7 +14,7 @@ import io.roster.testkit.gossip.report.GossipReport;
 import io.roster.testkit.gossip.report.Row;
 import io.roster.testkit.gossip.report.Sweep;
 import io.roster.testkit.gossip.report.SweepRun;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -229,7 +229,7 @@ public final class GossipSimCommand implements RosterCommand {
         count,
         what,
         gossip,
-        Link.lan().losing(loss),
+        LinkQuality.lan().losing(loss),
         hold,
         affected == 0 ? few : affected,
         !noBytes);

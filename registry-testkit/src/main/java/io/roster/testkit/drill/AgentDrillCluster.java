@@ -25,7 +25,7 @@ public final class AgentDrillCluster implements DrillCluster {
   private final History history;
 
   private final List<DrillHosts.Node> nodes = new ArrayList<>();
-  private final Map<Integer, Claim> claims = new ConcurrentHashMap<>();
+  private final Map<Integer, ObservedClaim> claims = new ConcurrentHashMap<>();
   private final Set<Pair> up = ConcurrentHashMap.newKeySet();
   private final NodeReplies replies = new NodeReplies();
   private volatile BiConsumer<Integer, AgentLine> traffic = (_, _) -> {};
@@ -77,13 +77,13 @@ public final class AgentDrillCluster implements DrillCluster {
   }
 
   @Override
-  public void claim(Claim claim) {
+  public void claim(ObservedClaim claim) {
     claims.put(claim.id(), claim);
     write(claim.node(), AgentLine.of("claim", claim.id(), claim.name()));
   }
 
   @Override
-  public void remove(Claim claim) {
+  public void remove(ObservedClaim claim) {
     write(claim.node(), AgentLine.of("remove", claim.id()));
   }
 
@@ -174,7 +174,7 @@ public final class AgentDrillCluster implements DrillCluster {
     }
   }
 
-  private Claim claimOf(AgentLine line) {
+  private ObservedClaim claimOf(AgentLine line) {
     var claim = claims.get(line.number(0));
     if (claim == null) {
       throw new IllegalStateException("invariant: nobody was asked for " + line);

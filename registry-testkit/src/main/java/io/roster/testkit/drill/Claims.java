@@ -13,14 +13,14 @@ import java.util.Set;
 final class Claims {
 
   /** Granted and not given up, by name, in the order of the grants. */
-  private final Map<String, List<Claim>> standing = new LinkedHashMap<>();
+  private final Map<String, List<ObservedClaim>> standing = new LinkedHashMap<>();
 
   private final Map<Integer, String> pids = new HashMap<>();
   private final Map<Integer, Integer> timesTold = new HashMap<>();
   private final Map<Integer, String> endings = new HashMap<>();
   private final Set<Integer> removed = new HashSet<>();
   private final Set<String> removedNames = new LinkedHashSet<>();
-  private final List<Claim> undecided = new ArrayList<>();
+  private final List<ObservedClaim> undecided = new ArrayList<>();
 
   Claims(List<History.Entry> history) {
     history.forEach(entry -> add(entry.event()));
@@ -28,18 +28,19 @@ final class Claims {
 
   private void add(Event event) {
     switch (event) {
-      case Event.Granted(Claim claim, String pid) -> {
+      case Event.Granted(ObservedClaim claim, String pid) -> {
         pids.put(claim.id(), pid);
         standing.computeIfAbsent(claim.name(), name -> new ArrayList<>()).add(claim);
       }
-      case Event.Removed(Claim claim) -> {
+      case Event.Removed(ObservedClaim claim) -> {
         removed.add(claim.id());
         removedNames.add(claim.name());
         standing.getOrDefault(claim.name(), new ArrayList<>()).remove(claim);
       }
-      case Event.Told(Claim claim, String _) -> timesTold.merge(claim.id(), 1, Integer::sum);
-      case Event.Ended(Claim claim, String reason) -> endings.put(claim.id(), reason);
-      case Event.Undecided(Claim claim, String _) -> undecided.add(claim);
+      case Event.Told(ObservedClaim claim, String _) ->
+          timesTold.merge(claim.id(), 1, Integer::sum);
+      case Event.Ended(ObservedClaim claim, String reason) -> endings.put(claim.id(), reason);
+      case Event.Undecided(ObservedClaim claim, String _) -> undecided.add(claim);
       case Event.Denied _,
           Event.SawDown _,
           Event.SawUp _,
@@ -50,8 +51,8 @@ final class Claims {
   }
 
   /** Names that should exist, each with the claims to it that stood when the cut ended. */
-  Map<String, List<Claim>> standing() {
-    var existing = new LinkedHashMap<String, List<Claim>>();
+  Map<String, List<ObservedClaim>> standing() {
+    var existing = new LinkedHashMap<String, List<ObservedClaim>>();
     standing.forEach(
         (name, claims) -> {
           if (!claims.isEmpty()) {
@@ -68,22 +69,22 @@ final class Claims {
     return gone;
   }
 
-  String pid(Claim claim) {
+  String pid(ObservedClaim claim) {
     return pids.getOrDefault(claim.id(), "");
   }
 
-  int timesTold(Claim claim) {
+  int timesTold(ObservedClaim claim) {
     return timesTold.getOrDefault(claim.id(), 0);
   }
 
   /** Why a claimant that was neither told nor asked to give up has ended, or empty. */
-  String unexpectedEnding(Claim claim) {
+  String unexpectedEnding(ObservedClaim claim) {
     return removed.contains(claim.id()) || timesTold(claim) > 0
         ? ""
         : endings.getOrDefault(claim.id(), "");
   }
 
-  List<Claim> undecided() {
+  List<ObservedClaim> undecided() {
     return List.copyOf(undecided);
   }
 }

@@ -15,10 +15,10 @@ public interface DrillCluster extends AutoCloseable {
   void awaitWhole(Duration within) throws InterruptedException;
 
   /** Starts a process for a claim and has it register; the outcome goes to the history. */
-  void claim(Claim claim);
+  void claim(ObservedClaim claim);
 
   /** Has the claim's process give its name up; the history is told when that is done. */
-  void remove(Claim claim);
+  void remove(ObservedClaim claim);
 
   /** For each node the pid of every name's owner, as its replica has it at this moment. */
   Map<Integer, Map<String, String>> replicas() throws InterruptedException;

@@ -6,35 +6,35 @@ import java.util.Optional;
 public sealed interface Event {
 
   /** The claim that it is about, if it is about one. */
-  default Optional<Claim> claim() {
+  default Optional<ObservedClaim> claim() {
     return switch (this) {
-      case Granted(Claim of, String _) -> Optional.of(of);
-      case Denied(Claim of, String _) -> Optional.of(of);
-      case Undecided(Claim of, String _) -> Optional.of(of);
-      case Removed(Claim of) -> Optional.of(of);
-      case Told(Claim of, String _) -> Optional.of(of);
-      case Ended(Claim of, String _) -> Optional.of(of);
+      case Granted(ObservedClaim of, String _) -> Optional.of(of);
+      case Denied(ObservedClaim of, String _) -> Optional.of(of);
+      case Undecided(ObservedClaim of, String _) -> Optional.of(of);
+      case Removed(ObservedClaim of) -> Optional.of(of);
+      case Told(ObservedClaim of, String _) -> Optional.of(of);
+      case Ended(ObservedClaim of, String _) -> Optional.of(of);
       case SawDown _, SawUp _, Cut _, Healed _, Agreed _ -> Optional.empty();
     };
   }
 
   /** The claimant holds the name, and has this pid. */
-  record Granted(Claim of, String pid) implements Event {}
+  record Granted(ObservedClaim of, String pid) implements Event {}
 
   /** The name belongs to somebody else. */
-  record Denied(Claim of, String owner) implements Event {}
+  record Denied(ObservedClaim of, String owner) implements Event {}
 
   /** The claim got no definite answer for as long as the drill waited. */
-  record Undecided(Claim of, String detail) implements Event {}
+  record Undecided(ObservedClaim of, String detail) implements Event {}
 
   /** The claimant gave the name up. */
-  record Removed(Claim of) implements Event {}
+  record Removed(ObservedClaim of) implements Event {}
 
   /** The claimant was told that it lost the name to another. */
-  record Told(Claim of, String winner) implements Event {}
+  record Told(ObservedClaim of, String winner) implements Event {}
 
   /** The claimant's process ended. */
-  record Ended(Claim of, String reason) implements Event {}
+  record Ended(ObservedClaim of, String reason) implements Event {}
 
   /** A node saw another one go. */
   record SawDown(int observer, int subject) implements Event {}

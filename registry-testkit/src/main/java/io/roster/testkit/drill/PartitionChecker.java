@@ -109,7 +109,7 @@ public final class PartitionChecker {
   }
 
   private void ownership(
-      String name, List<Claim> list, Set<String> one, Set<String> none, Set<String> many) {
+      String name, List<ObservedClaim> list, Set<String> one, Set<String> none, Set<String> many) {
     var alive = list.stream().filter(claim -> end.alive().contains(claim.id())).toList();
     var owners = new HashSet<String>();
     boolean missing = false;
@@ -134,12 +134,12 @@ public final class PartitionChecker {
     return end.replicas().values().stream().anyMatch(replica -> replica.containsKey(name));
   }
 
-  private boolean isTold(Claim claim) {
+  private boolean isTold(ObservedClaim claim) {
     return !end.alive().contains(claim.id()) && claims.timesTold(claim) == 1;
   }
 
   /* Who may have been told what: an owner nothing, a loser one thing, nobody dies of anything else. */
-  private void checkTellings(Map<String, List<Claim>> standing) {
+  private void checkTellings(Map<String, List<ObservedClaim>> standing) {
     var tooOften = new TreeSet<String>();
     var wrongly = new TreeSet<String>();
     var dead = new TreeSet<String>();
@@ -160,11 +160,13 @@ public final class PartitionChecker {
     complainIf(wrongly, "whose owner was told that it lost");
     complainIf(dead, "whose holder ended without being told");
     complainIf(
-        claims.undecided().stream().map(Claim::name).collect(Collectors.toCollection(TreeSet::new)),
+        claims.undecided().stream()
+            .map(ObservedClaim::name)
+            .collect(Collectors.toCollection(TreeSet::new)),
         "with a claim that got no answer");
   }
 
-  private void checkSides(Map<String, List<Claim>> standing) {
+  private void checkSides(Map<String, List<ObservedClaim>> standing) {
     var doubled = new TreeSet<String>();
     standing.forEach(
         (name, list) -> {

@@ -190,12 +190,12 @@ public final class PartitionDrill {
                     >= list.size() - 1);
   }
 
-  private void claim(List<Claim> claims) throws InterruptedException {
+  private void claim(List<ObservedClaim> claims) throws InterruptedException {
     claims.forEach(cluster::claim);
     awaitAnswers(claims);
   }
 
-  private void awaitAnswers(List<Claim> claims) throws InterruptedException {
+  private void awaitAnswers(List<ObservedClaim> claims) throws InterruptedException {
     var wanted = ids(claims);
     if (!await(ANSWERS_WITHIN, () -> answered().containsAll(wanted))) {
       var answered = answered();
@@ -222,14 +222,14 @@ public final class PartitionDrill {
     return ids;
   }
 
-  private static Set<Integer> ids(List<Claim> claims) {
+  private static Set<Integer> ids(List<ObservedClaim> claims) {
     var ids = new HashSet<Integer>();
     claims.forEach(claim -> ids.add(claim.id()));
     return ids;
   }
 
-  private static long names(List<Claim> claims) {
-    return claims.stream().map(Claim::name).distinct().count();
+  private static long names(List<ObservedClaim> claims) {
+    return claims.stream().map(ObservedClaim::name).distinct().count();
   }
 
   private boolean await(Duration within, Condition condition) throws InterruptedException {

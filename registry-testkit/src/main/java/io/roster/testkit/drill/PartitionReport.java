@@ -142,11 +142,12 @@ public final class PartitionReport {
     switch (event) {
       case Event.SawDown(int observer, int _) when observer == node -> dot(svg, x, y, "#c0392b", 5);
       case Event.SawUp(int observer, int _) when observer == node -> dot(svg, x, y, "#1e8449", 5);
-      case Event.Granted(Claim claim, String _) when claim.node() == node ->
+      case Event.Granted(ObservedClaim claim, String _) when claim.node() == node ->
           dot(svg, x, y, "#8a95a1", 2);
-      case Event.Told(Claim claim, String _) when claim.node() == node ->
+      case Event.Told(ObservedClaim claim, String _) when claim.node() == node ->
           dot(svg, x, y, "#e67e22", 3);
-      case Event.Removed(Claim claim) when claim.node() == node -> dot(svg, x, y, "#2471a3", 3);
+      case Event.Removed(ObservedClaim claim) when claim.node() == node ->
+          dot(svg, x, y, "#2471a3", 3);
       case Event.SawDown _,
           Event.SawUp _,
           Event.Granted _,
@@ -196,7 +197,7 @@ public final class PartitionReport {
   private static String contested(Split split, List<History.Entry> history) {
     var claims = new Claims(history);
     var rows = new TreeMap<String, String>();
-    for (Map.Entry<String, List<Claim>> entry : claims.standing().entrySet()) {
+    for (Map.Entry<String, List<ObservedClaim>> entry : claims.standing().entrySet()) {
       if (entry.getValue().size() > 1) {
         var list =
             entry.getValue().stream()

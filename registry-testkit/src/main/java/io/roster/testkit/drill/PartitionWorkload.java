@@ -16,12 +16,12 @@ import java.util.List;
  *     that side must deny
  */
 public record PartitionWorkload(
-    List<Claim> before,
-    List<Claim> removals,
-    List<Claim> fresh,
-    List<Claim> contested,
-    List<Claim> takeOvers,
-    List<Claim> rivals) {
+    List<ObservedClaim> before,
+    List<ObservedClaim> removals,
+    List<ObservedClaim> fresh,
+    List<ObservedClaim> contested,
+    List<ObservedClaim> takeOvers,
+    List<ObservedClaim> rivals) {
 
   /** Copies the lists. */
   public PartitionWorkload {
@@ -55,20 +55,20 @@ public record PartitionWorkload(
     }
 
     PartitionWorkload build(int names) {
-      var before = new ArrayList<Claim>();
+      var before = new ArrayList<ObservedClaim>();
       for (int i = 0; i < names; i++) {
         before.add(claim("before-%04d".formatted(i), i % split.nodes() + 1));
       }
       int tenth = Math.max(1, names / 10);
-      var removals = new ArrayList<Claim>();
-      var takeOvers = new ArrayList<Claim>();
+      var removals = new ArrayList<ObservedClaim>();
+      var takeOvers = new ArrayList<ObservedClaim>();
       for (int i = 0; i < tenth && 10 * i + 3 < names; i++) {
         /* Steps of seven and three meet every node whatever the number of nodes, and never meet. */
         removals.add(before.get(10 * i + i % 3));
         takeOvers.addAll(takeOver(before.get(10 * i + 3 + i % 7)));
       }
-      var contested = new ArrayList<Claim>();
-      var rivals = new ArrayList<Claim>();
+      var contested = new ArrayList<ObservedClaim>();
+      var rivals = new ArrayList<ObservedClaim>();
       for (int i = 0; i < (names + 3) / 4; i++) {
         var name = "contested-%04d".formatted(i);
         for (int side = 0; side < split.sides().size(); side++) {
@@ -81,8 +81,8 @@ public record PartitionWorkload(
       return new PartitionWorkload(before, removals, fresh(tenth), contested, takeOvers, rivals);
     }
 
-    private List<Claim> fresh(int perSide) {
-      var fresh = new ArrayList<Claim>();
+    private List<ObservedClaim> fresh(int perSide) {
+      var fresh = new ArrayList<ObservedClaim>();
       for (int i = 0; i < perSide; i++) {
         for (int side = 0; side < split.sides().size(); side++) {
           fresh.add(claim("side-%d-%04d".formatted(side + 1, i), split.nodeOf(side, i)));
@@ -91,8 +91,8 @@ public record PartitionWorkload(
       return fresh;
     }
 
-    private List<Claim> takeOver(Claim held) {
-      var claims = new ArrayList<Claim>();
+    private List<ObservedClaim> takeOver(ObservedClaim held) {
+      var claims = new ArrayList<ObservedClaim>();
       for (int side = 0; side < split.sides().size(); side++) {
         if (side != split.sideOf(held.node())) {
           claims.add(claim(held.name(), split.nodeOf(side, held.id())));
@@ -101,8 +101,8 @@ public record PartitionWorkload(
       return claims;
     }
 
-    private Claim claim(String name, int node) {
-      return new Claim(++claims, name, node);
+    private ObservedClaim claim(String name, int node) {
+      return new ObservedClaim(++claims, name, node);
     }
   }
 }

@@ -4,7 +4,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Effect;
+import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
 import java.net.InetSocketAddress;
@@ -30,13 +30,13 @@ final class ChargeCheck {
   }
 
   /** Before {@link JoinCheck} has taken note of the step. */
-  void stepped(List<Effect> effects) {
+  void stepped(List<GossipEffect> effects) {
     boolean suspects = node.swim().suspicions() > 0;
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Announce(MemberEvent event)) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Announce(MemberEvent event)) {
         announced(event);
       } else if (suspects
-          && effect instanceof Effect.Send(var to, Packet packet)
+          && effect instanceof GossipEffect.Send(var to, Packet packet)
           && packet.body() instanceof Packet.Ping(_, Packet.Named(NodeName name))) {
         asked(name, to, packet);
       }

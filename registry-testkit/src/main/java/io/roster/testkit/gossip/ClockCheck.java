@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
-import io.roster.net.membership.swim.Effect;
+import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.StreamMessage;
 import java.util.List;
@@ -24,17 +24,17 @@ final class ClockCheck {
     this.aheadNanos = node.steppedAtNanos() - nowNanos;
   }
 
-  void stepped(long nowNanos, List<Effect> effects) {
+  void stepped(long nowNanos, List<GossipEffect> effects) {
     long late = nowNanos + aheadNanos - node.steppedAtNanos();
     Law.I11.require(late == 0, () -> "the clock of %s was moved by %d ns".formatted(id, -late));
     Law.I11.require(
         node.swim().self().id().equals(id),
         () -> "%s is %s now".formatted(id, node.swim().self().id()));
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Send(_, Packet packet)) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Send(_, Packet packet)) {
         Law.I11.require(
             packet.from().equals(id), () -> "%s sends as %s".formatted(id, packet.from()));
-      } else if (effect instanceof Effect.Say(_, StreamMessage.Rows(_, var rows, _), _)) {
+      } else if (effect instanceof GossipEffect.Say(_, StreamMessage.Rows(_, var rows, _), _)) {
         rows.forEach(row -> plausible(row, nowNanos));
       }
     }

@@ -4,8 +4,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ public final class GossipInvariants implements GossipSim.Observer {
   }
 
   @Override
-  public void stepped(SimNode node, Input input, List<Effect> effects) {
+  public void stepped(SimNode node, GossipInput input, List<GossipEffect> effects) {
     try {
       check(node, input, effects);
     } catch (AssertionError e) {
@@ -51,7 +51,7 @@ public final class GossipInvariants implements GossipSim.Observer {
     }
   }
 
-  private void check(SimNode node, Input input, List<Effect> effects) {
+  private void check(SimNode node, GossipInput input, List<GossipEffect> effects) {
     versions.merge(node.id(), node.swim().self().version(), Math::max);
     var heard = Heard.by(node, input);
     long now = cluster.simulation().nowNanos();
@@ -63,18 +63,18 @@ public final class GossipInvariants implements GossipSim.Observer {
     watch.spread().stepped(input, heard, effects);
     watch.join().stepped(heard.news(), effects);
     bounded(node);
-    for (Effect effect : effects) {
+    for (GossipEffect effect : effects) {
       switch (effect) {
-        case Effect.Send(var to, Packet packet) -> sent(node, packet);
-        case Effect.Announce(MemberEvent event) -> announced(node, event);
-        case Effect.Echo _,
-            Effect.Open _,
-            Effect.Say _,
-            Effect.Close _,
-            Effect.Paused _,
-            Effect.DeclaredDead _,
-            Effect.Left _,
-            Effect.Superseded _ -> {
+        case GossipEffect.Send(var to, Packet packet) -> sent(node, packet);
+        case GossipEffect.Announce(MemberEvent event) -> announced(node, event);
+        case GossipEffect.Echo _,
+            GossipEffect.Open _,
+            GossipEffect.Say _,
+            GossipEffect.Close _,
+            GossipEffect.Paused _,
+            GossipEffect.DeclaredDead _,
+            GossipEffect.Left _,
+            GossipEffect.Superseded _ -> {
           // Nothing to hold against these.
         }
       }

@@ -6,8 +6,8 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Swim;
 import io.roster.net.membership.wire.PacketCodec;
@@ -62,7 +62,7 @@ public final class GossipSim {
   public interface Observer {
 
     /** Called after the step and before its effects are performed. */
-    void stepped(SimNode node, Input input, List<Effect> effects);
+    void stepped(SimNode node, GossipInput input, List<GossipEffect> effects);
   }
 
   /** Steps a node's machine. */
@@ -70,7 +70,7 @@ public final class GossipSim {
   interface Driver {
 
     /** Gives the machine an input, and says what it wants done. */
-    List<Effect> step(SimNode node, Input input, long nowNanos);
+    List<GossipEffect> step(SimNode node, GossipInput input, long nowNanos);
   }
 
   /** A cluster without nodes. */
@@ -244,7 +244,7 @@ public final class GossipSim {
   /** Lets a node say goodbye and end. */
   public void leave(SimNode node) {
     note(node.id() + " leaves");
-    node.input(new Input.Leave());
+    node.input(new GossipInput.Leave());
   }
 
   /** Whether every node that runs sees exactly those that run as alive, and all views are equal. */
@@ -312,7 +312,7 @@ public final class GossipSim {
     clock = other;
   }
 
-  List<Effect> drive(SimNode node, Input input, long nowNanos) {
+  List<GossipEffect> drive(SimNode node, GossipInput input, long nowNanos) {
     return driver.step(node, input, nowNanos);
   }
 
@@ -337,27 +337,31 @@ public final class GossipSim {
     simulation.note(line);
   }
 
-  void perform(SimNode node, Input input, List<Effect> effects) {
+  void perform(SimNode node, GossipInput input, List<GossipEffect> effects) {
     sizes.clear();
     for (Observer observer : observers) {
       observer.stepped(node, input, effects);
     }
-    for (Effect effect : effects) {
+    for (GossipEffect effect : effects) {
       perform(node, effect);
     }
   }
 
-  void perform(SimNode node, Effect effect) {
+  void perform(SimNode node, GossipEffect effect) {
     switch (effect) {
-      case Effect.Announce(var event) -> note(node.id() + ": " + Lines.of(event));
-      case Effect.Paused(var time) -> note(node.id() + " was paused for " + time);
-      case Effect.DeclaredDead _ -> note(node.id() + " hears that it was declared dead");
-      case Effect.Left() -> node.become(SimNode.State.LEFT);
-      case Effect.Superseded(NodeId by) -> {
+      case GossipEffect.Announce(var event) -> note(node.id() + ": " + Lines.of(event));
+      case GossipEffect.Paused(var time) -> note(node.id() + " was paused for " + time);
+      case GossipEffect.DeclaredDead _ -> note(node.id() + " hears that it was declared dead");
+      case GossipEffect.Left() -> node.become(SimNode.State.LEFT);
+      case GossipEffect.Superseded(NodeId by) -> {
         note(node.id() + " is replaced by " + by);
         node.become(SimNode.State.LEFT);
       }
-      case Effect.Send _, Effect.Echo _, Effect.Open _, Effect.Say _, Effect.Close _ -> {
+      case GossipEffect.Send _,
+          GossipEffect.Echo _,
+          GossipEffect.Open _,
+          GossipEffect.Say _,
+          GossipEffect.Close _ -> {
         if (!node.holdBack(effect)) {
           communicate(node, effect);
         }
@@ -365,29 +369,29 @@ public final class GossipSim {
     }
   }
 
-  private void communicate(SimNode node, Effect effect) {
+  private void communicate(SimNode node, GossipEffect effect) {
     switch (effect) {
-      case Effect.Send(InetSocketAddress to, var packet) -> {
+      case GossipEffect.Send(InetSocketAddress to, var packet) -> {
         int bytes = bytesCounted ? bytesOf(packet) : 0;
         node.packetsSent++;
         node.bytesSent += bytes;
         network.datagram(node.address(), to, () -> deliver(node.address(), to, packet, bytes));
       }
-      case Effect.Echo(long sequence) -> {
+      case GossipEffect.Echo(long sequence) -> {
         var ping = new Packet.Ping(sequence, new Packet.Named(node.name()));
         var packet = new Packet(node.id(), ping, List.of());
-        network.local(() -> node.input(new Input.Received(node.address(), packet)));
+        network.local(() -> node.input(new GossipInput.Received(node.address(), packet)));
       }
-      case Effect.Open(long stream, InetSocketAddress to, var first) ->
+      case GossipEffect.Open(long stream, InetSocketAddress to, var first) ->
           streams.open(node, stream, to, first);
-      case Effect.Say(long stream, var message, boolean last) ->
+      case GossipEffect.Say(long stream, var message, boolean last) ->
           streams.say(node, stream, message, last);
-      case Effect.Close(long stream) -> streams.close(node, stream);
-      case Effect.Announce _,
-          Effect.Paused _,
-          Effect.DeclaredDead _,
-          Effect.Left _,
-          Effect.Superseded _ -> {
+      case GossipEffect.Close(long stream) -> streams.close(node, stream);
+      case GossipEffect.Announce _,
+          GossipEffect.Paused _,
+          GossipEffect.DeclaredDead _,
+          GossipEffect.Left _,
+          GossipEffect.Superseded _ -> {
         // These concern the node alone.
       }
     }
@@ -408,7 +412,7 @@ public final class GossipSim {
     if (receiver != null) {
       receiver.packetsReceived++;
       receiver.bytesReceived += bytes;
-      receiver.input(new Input.Received(from, packet));
+      receiver.input(new GossipInput.Received(from, packet));
     }
   }
 
@@ -419,7 +423,7 @@ public final class GossipSim {
       twins.add(before);
     }
     byAddress.put(node.address(), node);
-    node.input(new Input.Start(seeds));
+    node.input(new GossipInput.Start(seeds));
     return node;
   }
 

@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
 import io.roster.net.membership.swim.StreamMessage;
@@ -19,23 +19,23 @@ record Heard(Optional<NodeId> from, List<Rumor> news) {
 
   private static final Heard NOTHING = new Heard(Optional.empty(), List.of());
 
-  static Heard by(SimNode node, Input input) {
+  static Heard by(SimNode node, GossipInput input) {
     return switch (input) {
-      case Input.Received(_, Packet packet) ->
+      case GossipInput.Received(_, Packet packet) ->
           // What comes from the node itself says only that it came.
           packet.from().equals(node.id())
               ? NOTHING
               : new Heard(Optional.of(packet.from()), packet.rumors());
-      case Input.StreamHeard(_, StreamMessage message) -> over(node, message);
-      case Input.Start _,
-          Input.Wake _,
-          Input.StreamAccepted _,
-          Input.StreamFailed _,
-          Input.Seeds _,
-          Input.Meet _,
-          Input.Publish _,
-          Input.Check _,
-          Input.Leave _ ->
+      case GossipInput.StreamHeard(_, StreamMessage message) -> over(node, message);
+      case GossipInput.Start _,
+          GossipInput.Wake _,
+          GossipInput.StreamAccepted _,
+          GossipInput.StreamFailed _,
+          GossipInput.Seeds _,
+          GossipInput.Meet _,
+          GossipInput.Publish _,
+          GossipInput.Check _,
+          GossipInput.Leave _ ->
           NOTHING;
     };
   }

@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Effect;
+import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.Rumor;
 import io.roster.net.membership.swim.StreamMessage;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ final class JoinCheck {
     return Optional.ofNullable(rows.get(name));
   }
 
-  void stepped(List<Rumor> heard, List<Effect> effects) {
+  void stepped(List<Rumor> heard, List<GossipEffect> effects) {
     var next = node.swim().digest();
     boolean changed = !next.equals(digest);
     if (node.swim().isSilent() || (!changed && heard.isEmpty())) {
@@ -74,14 +74,14 @@ final class JoinCheck {
     digest = next;
   }
 
-  private Set<NodeName> touched(List<Rumor> heard, List<Effect> effects) {
+  private Set<NodeName> touched(List<Rumor> heard, List<GossipEffect> effects) {
     var touched = new LinkedHashSet<NodeName>();
     touched.add(node.name());
     for (Rumor rumor : heard) {
       touched.add(rumor.about().name());
     }
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Announce(MemberEvent event)) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Announce(MemberEvent event)) {
         touched.add(event.member().id().name());
       }
     }

@@ -1,6 +1,6 @@
 package io.roster.testkit.gossip;
 
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,19 +77,19 @@ final class LinkFaults {
   boolean lose(double burst) {
     double share = random.nextDouble(0.05, 0.4);
     note("%.0f %% of datagrams are lost, %.0f in a row".formatted(share * 100, burst));
-    cluster.network().behave(Link.lan().losing(share).inBursts(burst).doubling(0.1));
+    cluster.network().behave(LinkQuality.lan().losing(share).inBursts(burst).doubling(0.1));
     return true;
   }
 
   boolean lossless() {
     note("the network is good");
-    cluster.network().behave(Link.lan());
+    cluster.network().behave(LinkQuality.lan());
     return true;
   }
 
   void mend() {
     cluster.network().heal();
-    cluster.network().behave(Link.lan());
+    cluster.network().behave(LinkQuality.lan());
   }
 
   private SimNode any() {

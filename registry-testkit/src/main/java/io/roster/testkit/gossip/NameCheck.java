@@ -3,7 +3,7 @@ package io.roster.testkit.gossip;
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Effect;
+import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.Rumor;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -24,13 +24,13 @@ final class NameCheck {
     this.node = node;
   }
 
-  void stepped(Heard heard, List<Effect> effects) {
+  void stepped(Heard heard, List<GossipEffect> effects) {
     Law.I10.require(
         effects.isEmpty() || !replaced,
         () -> "%s was replaced, and still wants %s".formatted(node.id(), effects));
     boolean preceded = isPreceded(heard);
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Superseded(NodeId by)) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Superseded(NodeId by)) {
         Law.I10.require(preceded, () -> "%s gives way to %s without need".formatted(node.id(), by));
         replaced = true;
       }

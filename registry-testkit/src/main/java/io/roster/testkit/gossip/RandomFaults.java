@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeName;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -106,14 +106,14 @@ public final class RandomFaults {
   private void publish(SimNode node) {
     var old = node.swim().self().metadata();
     node.input(
-        new Input.Publish(
+        new GossipInput.Publish(
             old.withArbiterReady(!old.arbiterReady()).withWeight(random.nextInt(1, 10))));
   }
 
   private void mistrust(SimNode node) {
     var all = List.copyOf(cluster.nodes());
     NodeName other = all.get(random.nextInt(all.size())).name();
-    node.input(new Input.Check(other));
+    node.input(new GossipInput.Check(other));
   }
 
   private static List<Harm> choices() {

@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -33,9 +33,9 @@ final class Replays implements GossipSim.Observer {
   }
 
   @Override
-  public void stepped(SimNode node, Input input, List<Effect> effects) {
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Send(var to, Packet packet)) {
+  public void stepped(SimNode node, GossipInput input, List<GossipEffect> effects) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Send(var to, Packet packet)) {
         record(new Recorded(node, to, packet));
       }
     }
@@ -59,7 +59,7 @@ final class Replays implements GossipSim.Observer {
               () ->
                   cluster
                       .at(to)
-                      .ifPresent(node -> node.input(new Input.Received(from, old.packet()))));
+                      .ifPresent(node -> node.input(new GossipInput.Received(from, old.packet()))));
     }
     return true;
   }

@@ -2,8 +2,8 @@ package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Swim;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -20,8 +20,8 @@ public final class SimNode {
   private final Swim swim;
   private final NodeId id;
   private final InetSocketAddress address;
-  private final Queue<Input> buffered = new ArrayDeque<>();
-  private final Queue<Effect> unsent = new ArrayDeque<>();
+  private final Queue<GossipInput> buffered = new ArrayDeque<>();
+  private final Queue<GossipEffect> unsent = new ArrayDeque<>();
   private State state = State.RUNNING;
   private long wakePlannedAt = Long.MAX_VALUE;
   private long steppedAtNanos;
@@ -125,16 +125,16 @@ public final class SimNode {
   }
 
   /** Gives it an input now, or as soon as it goes on. */
-  public void input(Input input) {
+  public void input(GossipInput input) {
     switch (state) {
       case RUNNING, MUTE -> step(input);
       case PAUSED -> buffer(input);
       case BLOCKED, DEAF -> {
         switch (input) {
-          case Input.Received _,
-              Input.StreamHeard _,
-              Input.StreamAccepted _,
-              Input.StreamFailed _ ->
+          case GossipInput.Received _,
+              GossipInput.StreamHeard _,
+              GossipInput.StreamAccepted _,
+              GossipInput.StreamFailed _ ->
               buffer(input);
           default -> step(input);
         }
@@ -160,13 +160,13 @@ public final class SimNode {
         step(buffered.remove());
       }
       if (isRunning()) {
-        step(new Input.Wake());
+        step(new GossipInput.Wake());
       }
     }
   }
 
   /** Keeps what this node wants done for later; whether it had to. */
-  boolean holdBack(Effect effect) {
+  boolean holdBack(GossipEffect effect) {
     if (state.sends()) {
       return false;
     }
@@ -176,7 +176,7 @@ public final class SimNode {
     return true;
   }
 
-  private void buffer(Input input) {
+  private void buffer(GossipInput input) {
     if (buffered.size() < BUFFERED_MAX) {
       buffered.add(input);
     }
@@ -186,9 +186,9 @@ public final class SimNode {
     return --lastAccepted;
   }
 
-  private void step(Input input) {
+  private void step(GossipInput input) {
     steppedAtNanos = cluster.clockNanos(this);
-    List<Effect> effects = cluster.drive(this, input, steppedAtNanos);
+    List<GossipEffect> effects = cluster.drive(this, input, steppedAtNanos);
     cluster.perform(this, input, effects);
     planWake();
   }
@@ -218,7 +218,7 @@ public final class SimNode {
       // The alarm was cancelled meanwhile.
       planWake();
     } else {
-      step(new Input.Wake());
+      step(new GossipInput.Wake());
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.roster.testkit.gossip;
 
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.StreamMessage;
 import io.roster.testkit.sim.SimNetwork;
 import java.net.InetSocketAddress;
@@ -129,7 +129,7 @@ final class SimStreams {
     ends.put(opener, connection);
     ends.put(acceptor, connection);
     // The host does so by itself, whatever its process does.
-    opener.node().input(new Input.StreamAccepted(opener.stream()));
+    opener.node().input(new GossipInput.StreamAccepted(opener.stream()));
     cluster
         .simulation()
         .after(
@@ -143,7 +143,7 @@ final class SimStreams {
     int bytes = cluster.bytesOf(first);
     opener.node().bytesSent += bytes;
     peer.bytesReceived += bytes;
-    peer.input(new Input.StreamHeard(acceptor.stream(), first));
+    peer.input(new GossipInput.StreamHeard(acceptor.stream(), first));
   }
 
   private void pass(Connection connection, End from, End to, StreamMessage message) {
@@ -158,7 +158,7 @@ final class SimStreams {
             () -> {
               if (ends.containsKey(to)) {
                 to.node().bytesReceived += bytes;
-                to.node().input(new Input.StreamHeard(to.stream(), message));
+                to.node().input(new GossipInput.StreamHeard(to.stream(), message));
               }
             },
             () -> fail(to, false));
@@ -169,7 +169,7 @@ final class SimStreams {
     opening.remove(end);
     ends.remove(end);
     if (end.stream() > 0) {
-      end.node().input(new Input.StreamFailed(end.stream(), refused));
+      end.node().input(new GossipInput.StreamFailed(end.stream(), refused));
     }
   }
 }

@@ -3,8 +3,8 @@ package io.roster.testkit.gossip;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
 import java.net.InetSocketAddress;
@@ -45,18 +45,18 @@ final class SpreadCheck {
     this.node = node;
   }
 
-  void stepped(Input input, Heard heard, List<Effect> effects) {
+  void stepped(GossipInput input, Heard heard, List<GossipEffect> effects) {
     mostUp = Math.max(mostUp, node.swim().upCount());
     for (Rumor rumor : heard.news()) {
       if (rumor.about().equals(node.id())) {
         passed.remove(node.name());
       }
     }
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Announce(MemberEvent.Up(Member member))) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Announce(MemberEvent.Up(Member member))) {
         passed.remove(member.id().name());
       }
-      if (effect instanceof Effect.Send send) {
+      if (effect instanceof GossipEffect.Send send) {
         send.packet().rumors().stream()
             .filter(rumor -> !concerns(rumor, send, input))
             .forEach(this::pass);
@@ -81,12 +81,13 @@ final class SpreadCheck {
                 .formatted(node.id(), rumor, last.times, most));
   }
 
-  private boolean concerns(Rumor rumor, Effect.Send send, Input input) {
+  private boolean concerns(Rumor rumor, GossipEffect.Send send, GossipInput input) {
     var about = rumor.about().name();
-    if (isOf(about, send.to()) || (about.equals(node.name()) && input instanceof Input.Leave)) {
+    if (isOf(about, send.to())
+        || (about.equals(node.name()) && input instanceof GossipInput.Leave)) {
       return true;
     }
-    if (input instanceof Input.Received(var source, Packet packet)) {
+    if (input instanceof GossipInput.Received(var source, Packet packet)) {
       var asker = packet.from().name();
       // A twin's accusation is answered where the start is known to be.
       boolean answer = source.equals(send.to()) || isOf(asker, send.to());

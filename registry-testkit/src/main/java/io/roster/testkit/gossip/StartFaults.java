@@ -3,7 +3,7 @@ package io.roster.testkit.gossip;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipInput;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -133,10 +133,10 @@ final class StartFaults {
     }
     if (met.size() < running.size()) {
       cluster.note("discovery finds all");
-      running.getFirst().input(new Input.Seeds(everywhere(running.getFirst())));
+      running.getFirst().input(new GossipInput.Seeds(everywhere(running.getFirst())));
       for (SimNode node : running) {
         if (!met.contains(node)) {
-          node.input(new Input.Seeds(everywhere(node)));
+          node.input(new GossipInput.Seeds(everywhere(node)));
         }
       }
     }

@@ -1,8 +1,8 @@
 package io.roster.testkit.gossip;
 
 import io.roster.net.membership.Member;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
 import java.net.InetSocketAddress;
@@ -26,9 +26,9 @@ final class StrangerCheck {
   }
 
   /** Before {@link JoinCheck} has taken note of the step. */
-  void stepped(Input input, List<Effect> effects) {
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Send(var to, Packet packet)
+  void stepped(GossipInput input, List<GossipEffect> effects) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Send(var to, Packet packet)
           && (!packet.rumors().isEmpty() || packet.body() instanceof Packet.Ack)
           && !isKnown(to)) {
         sent(input, to, packet);
@@ -36,7 +36,7 @@ final class StrangerCheck {
     }
   }
 
-  private void sent(Input input, InetSocketAddress to, Packet packet) {
+  private void sent(GossipInput input, InetSocketAddress to, Packet packet) {
     boolean brief =
         packet.rumors().isEmpty()
             || (packet.body() instanceof Packet.News
@@ -46,7 +46,7 @@ final class StrangerCheck {
         brief,
         () -> "%s tells %s to %s, where it knows nobody".formatted(node.id(), packet.rumors(), to));
     if (packet.body() instanceof Packet.Ack
-        && input instanceof Input.Received(var from, Packet question)
+        && input instanceof GossipInput.Received(var from, Packet question)
         && from.equals(to)) {
       int sent = cluster.bytesOf(packet);
       int asked = cluster.bytesOf(question);

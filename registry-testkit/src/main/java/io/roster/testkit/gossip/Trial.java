@@ -4,8 +4,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.net.InetSocketAddress;
@@ -194,9 +194,9 @@ public final class Trial {
         healMillis);
   }
 
-  private void observe(SimNode node, Input input, List<Effect> effects) {
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Announce(MemberEvent.Down(var member))) {
+  private void observe(SimNode node, GossipInput input, List<GossipEffect> effects) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Announce(MemberEvent.Down(var member))) {
         judge(node, member.id(), member.state());
         var missing = awaited.get(node.id());
         if (missing != null && missing.remove(member.id().name()) && missing.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.net.membership.GossipOptions;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 
 /**
@@ -20,7 +20,7 @@ public record TrialOptions(
     int nodes,
     Scenario scenario,
     GossipOptions gossip,
-    Link link,
+    LinkQuality link,
     Duration hold,
     int affected,
     Anomaly anomaly,
@@ -42,7 +42,7 @@ public record TrialOptions(
       int nodes,
       Scenario scenario,
       GossipOptions gossip,
-      Link link,
+      LinkQuality link,
       Duration hold,
       int affected,
       boolean bytesCounted) {

@@ -4,13 +4,13 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
-import io.roster.net.membership.swim.Effect;
-import io.roster.node.names.protocol.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.node.names.protocol.NamesInput;
 import io.roster.node.names.protocol.NamesMessage;
 import io.roster.testkit.gossip.GossipSim;
 import io.roster.testkit.gossip.SimDisks;
 import io.roster.testkit.gossip.SimNode;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.net.InetSocketAddress;
@@ -49,7 +49,7 @@ public final class ClusterSim {
   private ClusterSim(Simulation simulation, double loss) {
     this.simulation = simulation;
     this.chance = simulation.fork();
-    this.network = new SimNetwork<>(simulation, Link.lan().losing(loss));
+    this.network = new SimNetwork<>(simulation, LinkQuality.lan().losing(loss));
     this.gossip = new GossipSim(simulation, network, GossipOptions.lan());
     this.gossip.countNoBytes();
     this.links = new SimLinks(simulation, network, ClusterSim.this::address, this::names);
@@ -65,7 +65,7 @@ public final class ClusterSim {
     for (var one : cluster.gossip.nodes()) {
       for (var other : cluster.gossip.nodes()) {
         if (!one.id().equals(other.id())) {
-          cluster.names(one.id()).input(new Input.MemberUp(other.id()));
+          cluster.names(one.id()).input(new NamesInput.MemberUp(other.id()));
           cluster.links.dial(one.id(), other.id());
         }
       }
@@ -194,15 +194,16 @@ public final class ClusterSim {
         Duration.ZERO,
         () -> {
           if (names.containsKey(id)) {
-            names(id).input(new Input.StoreRepaired(_ -> true));
+            names(id).input(new NamesInput.StoreRepaired(_ -> true));
           }
         });
   }
 
-  private void stepped(SimNode node, List<Effect> effects) {
+  private void stepped(SimNode node, List<GossipEffect> effects) {
     var events = new ArrayList<MemberEvent>();
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Announce(var event) && !event.member().id().equals(node.id())) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Announce(var event)
+          && !event.member().id().equals(node.id())) {
         events.add(event);
       }
     }
@@ -215,10 +216,10 @@ public final class ClusterSim {
     var subject = event.member().id();
     switch (event) {
       case MemberEvent.Up _ -> {
-        names(observer).input(new Input.MemberUp(subject));
+        names(observer).input(new NamesInput.MemberUp(subject));
         links.dial(observer, subject);
       }
-      case MemberEvent.Down _ -> names(observer).input(new Input.MemberDown(subject));
+      case MemberEvent.Down _ -> names(observer).input(new NamesInput.MemberDown(subject));
       case MemberEvent.Suspected _, MemberEvent.Refuted _, MemberEvent.Updated _ -> {}
     }
   }

@@ -1,7 +1,7 @@
 package io.roster.testkit.names;
 
 import io.roster.core.identity.NodeId;
-import io.roster.node.names.protocol.Input;
+import io.roster.node.names.protocol.NamesInput;
 import io.roster.node.names.protocol.NamesMessage;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
@@ -62,8 +62,8 @@ final class SimLinks {
         network.delay(),
         () -> {
           if (bothRun(from, to) && open.putIfAbsent(Pair.of(from, to), ++links) == null) {
-            names.apply(from).input(new Input.LinkUp(to));
-            names.apply(to).input(new Input.LinkUp(from));
+            names.apply(from).input(new NamesInput.LinkUp(to));
+            names.apply(to).input(new NamesInput.LinkUp(from));
           }
         });
   }
@@ -79,7 +79,7 @@ final class SimLinks {
         PATIENCE,
         () -> {
           if (link.equals(open.get(Pair.of(from, to))) && bothRun(from, to)) {
-            names.apply(to).input(new Input.Received(from, message));
+            names.apply(to).input(new NamesInput.Received(from, message));
           }
         },
         () -> broken(from, to, link));
@@ -97,8 +97,8 @@ final class SimLinks {
 
   private void broken(NodeId from, NodeId to, Long link) {
     if (open.remove(Pair.of(from, to), link)) {
-      names.apply(from).input(new Input.LinkDown(to));
-      names.apply(to).input(new Input.LinkDown(from));
+      names.apply(from).input(new NamesInput.LinkDown(to));
+      names.apply(to).input(new NamesInput.LinkDown(from));
       simulation.after(DIAL_AGAIN, () -> dial(from, to));
     }
   }

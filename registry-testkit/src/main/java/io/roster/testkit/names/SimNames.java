@@ -5,10 +5,10 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Resolver;
-import io.roster.node.names.protocol.Effect;
-import io.roster.node.names.protocol.Input;
 import io.roster.node.names.protocol.NameTable;
 import io.roster.node.names.protocol.NameTableOptions;
+import io.roster.node.names.protocol.NamesEffect;
+import io.roster.node.names.protocol.NamesInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,12 +69,12 @@ public final class SimNames {
     waiting.put(serials, holding);
     cluster.note(id + ": " + holding);
     input(
-        new Input.Register(
+        new NamesInput.Register(
             serials,
             name,
             holding.pid(),
             Map.of(),
-            new Input.Mode.Unique(),
+            new NamesInput.Mode.Unique(),
             hybridTime(),
             cluster.simulation().nowNanos() + ANSWER_WITHIN.toNanos()));
   }
@@ -86,7 +86,7 @@ public final class SimNames {
             holding -> {
               holding.become(Holding.State.GIVEN_UP);
               cluster.note(id + ": " + holding);
-              input(new Input.Unregister(-1, name, holding.pid()));
+              input(new NamesInput.Unregister(-1, name, holding.pid()));
             });
   }
 
@@ -97,7 +97,7 @@ public final class SimNames {
             holding -> {
               holding.become(Holding.State.GIVEN_UP);
               cluster.note(id + ": process of " + holding + " ends");
-              input(new Input.Exited(holding.pid()));
+              input(new NamesInput.Exited(holding.pid()));
             });
   }
 
@@ -109,7 +109,7 @@ public final class SimNames {
         .forEach(h -> h.become(Holding.State.CRASHED));
   }
 
-  void input(Input input) {
+  void input(NamesInput input) {
     if (!isGone) {
       table.step(input, cluster.simulation().nowNanos()).forEach(this::perform);
     }
@@ -121,16 +121,17 @@ public final class SimNames {
         .findFirst();
   }
 
-  private void perform(Effect effect) {
+  private void perform(NamesEffect effect) {
     switch (effect) {
-      case Effect.Send(NodeId to, var message) -> cluster.send(id, to, message);
-      case Effect.Ask(long ticket, var operation) ->
+      case NamesEffect.Send(NodeId to, var message) -> cluster.send(id, to, message);
+      case NamesEffect.Ask(long ticket, var operation) ->
           cluster
               .arbiter()
-              .submit(id.name(), operation, answer -> input(new Input.Stored(ticket, answer)));
-      case Effect.Answer(long request, Registration registration) -> answer(request, registration);
-      case Effect.Displace(var lost, var winner) -> displace(lost.owner(), winner.owner());
-      case Effect.Publish _, Effect.Unregistered _, Effect.Settled _ -> {
+              .submit(id.name(), operation, answer -> input(new NamesInput.Stored(ticket, answer)));
+      case NamesEffect.Answer(long request, Registration registration) ->
+          answer(request, registration);
+      case NamesEffect.Displace(var lost, var winner) -> displace(lost.owner(), winner.owner());
+      case NamesEffect.Publish _, NamesEffect.Unregistered _, NamesEffect.Settled _ -> {
         // The table itself is looked at, and the workload knows what it gave up.
       }
     }
@@ -148,7 +149,7 @@ public final class SimNames {
     cluster.note(id + ": " + holding + ": " + registration);
     if (!granted) {
       // A process without its name ends; so an outcome that was unknown is settled.
-      cluster.simulation().after(Duration.ZERO, () -> input(new Input.Exited(holding.pid())));
+      cluster.simulation().after(Duration.ZERO, () -> input(new NamesInput.Exited(holding.pid())));
     }
   }
 
@@ -162,7 +163,7 @@ public final class SimNames {
               cluster.note(id + ": " + holding + ", winner " + winner);
             });
     var grace = Duration.ofMillis(cluster.chance().nextInt(500));
-    cluster.simulation().after(grace, () -> input(new Input.Exited(owner)));
+    cluster.simulation().after(grace, () -> input(new NamesInput.Exited(owner)));
   }
 
   private void tick() {
@@ -172,7 +173,7 @@ public final class SimNames {
           .after(
               TICK,
               () -> {
-                input(new Input.Tick());
+                input(new NamesInput.Tick());
                 tick();
               });
     }

@@ -32,7 +32,7 @@ public final class SimNetwork<H> {
   /** Apart, so that what a host says to itself disturbs nobody else's chances. */
   private final RandomGenerator localRandom;
 
-  private Link link;
+  private LinkQuality link;
 
   /** Hosts of different sides do not reach each other; empty if there is no such split. */
   private final Map<H, Integer> sides = new HashMap<>();
@@ -48,7 +48,7 @@ public final class SimNetwork<H> {
   private record Way<H>(H from, H to) {}
 
   /** A whole network. */
-  public SimNetwork(Simulation simulation, Link link) {
+  public SimNetwork(Simulation simulation, LinkQuality link) {
     this.simulation = simulation;
     this.random = simulation.fork();
     this.localRandom = RandomGeneratorFactory.of("L64X128MixRandom").create(~simulation.seed());
@@ -56,7 +56,7 @@ public final class SimNetwork<H> {
   }
 
   /** Changes how it behaves from now on. */
-  public void behave(Link next) {
+  public void behave(LinkQuality next) {
     link = next;
     bursts.clear();
   }

@@ -17,10 +17,10 @@ import io.roster.node.fleet.record.Epoch;
 import io.roster.node.fleet.record.RecordAnswer;
 import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.worker.Durability;
-import io.roster.node.fleet.worker.Effect.Event;
-import io.roster.node.fleet.worker.Input;
 import io.roster.node.fleet.worker.MoveMessage;
 import io.roster.node.fleet.worker.Phase;
+import io.roster.node.fleet.worker.WorkerEffect.Event;
+import io.roster.node.fleet.worker.WorkerInput;
 import io.roster.node.fleet.worker.WorkerSetup;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -173,7 +173,8 @@ final class SimHost {
     heard.retainAll(up);
     changedNanos = nowNanos();
     for (NodeId node : gone) {
-      List.copyOf(processes.values()).forEach(worker -> worker.input(new Input.NodeDown(node)));
+      List.copyOf(processes.values())
+          .forEach(worker -> worker.input(new WorkerInput.NodeDown(node)));
       List.copyOf(names.entrySet()).stream()
           .filter(name -> name.getValue().pid().node().equals(node))
           .forEach(name -> endStopped(name.getKey()));
@@ -206,7 +207,7 @@ final class SimHost {
   }
 
   void repaired() {
-    List.copyOf(processes.values()).forEach(worker -> worker.input(new Input.Repaired()));
+    List.copyOf(processes.values()).forEach(worker -> worker.input(new WorkerInput.Repaired()));
   }
 
   private boolean isHereOrUp(NodeId node) {
@@ -255,17 +256,18 @@ final class SimHost {
             isReady && stableNanos > SETTLED_NANOS,
             isReady && stableNanos > CALM_NANOS);
     if (owner.isEmpty()) {
-      tellWorker(wish.name(), new Input.NameLost());
+      tellWorker(wish.name(), new WorkerInput.NameLost());
     }
     Action action = Reconciler.decide(wish, situation, view);
     switch (action) {
       case Action.Nothing() -> {}
       case Action.Start() -> start(wish, Optional.empty());
-      case Action.Stop() -> tellWorker(wish.name(), new Input.Stop(ExitReason.shutdown(), true));
+      case Action.Stop() ->
+          tellWorker(wish.name(), new WorkerInput.Stop(ExitReason.shutdown(), true));
       case Action.Move(NodeName to) ->
           up.stream()
               .filter(node -> node.name().equals(to))
-              .forEach(node -> tellWorker(wish.name(), new Input.MoveTo(node)));
+              .forEach(node -> tellWorker(wish.name(), new WorkerInput.MoveTo(node)));
       case Action.Forget() -> throw new IllegalStateException("invariant: no worker is temporary");
     }
   }
@@ -299,7 +301,7 @@ final class SimHost {
     var worker = new SimWorker(this, wish, setup);
     workers.put(wish.name(), worker);
     processes.put(worker.pid(), worker);
-    worker.input(new Input.Begin());
+    worker.input(new WorkerInput.Begin());
   }
 
   private Epoch epoch(Optional<Epoch> previous) {
@@ -308,7 +310,7 @@ final class SimHost {
     return new Epoch(number, id, ++attempt);
   }
 
-  void tellWorker(ProcessName name, Input input) {
+  void tellWorker(ProcessName name, WorkerInput input) {
     worker(name).ifPresent(worker -> worker.input(input));
   }
 
@@ -427,7 +429,7 @@ final class SimHost {
         Duration.ofNanos(500_000 + chance.nextInt(3_000_000)),
         () -> {
           boolean isOurs = isKnown && claim.equals(names.get(worker.name()));
-          worker.input(isOurs ? new Input.Named() : new Input.NotNamed());
+          worker.input(isOurs ? new WorkerInput.Named() : new WorkerInput.NotNamed());
         });
   }
 
@@ -449,7 +451,7 @@ final class SimHost {
     }
     names.put(name, claim);
     if (known != null && processes.containsKey(known.pid()) && !known.pid().equals(claim.pid())) {
-      processes.get(known.pid()).input(new Input.NameLost());
+      processes.get(known.pid()).input(new WorkerInput.NameLost());
     }
   }
 
@@ -461,7 +463,8 @@ final class SimHost {
   void findOwner(SimWorker worker, Epoch after) {
     Claim claim = names.get(worker.name());
     if (claim != null && !claim.isOver() && claim.epoch().compareTo(after) > 0) {
-      threads.after(Duration.ofMillis(1), () -> worker.input(new Input.OwnerFound(claim.pid())));
+      threads.after(
+          Duration.ofMillis(1), () -> worker.input(new WorkerInput.OwnerFound(claim.pid())));
     }
   }
 
@@ -523,7 +526,7 @@ final class SimHost {
         start(wish.get(), Optional.of(offer));
       }
     } else {
-      tellWorker(message.name(), new Input.Heard(from, message));
+      tellWorker(message.name(), new WorkerInput.Heard(from, message));
     }
   }
 

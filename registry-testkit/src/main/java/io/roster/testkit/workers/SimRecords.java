@@ -5,7 +5,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.record.RecordAnswer;
 import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.record.WorkerRecord;
-import io.roster.node.fleet.worker.Input;
+import io.roster.node.fleet.worker.WorkerInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -204,7 +204,8 @@ final class SimRecords {
   private void tellJoined(Group group, ProcessName name) {
     cluster.hosts().stream()
         .filter(host -> group.members().contains(host.id()))
-        .forEach(host -> host.threads().run(() -> host.tellWorker(name, new Input.Repaired())));
+        .forEach(
+            host -> host.threads().run(() -> host.tellWorker(name, new WorkerInput.Repaired())));
   }
 
   private List<NodeId> copies(Group group) {

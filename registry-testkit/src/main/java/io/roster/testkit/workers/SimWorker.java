@@ -7,10 +7,10 @@ import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.desired.DesiredWorker;
 import io.roster.node.fleet.record.Epoch;
 import io.roster.node.fleet.record.WorkerRecord.Branch;
-import io.roster.node.fleet.worker.Effect;
-import io.roster.node.fleet.worker.Input;
 import io.roster.node.fleet.worker.MoveMessage.HeldMessage;
 import io.roster.node.fleet.worker.Phase;
+import io.roster.node.fleet.worker.WorkerEffect;
+import io.roster.node.fleet.worker.WorkerInput;
 import io.roster.node.fleet.worker.WorkerMachine;
 import io.roster.node.fleet.worker.WorkerSetup;
 import java.time.Duration;
@@ -29,7 +29,7 @@ final class SimWorker {
   private final WorkerMachine machine;
 
   /** What the machine is yet to react to. Comes before messages. */
-  private final Deque<Input> inputs = new ArrayDeque<>();
+  private final Deque<WorkerInput> inputs = new ArrayDeque<>();
 
   private final Deque<Request> backlog = new ArrayDeque<>();
   private final Deque<Request> mailbox = new ArrayDeque<>();
@@ -100,7 +100,7 @@ final class SimWorker {
     return wish.args().asReadOnlyByteBuffer().getInt();
   }
 
-  void input(Input input) {
+  void input(WorkerInput input) {
     inputs.add(input);
     proceed();
   }
@@ -137,9 +137,9 @@ final class SimWorker {
     wake();
   }
 
-  private void react(Input input) {
+  private void react(WorkerInput input) {
     Phase before = machine.phase();
-    List<Effect> effects = machine.handle(input, host.nowNanos());
+    List<WorkerEffect> effects = machine.handle(input, host.nowNanos());
     host.note(() -> pid() + " " + before + " " + input + " -> " + effects);
     effects.forEach(this::carryOut);
   }
@@ -155,7 +155,7 @@ final class SimWorker {
   private void tick(long atNanos) {
     if (atNanos == tickNanos) {
       tickNanos = Long.MAX_VALUE;
-      input(new Input.Tick());
+      input(new WorkerInput.Tick());
     }
   }
 
@@ -171,40 +171,40 @@ final class SimWorker {
     handled++;
     var answer = new Request.Answer.Entries(entries.args(), entries.length(), entries.hash());
     outputs.add(new Output(handled, request, answer));
-    inputs.add(new Input.Handled(handled));
+    inputs.add(new WorkerInput.Handled(handled));
   }
 
-  private void carryOut(Effect effect) {
+  private void carryOut(WorkerEffect effect) {
     switch (effect) {
-      case Effect.Submit(var operation) ->
-          host.submit(operation, answer -> input(new Input.Answered(answer)));
-      case Effect.Refuse() -> isRefusing = true;
-      case Effect.Load(var state) -> {
+      case WorkerEffect.Submit(var operation) ->
+          host.submit(operation, answer -> input(new WorkerInput.Answered(answer)));
+      case WorkerEffect.Refuse() -> isRefusing = true;
+      case WorkerEffect.Load(var state) -> {
         isRefusing = false;
         load(state);
       }
-      case Effect.TakeName(Epoch by) -> host.takeName(this, by);
-      case Effect.Act() -> {
+      case WorkerEffect.TakeName(Epoch by) -> host.takeName(this, by);
+      case WorkerEffect.Act() -> {
         isActing = true;
         hasRun = true;
       }
-      case Effect.Hold() -> isActing = false;
-      case Effect.Encode() -> inputs.add(new Input.Encoded(entries.encode()));
-      case Effect.Release(long count) -> release(count);
-      case Effect.Merge(List<Branch> branches) -> merge(branches);
-      case Effect.Tell(var to, var message) -> host.tell(to, message);
-      case Effect.GiveBacklog() -> inputs.add(new Input.Waiting(held()));
-      case Effect.TakeBacklog(var messages) ->
+      case WorkerEffect.Hold() -> isActing = false;
+      case WorkerEffect.Encode() -> inputs.add(new WorkerInput.Encoded(entries.encode()));
+      case WorkerEffect.Release(long count) -> release(count);
+      case WorkerEffect.Merge(List<Branch> branches) -> merge(branches);
+      case WorkerEffect.Tell(var to, var message) -> host.tell(to, message);
+      case WorkerEffect.GiveBacklog() -> inputs.add(new WorkerInput.Waiting(held()));
+      case WorkerEffect.TakeBacklog(var messages) ->
           messages.forEach(message -> backlog.add(host.request(message.body())));
-      case Effect.FindOwner(Epoch after) -> host.findOwner(this, after);
-      case Effect.PassOn(Pid to, int skipped) -> passOn(to, skipped);
-      case Effect.Report(var event) -> {
-        if (event instanceof Effect.Event.Opening(Epoch opening)) {
+      case WorkerEffect.FindOwner(Epoch after) -> host.findOwner(this, after);
+      case WorkerEffect.PassOn(Pid to, int skipped) -> passOn(to, skipped);
+      case WorkerEffect.Report(var event) -> {
+        if (event instanceof WorkerEffect.Event.Opening(Epoch opening)) {
           epoch = Optional.of(opening);
         }
         host.learn(this, event);
       }
-      case Effect.End(ExitReason reason) -> end(reason);
+      case WorkerEffect.End(ExitReason reason) -> end(reason);
     }
   }
 
@@ -216,7 +216,7 @@ final class SimWorker {
             () -> {
               entries = state.map(Entries::decode).orElseGet(() -> new Entries(args(wish)));
               isStarting = false;
-              inputs.addFirst(new Input.Loaded(Optional.of(entries.encode())));
+              inputs.addFirst(new WorkerInput.Loaded(Optional.of(entries.encode())));
               proceed();
             });
   }
@@ -232,9 +232,9 @@ final class SimWorker {
     List<Epoch> epochs = branches.stream().map(Branch::epoch).toList();
     if (host.canMerge()) {
       branches.forEach(branch -> entries.merge(Entries.decode(branch.state())));
-      inputs.add(new Input.Merged(epochs, List.of()));
+      inputs.add(new WorkerInput.Merged(epochs, List.of()));
     } else {
-      inputs.add(new Input.Merged(List.of(), epochs));
+      inputs.add(new WorkerInput.Merged(List.of(), epochs));
     }
   }
 

@@ -7,9 +7,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.desired.DesiredWorker;
 import io.roster.node.fleet.record.WorkerRecord;
 import io.roster.node.fleet.worker.Durability;
-import io.roster.node.fleet.worker.Input;
 import io.roster.node.fleet.worker.Phase;
-import io.roster.testkit.sim.Link;
+import io.roster.node.fleet.worker.WorkerInput;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
@@ -93,7 +93,7 @@ public final class WorkersSim {
     this.plan = plan;
     this.isTraced = isTraced;
     this.simulation = new Simulation(seed);
-    this.network = new SimNetwork<>(simulation, Link.lan());
+    this.network = new SimNetwork<>(simulation, LinkQuality.lan());
     this.chance = simulation.fork();
     this.records = new SimRecords(this);
     this.members = new SimMembers(this);
@@ -259,7 +259,7 @@ public final class WorkersSim {
       case MOVE ->
           running(worker)
               .filter(it -> it.host() != other)
-              .ifPresent(it -> it.input(new Input.MoveTo(other.id())));
+              .ifPresent(it -> it.input(new WorkerInput.MoveTo(other.id())));
       case LEAVE -> {
         host.leave();
         later(fault, () -> restart(host));

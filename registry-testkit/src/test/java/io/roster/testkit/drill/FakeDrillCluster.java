@@ -29,7 +29,7 @@ final class FakeDrillCluster implements DrillCluster {
   private final Split split;
   private final History history;
   private final Fault fault;
-  private final Set<Claim> holders = new HashSet<>();
+  private final Set<ObservedClaim> holders = new HashSet<>();
   private final Set<String> removed = new HashSet<>();
   private boolean cut;
   private boolean unhealed;
@@ -44,7 +44,7 @@ final class FakeDrillCluster implements DrillCluster {
   public void awaitWhole(Duration within) {}
 
   @Override
-  public void claim(Claim claim) {
+  public void claim(ObservedClaim claim) {
     var owner = visible(claim.node()).get(claim.name());
     if (owner == null || fault == Fault.GRANTS_TWICE) {
       holders.add(claim);
@@ -55,7 +55,7 @@ final class FakeDrillCluster implements DrillCluster {
   }
 
   @Override
-  public void remove(Claim claim) {
+  public void remove(ObservedClaim claim) {
     holders.remove(claim);
     removed.add(claim.name());
     history.add(new Event.Removed(claim));
@@ -96,7 +96,7 @@ final class FakeDrillCluster implements DrillCluster {
       return;
     }
     everyPairAcross(Event.SawUp::new);
-    var winners = new LinkedHashMap<String, Claim>();
+    var winners = new LinkedHashMap<String, ObservedClaim>();
     holders.forEach(claim -> winners.merge(claim.name(), claim, (a, b) -> a.id() < b.id() ? a : b));
     for (var claim : List.copyOf(holders)) {
       var winner = winners.get(claim.name());
@@ -111,7 +111,7 @@ final class FakeDrillCluster implements DrillCluster {
   @Override
   public void close() {}
 
-  private void lose(Claim claim, String winner) {
+  private void lose(ObservedClaim claim, String winner) {
     if (fault != Fault.LOSERS_LIVE_ON) {
       holders.remove(claim);
     }
@@ -120,8 +120,8 @@ final class FakeDrillCluster implements DrillCluster {
     }
   }
 
-  private Map<String, Claim> visible(int node) {
-    var table = new HashMap<String, Claim>();
+  private Map<String, ObservedClaim> visible(int node) {
+    var table = new HashMap<String, ObservedClaim>();
     for (var claim : holders) {
       if (!(cut || unhealed) || split.sideOf(claim.node()) == split.sideOf(node)) {
         table.merge(claim.name(), claim, (a, b) -> a.id() < b.id() ? a : b);
@@ -140,7 +140,7 @@ final class FakeDrillCluster implements DrillCluster {
     }
   }
 
-  private static String pid(Claim claim) {
+  private static String pid(ObservedClaim claim) {
     return "p" + claim.id();
   }
 }

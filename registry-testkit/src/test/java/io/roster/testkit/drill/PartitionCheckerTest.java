@@ -31,11 +31,11 @@ class PartitionCheckerTest {
   private static final Split SPLIT = Split.parse("1,1,1", 3);
   private static final long SECOND = 1_000_000_000L;
 
-  private static final Claim KEPT = new Claim(1, "kept", 1);
-  private static final Claim GONE = new Claim(2, "gone", 2);
-  private static final Claim FOUGHT_1 = new Claim(3, "fought", 1);
-  private static final Claim FOUGHT_2 = new Claim(4, "fought", 2);
-  private static final Claim FOUGHT_3 = new Claim(5, "fought", 3);
+  private static final ObservedClaim KEPT = new ObservedClaim(1, "kept", 1);
+  private static final ObservedClaim GONE = new ObservedClaim(2, "gone", 2);
+  private static final ObservedClaim FOUGHT_1 = new ObservedClaim(3, "fought", 1);
+  private static final ObservedClaim FOUGHT_2 = new ObservedClaim(4, "fought", 2);
+  private static final ObservedClaim FOUGHT_3 = new ObservedClaim(5, "fought", 3);
 
   private final List<History.Entry> history = new ArrayList<>();
   private final Map<Integer, Map<String, String>> replicas = new TreeMap<>();
@@ -161,7 +161,7 @@ class PartitionCheckerTest {
 
   @Test
   void a_removed_name_that_another_side_took_belongs_to_it() {
-    var again = new Claim(6, "gone", 3);
+    var again = new ObservedClaim(6, "gone", 3);
     at(16, new Granted(again, "p6"));
     replicas.values().forEach(replica -> replica.put("gone", "p6"));
     alive.add(again.id());
@@ -172,7 +172,7 @@ class PartitionCheckerTest {
 
   @Test
   void two_grants_on_one_side_fail_it_whatever_comes_of_them() {
-    var rival = new Claim(6, "fought", 1);
+    var rival = new ObservedClaim(6, "fought", 1);
     at(14, new Granted(rival, "p6"));
     at(21, new Told(rival, "p3"));
 
@@ -181,7 +181,7 @@ class PartitionCheckerTest {
 
   @Test
   void a_claim_without_an_answer_fails_it() {
-    at(16, new Undecided(new Claim(6, "late", 1), "timed out"));
+    at(16, new Undecided(new ObservedClaim(6, "late", 1), "timed out"));
 
     assertComplaint("1 name with a claim that got no answer: late");
   }

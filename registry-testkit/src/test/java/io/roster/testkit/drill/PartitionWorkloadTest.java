@@ -18,7 +18,7 @@ class PartitionWorkloadTest {
       String sizes, int nodes, int names) {
     var split = Split.parse(sizes, nodes);
     var workload = PartitionWorkload.of(split, names);
-    var byName = workload.contested().stream().collect(Collectors.groupingBy(Claim::name));
+    var byName = workload.contested().stream().collect(Collectors.groupingBy(ObservedClaim::name));
 
     assertThat(byName.size() * 4).isGreaterThanOrEqualTo(names);
     assertThat(byName.values())
@@ -34,7 +34,7 @@ class PartitionWorkloadTest {
     var workload = PartitionWorkload.of(Split.parse("3,2", 5), 200);
 
     assertThat(workload.before()).hasSize(200);
-    assertThat(workload.before().stream().map(Claim::name)).doesNotHaveDuplicates();
+    assertThat(workload.before().stream().map(ObservedClaim::name)).doesNotHaveDuplicates();
     assertThat(nodes(workload.before())).containsExactlyInAnyOrder(1, 2, 3, 4, 5);
   }
 
@@ -86,16 +86,16 @@ class PartitionWorkloadTest {
                 workload.takeOvers(),
                 workload.rivals())
             .flatMap(List::stream)
-            .map(Claim::id);
+            .map(ObservedClaim::id);
 
     assertThat(all).doesNotHaveDuplicates();
   }
 
-  private static Set<String> names(List<Claim> claims) {
-    return claims.stream().map(Claim::name).collect(Collectors.toSet());
+  private static Set<String> names(List<ObservedClaim> claims) {
+    return claims.stream().map(ObservedClaim::name).collect(Collectors.toSet());
   }
 
-  private static Set<Integer> nodes(List<Claim> claims) {
-    return claims.stream().map(Claim::node).collect(Collectors.toSet());
+  private static Set<Integer> nodes(List<ObservedClaim> claims) {
+    return claims.stream().map(ObservedClaim::node).collect(Collectors.toSet());
   }
 }

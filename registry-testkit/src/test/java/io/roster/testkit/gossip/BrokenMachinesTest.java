@@ -10,12 +10,12 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
 import io.roster.net.membership.swim.StreamMessage;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.net.InetSocketAddress;
@@ -80,7 +80,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.driveBy(
                 (node, input, now) -> {
-                  boolean dreams = node.id().equals(FIRST) && input instanceof Input.Wake;
+                  boolean dreams = node.id().equals(FIRST) && input instanceof GossipInput.Wake;
                   return node.swim().step(dreams ? dream(cluster) : input, now);
                 }),
         cluster -> cluster.simulation().runFor(SOON));
@@ -122,7 +122,7 @@ class BrokenMachinesTest {
                 (node, input, now) -> {
                   var effects = new ArrayList<>(node.swim().step(input, now));
                   if (node.id().equals(FIRST) && losesSubject(effects)) {
-                    effects.add(new Effect.Announce(new MemberEvent.Up(subject(cluster))));
+                    effects.add(new GossipEffect.Announce(new MemberEvent.Up(subject(cluster))));
                   }
                   return effects;
                 }),
@@ -230,13 +230,14 @@ class BrokenMachinesTest {
                     changed(
                         node.swim().step(input, now),
                         packet ->
-                            input instanceof Input.Received(var from, _) && from.equals(stranger)
+                            input instanceof GossipInput.Received(var from, _)
+                                    && from.equals(stranger)
                                 ? new Packet(packet.from(), packet.body(), all(node))
                                 : packet)),
         cluster -> {
           var ping = new Packet.Ping(1, new Packet.Anybody());
           var question = new Packet(id("stranger", 1), ping, List.of());
-          var asked = new Input.Received(stranger, question);
+          var asked = new GossipInput.Received(stranger, question);
           cluster.simulation().after(SOON, () -> cluster.node("n0").input(asked));
           cluster.simulation().runFor(LATE);
         });
@@ -251,7 +252,7 @@ class BrokenMachinesTest {
             cluster.driveBy(
                 (node, input, now) -> {
                   boolean deaf = node.id().equals(FIRST) && names(Heard.by(node, input), 7);
-                  return node.swim().step(deaf ? new Input.Wake() : input, now);
+                  return node.swim().step(deaf ? new GossipInput.Wake() : input, now);
                 }),
         cluster -> {
           cluster.start(id("n1", 7), 9, List.of(GossipSim.address(0)));
@@ -268,8 +269,8 @@ class BrokenMachinesTest {
             cluster.driveBy(
                 (node, input, now) -> {
                   var effects = new ArrayList<>(node.swim().step(input, now));
-                  if (node.id().equals(FIRST) && input instanceof Input.Publish) {
-                    effects.add(new Effect.Superseded(id("n1", 2)));
+                  if (node.id().equals(FIRST) && input instanceof GossipInput.Publish) {
+                    effects.add(new GossipEffect.Superseded(id("n1", 2)));
                   }
                   return effects;
                 }),
@@ -360,7 +361,8 @@ class BrokenMachinesTest {
   private static GossipSim cluster(Consumer<GossipSim> flaw) {
     var simulation = new Simulation(7);
     var cluster =
-        new GossipSim(simulation, new SimNetwork<>(simulation, Link.lan()), GossipOptions.lan());
+        new GossipSim(
+            simulation, new SimNetwork<>(simulation, LinkQuality.lan()), GossipOptions.lan());
     cluster.observe(new GossipInvariants(cluster));
     flaw.accept(cluster);
     return cluster;
@@ -378,27 +380,28 @@ class BrokenMachinesTest {
   }
 
   /** Whoever is asked answers, there or not. */
-  private static List<Effect> answered(GossipSim cluster, SimNode node, Input input, long now) {
+  private static List<GossipEffect> answered(
+      GossipSim cluster, SimNode node, GossipInput input, long now) {
     var effects = node.swim().step(input, now);
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Send(var to, Packet packet)
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Send(var to, Packet packet)
           && packet.body() instanceof Packet.Ping(long sequence, _)
           && to.equals(cluster.node("n3").address())) {
         var answer = new Packet(SUBJECT, new Packet.Ack(sequence, SUBJECT), List.of());
         cluster
             .simulation()
-            .after(Duration.ofMillis(1), () -> node.input(new Input.Received(to, answer)));
+            .after(Duration.ofMillis(1), () -> node.input(new GossipInput.Received(to, answer)));
       }
     }
     return effects;
   }
 
   /** Nothing over streams, and in packets nothing of the subject. */
-  private static List<Effect> kept(List<Effect> effects) {
+  private static List<GossipEffect> kept(List<GossipEffect> effects) {
     return changed(
         effects.stream()
-            .filter(effect -> !(effect instanceof Effect.Open))
-            .filter(effect -> !(effect instanceof Effect.Say))
+            .filter(effect -> !(effect instanceof GossipEffect.Open))
+            .filter(effect -> !(effect instanceof GossipEffect.Say))
             .toList(),
         packet ->
             new Packet(
@@ -407,17 +410,19 @@ class BrokenMachinesTest {
                 packet.rumors().stream().filter(news -> !news.about().equals(SUBJECT)).toList()));
   }
 
-  private static List<Effect> changed(List<Effect> effects, UnaryOperator<Packet> change) {
+  private static List<GossipEffect> changed(
+      List<GossipEffect> effects, UnaryOperator<Packet> change) {
     return effects.stream()
         .map(
             effect ->
-                effect instanceof Effect.Send(InetSocketAddress to, Packet packet)
-                    ? new Effect.Send(to, change.apply(packet))
+                effect instanceof GossipEffect.Send(InetSocketAddress to, Packet packet)
+                    ? new GossipEffect.Send(to, change.apply(packet))
                     : effect)
         .toList();
   }
 
-  private static List<Effect> retold(List<Effect> effects, UnaryOperator<Rumor> change) {
+  private static List<GossipEffect> retold(
+      List<GossipEffect> effects, UnaryOperator<Rumor> change) {
     return changed(
         effects,
         packet ->
@@ -443,12 +448,12 @@ class BrokenMachinesTest {
     return news;
   }
 
-  private static boolean losesSubject(List<Effect> effects) {
+  private static boolean losesSubject(List<GossipEffect> effects) {
     return effects.stream().anyMatch(BrokenMachinesTest::losesSubject);
   }
 
-  private static boolean losesSubject(Effect effect) {
-    return effect instanceof Effect.Announce(MemberEvent.Down(Member member))
+  private static boolean losesSubject(GossipEffect effect) {
+    return effect instanceof GossipEffect.Announce(MemberEvent.Down(Member member))
         && member.id().equals(SUBJECT);
   }
 
@@ -460,8 +465,8 @@ class BrokenMachinesTest {
     return cluster.simulation().nowNanos();
   }
 
-  private static Effect momentTold(Effect effect, SimNode node) {
-    if (effect instanceof Effect.Say(long stream, StreamMessage.Rows rows, boolean last)) {
+  private static GossipEffect momentTold(GossipEffect effect, SimNode node) {
+    if (effect instanceof GossipEffect.Say(long stream, StreamMessage.Rows rows, boolean last)) {
       var wrong =
           rows.rows().stream()
               .map(
@@ -471,22 +476,23 @@ class BrokenMachinesTest {
                               known.member(), Math.abs(node.steppedAtNanos() / 1_000_000))
                           : known)
               .toList();
-      return new Effect.Say(stream, new StreamMessage.Rows(rows.from(), wrong, rows.wants()), last);
+      return new GossipEffect.Say(
+          stream, new StreamMessage.Rows(rows.from(), wrong, rows.wants()), last);
     }
     return effect;
   }
 
-  private static Input without(Input input, Predicate<Rumor> which) {
+  private static GossipInput without(GossipInput input, Predicate<Rumor> which) {
     return switch (input) {
-      case Input.Received(var source, Packet packet) ->
-          new Input.Received(
+      case GossipInput.Received(var source, Packet packet) ->
+          new GossipInput.Received(
               source,
               new Packet(
                   packet.from(),
                   packet.body(),
                   packet.rumors().stream().filter(which.negate()).toList()));
-      case Input.StreamHeard(long stream, StreamMessage.Rows rows) ->
-          new Input.StreamHeard(
+      case GossipInput.StreamHeard(long stream, StreamMessage.Rows rows) ->
+          new GossipInput.StreamHeard(
               stream,
               new StreamMessage.Rows(
                   rows.from(),
@@ -508,11 +514,11 @@ class BrokenMachinesTest {
   }
 
   /** A row of a member that is some versions ahead of what it ever said. */
-  private static Input dream(GossipSim cluster) {
+  private static GossipInput dream(GossipSim cluster) {
     var self = cluster.node("n3").swim().self();
     var told = new Member(self.id(), self.gossipAddress(), MemberState.ALIVE, 9, self.metadata());
     var sender = cluster.node("n2");
-    return new Input.Received(
+    return new GossipInput.Received(
         sender.address(),
         new Packet(sender.id(), new Packet.News(), List.of(new Rumor.Told(told))));
   }
@@ -526,7 +532,7 @@ class BrokenMachinesTest {
   }
 
   private static void publish(SimNode node) {
-    node.input(new Input.Publish(node.swim().self().metadata().asLeaving()));
+    node.input(new GossipInput.Publish(node.swim().self().metadata().asLeaving()));
   }
 
   private static List<InetSocketAddress> others() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
@@ -80,6 +80,6 @@ class ForgettingTest {
     var options =
         GossipOptions.lan().withReconnect(reconnect -> reconnect.withForgetAfter(REMEMBERED));
     return new GossipSim(
-        simulation, new SimNetwork<>(simulation, Link.lan().losing(0.01)), options);
+        simulation, new SimNetwork<>(simulation, LinkQuality.lan().losing(0.01)), options);
   }
 }

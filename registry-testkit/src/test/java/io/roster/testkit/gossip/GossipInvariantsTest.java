@@ -9,11 +9,11 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.util.Collections;
@@ -30,7 +30,7 @@ class GossipInvariantsTest {
 
   @Test
   void versions_that_their_owner_did_not_give_out_are_seen() {
-    invariants.stepped(cluster.node("n1"), new Input.Wake(), List.of());
+    invariants.stepped(cluster.node("n1"), new GossipInput.Wake(), List.of());
 
     holds(told(peer));
     breaks(told(as(MemberState.ALIVE, 1)), "tells version 1");
@@ -56,52 +56,54 @@ class GossipInvariantsTest {
 
   @Test
   void a_member_that_is_up_twice_is_seen() {
-    holds(new Effect.Announce(new MemberEvent.Up(peer)));
-    breaks(new Effect.Announce(new MemberEvent.Up(peer)), "up twice");
+    holds(new GossipEffect.Announce(new MemberEvent.Up(peer)));
+    breaks(new GossipEffect.Announce(new MemberEvent.Up(peer)), "up twice");
   }
 
   @Test
   void a_later_start_before_the_end_of_the_earlier_is_seen() {
-    holds(new Effect.Announce(new MemberEvent.Up(peer)));
-    breaks(new Effect.Announce(new MemberEvent.Up(nextStart())), "up twice");
+    holds(new GossipEffect.Announce(new MemberEvent.Up(peer)));
+    breaks(new GossipEffect.Announce(new MemberEvent.Up(nextStart())), "up twice");
   }
 
   @Test
   void a_return_from_the_dead_with_nothing_new_is_seen() {
-    holds(new Effect.Announce(new MemberEvent.Down(as(MemberState.DEAD, 0))));
-    breaks(new Effect.Announce(new MemberEvent.Up(peer)), "nothing new");
+    holds(new GossipEffect.Announce(new MemberEvent.Down(as(MemberState.DEAD, 0))));
+    breaks(new GossipEffect.Announce(new MemberEvent.Up(peer)), "nothing new");
   }
 
   @Test
   void a_return_after_a_goodbye_is_seen() {
-    holds(new Effect.Announce(new MemberEvent.Down(as(MemberState.LEFT, 1))));
-    breaks(new Effect.Announce(new MemberEvent.Up(as(MemberState.ALIVE, 2))), "nothing new");
+    holds(new GossipEffect.Announce(new MemberEvent.Down(as(MemberState.LEFT, 1))));
+    breaks(new GossipEffect.Announce(new MemberEvent.Up(as(MemberState.ALIVE, 2))), "nothing new");
   }
 
   @Test
   void a_second_end_is_seen() {
-    holds(new Effect.Announce(new MemberEvent.Down(as(MemberState.LEFT, 1))));
-    breaks(new Effect.Announce(new MemberEvent.Down(as(MemberState.DEAD, 1))), "goes down");
+    holds(new GossipEffect.Announce(new MemberEvent.Down(as(MemberState.LEFT, 1))));
+    breaks(new GossipEffect.Announce(new MemberEvent.Down(as(MemberState.DEAD, 1))), "goes down");
   }
 
   @Test
   void a_suspicion_older_than_what_was_announced_is_seen() {
-    holds(new Effect.Announce(new MemberEvent.Refuted(as(MemberState.ALIVE, 5))));
-    breaks(new Effect.Announce(new MemberEvent.Suspected(as(MemberState.SUSPECT, 4))), "goes back");
+    holds(new GossipEffect.Announce(new MemberEvent.Refuted(as(MemberState.ALIVE, 5))));
+    breaks(
+        new GossipEffect.Announce(new MemberEvent.Suspected(as(MemberState.SUSPECT, 4))),
+        "goes back");
   }
 
-  private void holds(Effect effect) {
+  private void holds(GossipEffect effect) {
     assertThatCode(() -> stepped(effect)).doesNotThrowAnyException();
   }
 
-  private void breaks(Effect effect, String saying) {
+  private void breaks(GossipEffect effect, String saying) {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> stepped(effect))
         .withMessageContaining(saying);
   }
 
-  private void stepped(Effect effect) {
-    invariants.stepped(observer, new Input.Wake(), List.of(effect));
+  private void stepped(GossipEffect effect) {
+    invariants.stepped(observer, new GossipInput.Wake(), List.of(effect));
   }
 
   private Member as(MemberState state, long version) {
@@ -113,23 +115,24 @@ class GossipInvariantsTest {
     return new Member(id, peer.gossipAddress(), MemberState.ALIVE, 0, peer.metadata());
   }
 
-  private Effect accused(List<NodeName> accusers) {
+  private GossipEffect accused(List<NodeName> accusers) {
     return news(List.of(new Rumor.Accused(peer.id(), 0, MemberState.SUSPECT, accusers)));
   }
 
-  private Effect told(Member member) {
+  private GossipEffect told(Member member) {
     return news(List.of(new Rumor.Told(member)));
   }
 
-  private Effect news(List<Rumor> rumors) {
-    return new Effect.Send(
+  private GossipEffect news(List<Rumor> rumors) {
+    return new GossipEffect.Send(
         peer.gossipAddress(), new Packet(observer.id(), new Packet.News(), rumors));
   }
 
   private static GossipSim joined() {
     var simulation = new Simulation(1);
     var cluster =
-        new GossipSim(simulation, new SimNetwork<>(simulation, Link.lan()), GossipOptions.lan());
+        new GossipSim(
+            simulation, new SimNetwork<>(simulation, LinkQuality.lan()), GossipOptions.lan());
     cluster.startJoined(3);
     return cluster;
   }

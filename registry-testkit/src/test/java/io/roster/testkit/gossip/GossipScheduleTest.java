@@ -3,7 +3,7 @@ package io.roster.testkit.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
@@ -41,7 +41,8 @@ class GossipScheduleTest {
   private static Set<Harm> run(long seed) {
     var simulation = new Simulation(seed);
     var cluster =
-        new GossipSim(simulation, new SimNetwork<>(simulation, Link.lan()), GossipOptions.lan());
+        new GossipSim(
+            simulation, new SimNetwork<>(simulation, LinkQuality.lan()), GossipOptions.lan());
     cluster.observe(new GossipInvariants(cluster));
     int nodes = simulation.random().nextInt(2, 9);
     cluster.startCold(nodes, nodes);

@@ -7,8 +7,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Effect;
-import io.roster.testkit.sim.Link;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
@@ -215,10 +215,12 @@ class GossipSimTest {
   void a_process_that_was_paused_hears_whether_it_was_declared_dead(long seed) {
     var cluster = joined(seed, 5);
     var lost = losses(cluster);
-    var heard = new ArrayList<Effect>();
+    var heard = new ArrayList<GossipEffect>();
     cluster.observe(
         (_, _, effects) ->
-            effects.stream().filter(Effect.DeclaredDead.class::isInstance).forEach(heard::add));
+            effects.stream()
+                .filter(GossipEffect.DeclaredDead.class::isInstance)
+                .forEach(heard::add));
 
     cluster.pause(cluster.node("n3"), Duration.ofMillis(1_900 + 50 * (seed % 20)));
     cluster.simulation().runFor(Duration.ofSeconds(10));
@@ -388,8 +390,8 @@ class GossipSimTest {
     cluster.simulation().runFor(Duration.ofMillis(89_999));
     cluster.observe(
         (node, _, effects) -> {
-          for (Effect effect : effects) {
-            if (effect instanceof Effect.Announce(MemberEvent.Down(var member))) {
+          for (GossipEffect effect : effects) {
+            if (effect instanceof GossipEffect.Announce(MemberEvent.Down(var member))) {
               accused.add(node.id() + " lost " + member.id());
             }
           }
@@ -409,8 +411,8 @@ class GossipSimTest {
     var dead = new ArrayList<NodeId>();
     cluster.observe(
         (_, _, effects) -> {
-          for (Effect effect : effects) {
-            if (effect instanceof Effect.Announce(MemberEvent.Down(var member))) {
+          for (GossipEffect effect : effects) {
+            if (effect instanceof GossipEffect.Announce(MemberEvent.Down(var member))) {
               dead.add(member.id());
             }
           }
@@ -459,8 +461,8 @@ class GossipSimTest {
     var lost = new ArrayList<String>();
     cluster.observe(
         (node, _, effects) -> {
-          for (Effect effect : effects) {
-            if (effect instanceof Effect.Announce(MemberEvent.Down(var member))) {
+          for (GossipEffect effect : effects) {
+            if (effect instanceof GossipEffect.Announce(MemberEvent.Down(var member))) {
               lost.add(node.id() + " lost " + member.id());
             }
           }
@@ -482,7 +484,8 @@ class GossipSimTest {
   private static GossipSim cluster(long seed, double loss, GossipOptions options) {
     var simulation = new Simulation(seed);
     var cluster =
-        new GossipSim(simulation, new SimNetwork<>(simulation, Link.lan().losing(loss)), options);
+        new GossipSim(
+            simulation, new SimNetwork<>(simulation, LinkQuality.lan().losing(loss)), options);
     cluster.observe(new GossipInvariants(cluster));
     return cluster;
   }

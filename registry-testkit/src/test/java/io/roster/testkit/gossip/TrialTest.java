@@ -3,7 +3,7 @@ package io.roster.testkit.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ class TrialTest {
   private static Figures run(Scenario scenario) {
     var gossip = Lifeguard.SWIM.of(GossipOptions.lan());
     var options =
-        new TrialOptions(10, scenario, gossip, Link.lan(), Duration.ofSeconds(30), 2, true);
+        new TrialOptions(10, scenario, gossip, LinkQuality.lan(), Duration.ofSeconds(30), 2, true);
     return new Trial(options, 1).run();
   }
 }

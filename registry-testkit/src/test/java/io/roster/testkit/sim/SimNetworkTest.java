@@ -13,18 +13,18 @@ class SimNetworkTest {
 
   @Test
   void a_lossless_network_loses_nothing_within_a_host() {
-    assertThat(arrived(Link.lan())).isEqualTo(SENT);
+    assertThat(arrived(LinkQuality.lan())).isEqualTo(SENT);
   }
 
   @Test
   void within_a_host_a_tenth_of_the_loss_is_left() {
-    assertThat(arrived(Link.lan().losing(0.5))).isBetween(9_400, 9_600);
+    assertThat(arrived(LinkQuality.lan().losing(0.5))).isBetween(9_400, 9_600);
   }
 
   @Test
   void in_bursts_as_much_is_lost_but_many_in_a_row() {
     var simulation = new Simulation(1);
-    var link = Link.lan().losing(0.3).inBursts(10);
+    var link = LinkQuality.lan().losing(0.3).inBursts(10);
     var network = new SimNetwork<String>(simulation, link);
     var arrived = new boolean[10 * SENT];
     for (int i = 0; i < arrived.length; i++) {
@@ -46,7 +46,7 @@ class SimNetworkTest {
 
   @Test
   void a_packet_of_a_handshake_that_is_lost_costs_a_second() {
-    var network = new SimNetwork<String>(new Simulation(1), Link.lan().losing(0.5));
+    var network = new SimNetwork<String>(new Simulation(1), LinkQuality.lan().losing(0.5));
     int[] seconds = new int[3];
 
     for (int i = 0; i < SENT; i++) {
@@ -58,7 +58,7 @@ class SimNetworkTest {
     assertThat(seconds[2] / (double) SENT).isBetween(0.23, 0.27);
   }
 
-  private static int arrived(Link link) {
+  private static int arrived(LinkQuality link) {
     var simulation = new Simulation(1);
     var network = new SimNetwork<String>(simulation, link);
     var count = new AtomicInteger();

@@ -36,7 +36,7 @@ final class Context {
   /** Whether this node has said goodbye. */
   boolean leaving;
 
-  private final List<Effect> effects = new ArrayList<>();
+  private final List<GossipEffect> effects = new ArrayList<>();
   private long gossipedAtNanos = Long.MIN_VALUE / 2;
   private long gossipDueNanos;
   private Optional<Agenda.Entry> gossipPlanned = Optional.empty();
@@ -63,7 +63,7 @@ final class Context {
   }
 
   /** Does nothing any more, whatever else the rest of the step would do; {@code last} says why. */
-  void fallSilent(Effect last) {
+  void fallSilent(GossipEffect last) {
     emit(last);
     silent = true;
     agenda.clear();
@@ -73,17 +73,17 @@ final class Context {
     return silent;
   }
 
-  void emit(Effect effect) {
+  void emit(GossipEffect effect) {
     if (!silent) {
       effects.add(effect);
     }
   }
 
   void announce(MemberEvent event) {
-    emit(new Effect.Announce(event));
+    emit(new GossipEffect.Announce(event));
   }
 
-  List<Effect> drainEffects() {
+  List<GossipEffect> drainEffects() {
     var drained = List.copyOf(effects);
     effects.clear();
     return drained;
@@ -217,7 +217,7 @@ final class Context {
     }
     var further = rumors.take(room, sendsMax());
     if (first.isEmpty()) {
-      emit(new Effect.Send(to, new Packet(self, body, further)));
+      emit(new GossipEffect.Send(to, new Packet(self, body, further)));
       return;
     }
     var news = new ArrayList<Rumor>(first);
@@ -226,12 +226,12 @@ final class Context {
         news.add(rumor);
       }
     }
-    emit(new Effect.Send(to, new Packet(self, body, news)));
+    emit(new GossipEffect.Send(to, new Packet(self, body, news)));
   }
 
   /** Sends to an address that is not known to be a member's: nothing travels with it. */
   void sendBare(InetSocketAddress to, Packet.Body body, List<Rumor> only) {
-    emit(new Effect.Send(to, new Packet(self, body, only)));
+    emit(new GossipEffect.Send(to, new Packet(self, body, only)));
   }
 
   /** What is held against {@code name}, if anything and if suspects are told. */

@@ -81,7 +81,7 @@ final class Echo {
   private void send(long which) {
     sentAtNanos = context.nowNanos;
     sent++;
-    context.emit(new Effect.Echo(which));
+    context.emit(new GossipEffect.Echo(which));
   }
 
   /**

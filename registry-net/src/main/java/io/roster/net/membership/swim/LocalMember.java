@@ -204,7 +204,7 @@ final class LocalMember {
     long paused = pausedLately();
     if (accusation == MemberState.DEAD && paused >= PAUSE_NANOS_MIN) {
       pausedNanos = 0;
-      context.emit(new Effect.DeclaredDead(Duration.ofNanos(paused)));
+      context.emit(new GossipEffect.DeclaredDead(Duration.ofNanos(paused)));
     }
   }
 

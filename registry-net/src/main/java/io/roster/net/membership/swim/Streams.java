@@ -28,7 +28,7 @@ final class Streams {
   long open(Purpose purpose, InetSocketAddress to, StreamMessage first) {
     long stream = ++last;
     open.put(stream, purpose);
-    context.emit(new Effect.Open(stream, to, first));
+    context.emit(new GossipEffect.Open(stream, to, first));
     return stream;
   }
 
@@ -43,7 +43,7 @@ final class Streams {
   /** This node is done with a stream; does nothing if it is over. */
   void close(long stream) {
     if (open.remove(stream) != null) {
-      context.emit(new Effect.Close(stream));
+      context.emit(new GossipEffect.Close(stream));
     }
   }
 

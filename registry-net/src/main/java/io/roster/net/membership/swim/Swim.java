@@ -18,8 +18,8 @@ import java.util.random.RandomGenerator;
  * One node's part of the gossip: SWIM with Lifeguard, decided without clock, thread or socket.
  *
  * <p>Feed it with {@link #step}, perform the effects in their order, and step it with {@link
- * Input.Wake} when {@link #wakeAtNanos} comes. Equal inputs, times and random numbers give equal
- * effects. Confined to one thread.
+ * GossipInput.Wake} when {@link #wakeAtNanos} comes. Equal inputs, times and random numbers give
+ * equal effects. Confined to one thread.
  *
  * @see <a href="https://www.cs.cornell.edu/projects/Quicksilver/public_pdfs/SWIM.pdf">SWIM</a>
  * @see <a href="https://arxiv.org/abs/1707.00788">Lifeguard</a>
@@ -89,7 +89,7 @@ public final class Swim {
    * @param nowNanos the moment, on a monotonic clock; never before that of the last step
    * @return what to do, in order
    */
-  public List<Effect> step(Input input, long nowNanos) {
+  public List<GossipEffect> step(GossipInput input, long nowNanos) {
     if (context.isSilent()) {
       return List.of();
     }
@@ -102,7 +102,8 @@ public final class Swim {
   }
 
   /**
-   * When to step with {@link Input.Wake} if nothing else happens; {@link Long#MAX_VALUE}: never.
+   * When to step with {@link GossipInput.Wake} if nothing else happens; {@link Long#MAX_VALUE}:
+   * never.
    */
   public long wakeAtNanos() {
     long next = context.agenda.nextAtNanos();
@@ -176,21 +177,22 @@ public final class Swim {
     return context.isSilent();
   }
 
-  private void take(Input input) {
+  private void take(GossipInput input) {
     switch (input) {
-      case Input.Start(List<InetSocketAddress> seeds) -> start(seeds);
-      case Input.Wake() -> {
+      case GossipInput.Start(List<InetSocketAddress> seeds) -> start(seeds);
+      case GossipInput.Wake() -> {
         // What is due runs in any case.
       }
-      case Input.Received(InetSocketAddress source, Packet packet) -> received(source, packet);
-      case Input.StreamHeard(long stream, StreamMessage message) -> heard(stream, message);
-      case Input.StreamAccepted(long stream) -> accepted(stream);
-      case Input.StreamFailed(long stream, boolean refused) -> failed(stream, refused);
-      case Input.Seeds(List<InetSocketAddress> seeds) -> join(seeds);
-      case Input.Meet(InetSocketAddress address) -> sync.with(address);
-      case Input.Publish(NodeMetadata metadata) -> local.publish(metadata);
-      case Input.Check(NodeName name) -> prober.check(name, Prober.Check.URGENT);
-      case Input.Leave() -> local.leave();
+      case GossipInput.Received(InetSocketAddress source, Packet packet) ->
+          received(source, packet);
+      case GossipInput.StreamHeard(long stream, StreamMessage message) -> heard(stream, message);
+      case GossipInput.StreamAccepted(long stream) -> accepted(stream);
+      case GossipInput.StreamFailed(long stream, boolean refused) -> failed(stream, refused);
+      case GossipInput.Seeds(List<InetSocketAddress> seeds) -> join(seeds);
+      case GossipInput.Meet(InetSocketAddress address) -> sync.with(address);
+      case GossipInput.Publish(NodeMetadata metadata) -> local.publish(metadata);
+      case GossipInput.Check(NodeName name) -> prober.check(name, Prober.Check.URGENT);
+      case GossipInput.Leave() -> local.leave();
     }
   }
 
@@ -335,11 +337,11 @@ public final class Swim {
 
   private void probed(long stream, NodeId from, NodeName target) {
     if (target.equals(context.self.name())) {
-      context.emit(new Effect.Say(stream, new StreamMessage.Alive(context.self), true));
+      context.emit(new GossipEffect.Say(stream, new StreamMessage.Alive(context.self), true));
       // Whoever needs a stream to reach this node may not have been heard here for a while.
       prober.check(from.name(), Prober.Check.GLANCE);
     } else {
-      context.emit(new Effect.Close(stream));
+      context.emit(new GossipEffect.Close(stream));
     }
   }
 
@@ -400,7 +402,7 @@ public final class Swim {
         }
       }
       case Agenda.Alarm.LeaveOver() -> {
-        context.fallSilent(new Effect.Left());
+        context.fallSilent(new GossipEffect.Left());
       }
     }
   }
@@ -417,12 +419,12 @@ public final class Swim {
       pausedNanos += late;
       context.health.worse(1);
       local.paused(late);
-      context.emit(new Effect.Paused(Duration.ofNanos(late)));
+      context.emit(new GossipEffect.Paused(Duration.ofNanos(late)));
     }
   }
 
   private void supersede(NodeId by) {
-    context.fallSilent(new Effect.Superseded(by));
+    context.fallSilent(new GossipEffect.Superseded(by));
   }
 
   /** What follows from changes of the view. */

@@ -101,7 +101,7 @@ final class Sync {
   void compare(long stream, StreamMessage.Compare message) {
     if (message.self().id().equals(context.self)
         && message.self().gossipAddress().equals(context.own().gossipAddress())) {
-      context.emit(new Effect.Close(stream));
+      context.emit(new GossipEffect.Close(stream));
       return;
     }
     var twin = twinBefore(message.self());
@@ -109,16 +109,17 @@ final class Sync {
       // Of the same start and version: no digest and no version tells it so.
       var row = List.of(known(twin.get()));
       context.emit(
-          new Effect.Say(stream, new StreamMessage.Rows(context.self, row, List.of()), true));
+          new GossipEffect.Say(stream, new StreamMessage.Rows(context.self, row, List.of()), true));
       return;
     }
     if (message.digest().equals(context.table.digest())) {
-      context.emit(new Effect.Say(stream, new StreamMessage.Same(), true));
+      context.emit(new GossipEffect.Say(stream, new StreamMessage.Same(), true));
     } else {
       var rows = new ArrayList<Row>(context.table.size());
       context.table.forEach(
           member -> rows.add(new Row(member.id(), member.state(), member.version())));
-      context.emit(new Effect.Say(stream, new StreamMessage.Versions(context.self, rows), false));
+      context.emit(
+          new GossipEffect.Say(stream, new StreamMessage.Versions(context.self, rows), false));
     }
     view.told(message.self(), 0);
   }
@@ -155,7 +156,7 @@ final class Sync {
           }
         });
     context.emit(
-        new Effect.Say(
+        new GossipEffect.Say(
             stream, new StreamMessage.Rows(context.self, rows, List.copyOf(wants)), false));
   }
 
@@ -168,7 +169,8 @@ final class Sync {
         context.table.get(name).ifPresent(member -> wanted.add(known(member)));
       }
       context.emit(
-          new Effect.Say(stream, new StreamMessage.Rows(context.self, wanted, List.of()), true));
+          new GossipEffect.Say(
+              stream, new StreamMessage.Rows(context.self, wanted, List.of()), true));
     } else {
       streams.close(stream);
     }
@@ -180,7 +182,7 @@ final class Sync {
   /** Somebody who is about to start asks for the latest start of a name. */
   void whoIs(long stream, NodeName name) {
     context.emit(
-        new Effect.Say(
+        new GossipEffect.Say(
             stream,
             new StreamMessage.ThisIs(context.table.get(name).map(List::of).orElse(List.of())),
             true));

@@ -11,8 +11,8 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.swim.Swim;
@@ -103,7 +103,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
             seals.datagramOpener(settings.options().reconnect().membersMax()),
             settings.surroundings().linkFilter(),
             traffic,
-            (source, packet) -> step(new Input.Received(source, packet)));
+            (source, packet) -> step(new GossipInput.Received(source, packet)));
     this.streams =
         new StreamPort(
             loop,
@@ -118,7 +118,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
             settings.acquaintance().seeds(),
             () -> members().stream().filter(Member::isUp).count() <= 1,
             seeds -> {
-              loop.execute(() -> step(new Input.Seeds(seeds)));
+              loop.execute(() -> step(new GossipInput.Seeds(seeds)));
               remember();
             });
   }
@@ -181,7 +181,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
         () -> {
           var next = change.apply(swim.self().metadata());
           GossipSettings.checkSize(next);
-          step(new Input.Publish(next));
+          step(new GossipInput.Publish(next));
         });
   }
 
@@ -190,7 +190,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     if (closed.get()) {
       return;
     }
-    loop.execute(() -> step(new Input.Check(name)));
+    loop.execute(() -> step(new GossipInput.Check(name)));
   }
 
   /** Tries once to join the cluster of the node that gossips at {@code address}. */
@@ -198,7 +198,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     if (closed.get()) {
       return;
     }
-    loop.execute(() -> step(new Input.Meet(address)));
+    loop.execute(() -> step(new GossipInput.Meet(address)));
   }
 
   /** The keys in use. */
@@ -278,7 +278,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
    */
   public boolean leave(Duration patience) throws InterruptedException {
     if (!closed.get()) {
-      loop.execute(() -> step(new Input.Leave()));
+      loop.execute(() -> step(new GossipInput.Leave()));
     }
     try {
       left.get(patience.toMillis(), TimeUnit.MILLISECONDS);
@@ -316,7 +316,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
   private void begin() throws IOException {
     sockets.install(datagrams, streams.acceptor());
     var known = settings.acquaintance().memory().map(NodeMemory::addresses).orElse(List.of());
-    loop.execute(() -> step(new Input.Start(known)));
+    loop.execute(() -> step(new GossipInput.Start(known)));
     seedWatch.begin(known);
     LOG.info(
         "{} gossips at {} in cluster \"{}\"",
@@ -325,7 +325,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
         settings.identity().cluster());
   }
 
-  private void step(Input input) {
+  private void step(GossipInput input) {
     if (closed.get()) {
       return;
     }
@@ -336,13 +336,13 @@ public final class GossipMembership implements Membership, AutoCloseable {
     }
   }
 
-  private void decideAndPerform(Input input) {
+  private void decideAndPerform(GossipInput input) {
     var effects = swim.step(input, settings.surroundings().ticker().nowNanos());
     // Listeners that look must find what they are told.
     view.publish();
     self = swim.self();
     isInContact = swim.isInContact();
-    for (Effect effect : effects) {
+    for (GossipEffect effect : effects) {
       guard(effect, () -> perform(effect));
     }
   }
@@ -356,13 +356,13 @@ public final class GossipMembership implements Membership, AutoCloseable {
     }
   }
 
-  private void perform(Effect effect) {
+  private void perform(GossipEffect effect) {
     switch (effect) {
-      case Effect.Send(var to, var packet) -> {
+      case GossipEffect.Send(var to, var packet) -> {
         traffic.sent(packet.body());
         datagrams.send(sockets.datagrams(), to, packet);
       }
-      case Effect.Echo(long sequence) ->
+      case GossipEffect.Echo(long sequence) ->
           datagrams.send(
               sockets.datagrams(),
               sockets.own(),
@@ -370,17 +370,18 @@ public final class GossipMembership implements Membership, AutoCloseable {
                   self.id(),
                   new Packet.Ping(sequence, new Packet.Named(self.id().name())),
                   List.of()));
-      case Effect.Open(long stream, var to, var first) -> streams.open(stream, to, first);
-      case Effect.Say(long stream, var message, boolean last) -> streams.say(stream, message, last);
-      case Effect.Close(long stream) -> streams.close(stream);
-      case Effect.Announce(MemberEvent event) -> announce(event);
-      case Effect.Paused(Duration time) -> {
+      case GossipEffect.Open(long stream, var to, var first) -> streams.open(stream, to, first);
+      case GossipEffect.Say(long stream, var message, boolean last) ->
+          streams.say(stream, message, last);
+      case GossipEffect.Close(long stream) -> streams.close(stream);
+      case GossipEffect.Announce(MemberEvent event) -> announce(event);
+      case GossipEffect.Paused(Duration time) -> {
         traffic.paused(time);
         log.paused(time);
       }
-      case Effect.DeclaredDead(Duration paused) -> log.declaredDead(paused);
-      case Effect.Left() -> left.complete(null);
-      case Effect.Superseded(NodeId by) -> {
+      case GossipEffect.DeclaredDead(Duration paused) -> log.declaredDead(paused);
+      case GossipEffect.Left() -> left.complete(null);
+      case GossipEffect.Superseded(NodeId by) -> {
         LOG.error("{} has been replaced by {} and falls silent", self.id(), by);
         settings.surroundings().onSuperseded().accept(by);
       }
@@ -424,7 +425,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
         loop.schedule(
             () -> {
               wakeUpAtNanos = Long.MAX_VALUE;
-              step(new Input.Wake());
+              step(new GossipInput.Wake());
             },
             delay,
             TimeUnit.NANOSECONDS);
@@ -452,17 +453,17 @@ public final class GossipMembership implements Membership, AutoCloseable {
 
     @Override
     public void heard(long stream, StreamMessage message) {
-      step(new Input.StreamHeard(stream, message));
+      step(new GossipInput.StreamHeard(stream, message));
     }
 
     @Override
     public void accepted(long stream) {
-      step(new Input.StreamAccepted(stream));
+      step(new GossipInput.StreamAccepted(stream));
     }
 
     @Override
     public void failed(long stream, boolean refused) {
-      step(new Input.StreamFailed(stream, refused));
+      step(new GossipInput.StreamFailed(stream, refused));
     }
 
     @Override

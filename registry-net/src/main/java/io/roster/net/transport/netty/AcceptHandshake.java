@@ -144,7 +144,7 @@ final class AcceptHandshake extends ChannelInboundHandlerAdapter {
     }
     over = true;
     cancelTimeout();
-    var lane = new Lane(context.channel(), options.limits(), Handshake.protocol(hello));
+    var lane = new LaneConnection(context.channel(), options.limits(), Handshake.protocol(hello));
     var accepted =
         LinkWire.encode(
             new Accepted(ByteString.copyFrom(cookie.prove(Handshake.DIALLED, said, asked))));
@@ -165,7 +165,10 @@ final class AcceptHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void conclude(
-      ChannelHandlerContext context, Lane lane, ByteString accepted, Optional<Refused> refusal) {
+      ChannelHandlerContext context,
+      LaneConnection lane,
+      ByteString accepted,
+      Optional<Refused> refusal) {
     if (!context.channel().isActive()) {
       return;
     }
@@ -242,6 +245,6 @@ final class AcceptHandshake extends ChannelInboundHandlerAdapter {
      *
      * @param answer to be called once, from any thread; empty takes the connection
      */
-    void onProven(Hello hello, Lane lane, Consumer<Optional<Refused>> answer);
+    void onProven(Hello hello, LaneConnection lane, Consumer<Optional<Refused>> answer);
   }
 }

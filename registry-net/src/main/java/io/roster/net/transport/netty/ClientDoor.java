@@ -51,7 +51,7 @@ final class ClientDoor implements AcceptHandshake.Door {
   }
 
   @Override
-  public void onProven(Hello hello, Lane lane, Consumer<Optional<Refused>> answer) {
+  public void onProven(Hello hello, LaneConnection lane, Consumer<Optional<Refused>> answer) {
     var taker = listener.get();
     if (taker == null || closing) {
       answer.accept(
@@ -78,15 +78,15 @@ final class ClientDoor implements AcceptHandshake.Door {
     }
   }
 
-  private final class Session implements ClientSession, Lane.Owner {
+  private final class Session implements ClientSession, LaneConnection.Owner {
 
     private final long id;
     private final String label;
-    private final Lane lane;
+    private final LaneConnection lane;
     private final ClientListener taker;
     private int silentBeats;
 
-    Session(long id, String label, Lane lane, ClientListener taker) {
+    Session(long id, String label, LaneConnection lane, ClientListener taker) {
       this.id = id;
       this.label = label;
       this.lane = lane;
@@ -126,19 +126,19 @@ final class ClientDoor implements AcceptHandshake.Door {
     }
 
     @Override
-    public void onData(Lane from, Data data) {
+    public void onData(LaneConnection from, Data data) {
       if (data.feature() == Feature.CLIENT.number()) {
         guard("onFrame", () -> taker.onFrame(this, data.payload()));
       }
     }
 
     @Override
-    public void onBeat(Lane from) {
+    public void onBeat(LaneConnection from) {
       lane.say(new Heartbeat());
     }
 
     @Override
-    public void onClosed(Lane from, String reason) {
+    public void onClosed(LaneConnection from, String reason) {
       sessions.remove(this);
       guard("onClose", () -> taker.onClose(this));
     }

@@ -126,7 +126,7 @@ final class DialHandshake extends ChannelInboundHandlerAdapter {
       return;
     }
     over = true;
-    var lane = new Lane(context.channel(), options.limits(), challenge.protocol());
+    var lane = new LaneConnection(context.channel(), options.limits(), challenge.protocol());
     // Nothing more is read until the link is up; what this read brought already waits in the lane.
     context.channel().config().setAutoRead(false);
     context
@@ -180,7 +180,7 @@ final class DialHandshake extends ChannelInboundHandlerAdapter {
     default void onGreeted() {}
 
     /** Both ends have proved themselves. The lane has no owner yet. */
-    void onOpen(Lane lane, NodeId peer);
+    void onOpen(LaneConnection lane, NodeId peer);
 
     /** They have not. */
     void onFailed(RefusalCode code, String detail);

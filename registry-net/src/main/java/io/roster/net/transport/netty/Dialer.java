@@ -108,7 +108,7 @@ final class Dialer implements Connector {
         Optional.empty(),
         new DialHandshake.Outcome() {
           @Override
-          public void onOpen(Lane lane, NodeId relay) {
+          public void onOpen(LaneConnection lane, NodeId relay) {
             lane.channel().pipeline().replace(lane, "relayed", next);
             lane.channel().config().setAutoRead(true);
           }

@@ -27,10 +27,10 @@ final class Link {
   private final Route route;
 
   /** Replaced as a whole once the link is up. */
-  private volatile @Nullable Lane[] lanes;
+  private volatile @Nullable LaneConnection[] lanes;
 
   /** The relayed connections that shortcuts have replaced, by lane. */
-  private final Map<Integer, Lane> replaced = new ConcurrentHashMap<>();
+  private final Map<Integer, LaneConnection> replaced = new ConcurrentHashMap<>();
 
   private final int[] silentBeats;
   private boolean isDiallingShortcut;
@@ -44,7 +44,7 @@ final class Link {
     this.id = id;
     this.dialledHere = dialledHere;
     this.peer = peer;
-    this.lanes = new Lane[lanes];
+    this.lanes = new LaneConnection[lanes];
   }
 
   /** A link that this node dials. */
@@ -91,7 +91,7 @@ final class Link {
   }
 
   /** Adds a lane; false if there is one already or the link is not in the making. */
-  boolean add(int index, Lane lane) {
+  boolean add(int index, LaneConnection lane) {
     if (state != State.MAKING || index >= lanes.length || lanes[index] != null) {
       return false;
     }
@@ -100,7 +100,7 @@ final class Link {
   }
 
   boolean isComplete() {
-    for (Lane lane : lanes) {
+    for (LaneConnection lane : lanes) {
       if (lane == null) {
         return false;
       }
@@ -140,19 +140,19 @@ final class Link {
   }
 
   /** Continues a relayed lane on {@code shortcut}. */
-  void replace(int index, Lane shortcut) {
-    Lane relayed = lane(index);
+  void replace(int index, LaneConnection shortcut) {
+    LaneConnection relayed = lane(index);
     relayed.handOverTo(shortcut);
     replaced.put(index, relayed);
-    @Nullable Lane[] next = lanes.clone();
+    @Nullable LaneConnection[] next = lanes.clone();
     next[index] = shortcut;
     lanes = next;
   }
 
   /** The connections that may still hand frames on. */
-  List<Lane> lanes() {
-    var present = new ArrayList<Lane>(replaced.values());
-    for (Lane lane : lanes) {
+  List<LaneConnection> lanes() {
+    var present = new ArrayList<LaneConnection>(replaced.values());
+    for (LaneConnection lane : lanes) {
       if (lane != null) {
         present.add(lane);
       }
@@ -161,7 +161,7 @@ final class Link {
   }
 
   /** The lane for {@code kind}. Any thread, once the link is up. */
-  Lane lane(io.roster.net.transport.Lane kind) {
+  LaneConnection lane(io.roster.net.transport.Lane kind) {
     int index =
         switch (kind) {
           case Control() -> 0;
@@ -171,7 +171,7 @@ final class Link {
     return lane(index);
   }
 
-  private Lane lane(int index) {
+  private LaneConnection lane(int index) {
     var lane = lanes[index];
     if (lane == null) {
       throw new IllegalStateException("invariant: a link that is up has all its lanes");

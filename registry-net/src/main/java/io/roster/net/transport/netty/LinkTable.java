@@ -134,7 +134,7 @@ final class LinkTable implements AcceptHandshake.Door {
             slot.giveUp(peer);
             slot.link()
                 .filter(link -> link.peer().incarnation() <= peer.incarnation())
-                .ifPresent(link -> close(link, reason, Lane::drop));
+                .ifPresent(link -> close(link, reason, LaneConnection::drop));
           }
         });
   }
@@ -148,7 +148,7 @@ final class LinkTable implements AcceptHandshake.Door {
   }
 
   @Override
-  public void onProven(Hello hello, Lane lane, Consumer<Optional<Refused>> answer) {
+  public void onProven(Hello hello, LaneConnection lane, Consumer<Optional<Refused>> answer) {
     run(() -> judge(hello, lane, answer));
   }
 
@@ -254,7 +254,7 @@ final class LinkTable implements AcceptHandshake.Door {
                                 .begin()));
   }
 
-  private void onShortcut(Dial dial, Lane lane) {
+  private void onShortcut(Dial dial, LaneConnection lane) {
     dial.link.endShortcut();
     if (dial.link.takesShortcut(dial.index)) {
       useShortcut(dial.link, dial.index, lane);
@@ -264,7 +264,7 @@ final class LinkTable implements AcceptHandshake.Door {
     }
   }
 
-  private void useShortcut(Link link, int index, Lane lane) {
+  private void useShortcut(Link link, int index, LaneConnection lane) {
     lane.ownedBy(new LaneOwner(link));
     link.replace(index, lane);
     if (link.relay().isEmpty()) {
@@ -272,7 +272,7 @@ final class LinkTable implements AcceptHandshake.Door {
     }
   }
 
-  private void onAnswer(Dial dial, Lane lane, NodeId peer) {
+  private void onAnswer(Dial dial, LaneConnection lane, NodeId peer) {
     int index = dial.index;
     var link = dial.link;
     lane.ownedBy(new LaneOwner(link));
@@ -312,7 +312,7 @@ final class LinkTable implements AcceptHandshake.Door {
 
   // The table's thread: links that peers dial.
 
-  private void judge(Hello hello, Lane lane, Consumer<Optional<Refused>> answer) {
+  private void judge(Hello hello, LaneConnection lane, Consumer<Optional<Refused>> answer) {
     switch (hello.dialler()) {
       case Dialler.Node(NodeId peer) -> {
         var slot = slot(peer.name());
@@ -333,7 +333,7 @@ final class LinkTable implements AcceptHandshake.Door {
   }
 
   private void judgeShortcut(
-      PeerSlot slot, Seat seat, Lane lane, Consumer<Optional<Refused>> answer) {
+      PeerSlot slot, Seat seat, LaneConnection lane, Consumer<Optional<Refused>> answer) {
     var link = slot.link().filter(up -> up.id() == seat.link() && up.takesShortcut(seat.lane()));
     if (link.isEmpty()) {
       refuse(answer, RefusalCode.CROSSED, "the lane that this connection replaces is gone");
@@ -344,7 +344,11 @@ final class LinkTable implements AcceptHandshake.Door {
   }
 
   private void judgeOffer(
-      PeerSlot slot, NodeId peer, Hello hello, Lane lane, Consumer<Optional<Refused>> answer) {
+      PeerSlot slot,
+      NodeId peer,
+      Hello hello,
+      LaneConnection lane,
+      Consumer<Optional<Refused>> answer) {
     var seat = hello.seat();
     if (closing) {
       refuse(answer, RefusalCode.CLOSING, self + " is closing");
@@ -370,7 +374,8 @@ final class LinkTable implements AcceptHandshake.Door {
     }
   }
 
-  private void take(PeerSlot slot, Link link, Lane lane, Consumer<Optional<Refused>> answer) {
+  private void take(
+      PeerSlot slot, Link link, LaneConnection lane, Consumer<Optional<Refused>> answer) {
     slot.begin(link);
     link.add(0, lane);
     lane.ownedBy(new LaneOwner(link));
@@ -389,7 +394,11 @@ final class LinkTable implements AcceptHandshake.Door {
   }
 
   private void judgeLane(
-      PeerSlot slot, NodeId peer, Seat seat, Lane lane, Consumer<Optional<Refused>> answer) {
+      PeerSlot slot,
+      NodeId peer,
+      Seat seat,
+      LaneConnection lane,
+      Consumer<Optional<Refused>> answer) {
     var link = slot.link().filter(found -> found.id() == seat.link());
     if (link.isEmpty()
         || !link.get().peer().equals(peer)
@@ -419,17 +428,17 @@ final class LinkTable implements AcceptHandshake.Door {
     LOG.info("{}: {} is up", self, link);
     tell(listener -> listener.onUp(link.peer()));
     // After the listeners: no frame is handed on before onUp.
-    link.lanes().forEach(Lane::open);
+    link.lanes().forEach(LaneConnection::open);
   }
 
   private void close(Link link, String reason) {
-    close(link, reason, Lane::shut);
+    close(link, reason, LaneConnection::shut);
   }
 
   /** How a lane is closed. */
   @FunctionalInterface
   private interface Closing {
-    void close(Lane lane, String reason, Runnable ended);
+    void close(LaneConnection lane, String reason, Runnable ended);
   }
 
   private void close(Link link, String reason, Closing how) {
@@ -447,7 +456,7 @@ final class LinkTable implements AcceptHandshake.Door {
     if (lanes.isEmpty()) {
       run(() -> ended(link, wasUp));
     }
-    for (Lane lane : lanes) {
+    for (LaneConnection lane : lanes) {
       how.close(
           lane,
           reason,
@@ -499,7 +508,10 @@ final class LinkTable implements AcceptHandshake.Door {
   private void beat(PeerSlot slot, Link link) {
     int silent = link.beat();
     if (silent > options.times().silentBeatsMax()) {
-      close(link, "silent for " + silent + " beats of " + options.times().beat(), Lane::drop);
+      close(
+          link,
+          "silent for " + silent + " beats of " + options.times().beat(),
+          LaneConnection::drop);
       return;
     }
     dialShortcut(slot, link);
@@ -559,7 +571,7 @@ final class LinkTable implements AcceptHandshake.Door {
     }
 
     @Override
-    public void onOpen(Lane lane, NodeId peer) {
+    public void onOpen(LaneConnection lane, NodeId peer) {
       run(
           route instanceof Route.Shortcut
               ? () -> onShortcut(this, lane)
@@ -576,7 +588,7 @@ final class LinkTable implements AcceptHandshake.Door {
   }
 
   /** Reports what happens on the lanes of one link. */
-  private final class LaneOwner implements Lane.Owner {
+  private final class LaneOwner implements LaneConnection.Owner {
 
     private final Link link;
 
@@ -585,15 +597,15 @@ final class LinkTable implements AcceptHandshake.Door {
     }
 
     @Override
-    public void onData(Lane lane, Data data) {
+    public void onData(LaneConnection lane, Data data) {
       sink.accept(link.peer(), data);
     }
 
     @Override
-    public void onBeat(Lane lane) {}
+    public void onBeat(LaneConnection lane) {}
 
     @Override
-    public void onClosed(Lane lane, String reason) {
+    public void onClosed(LaneConnection lane, String reason) {
       run(() -> close(link, reason));
     }
   }

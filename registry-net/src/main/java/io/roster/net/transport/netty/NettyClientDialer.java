@@ -55,7 +55,7 @@ public final class NettyClientDialer implements ClientDialer {
     var outcome =
         new DialHandshake.Outcome() {
           @Override
-          public void onOpen(Lane lane, NodeId peer) {
+          public void onOpen(LaneConnection lane, NodeId peer) {
             var line = new Line(peer, lane, listener);
             lane.ownedBy(line);
             listener.onOpen(line);
@@ -81,10 +81,10 @@ public final class NettyClientDialer implements ClientDialer {
     var _ = loops.group().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  private final class Line implements NodeLine, Lane.Owner {
+  private final class Line implements NodeLine, LaneConnection.Owner {
 
     private final NodeId node;
-    private final Lane lane;
+    private final LaneConnection lane;
     private final Listener listener;
 
     /** Since the node last answered one. */
@@ -93,7 +93,7 @@ public final class NettyClientDialer implements ClientDialer {
     /** Since anything last came. */
     private int silentBeats;
 
-    Line(NodeId node, Lane lane, Listener listener) {
+    Line(NodeId node, LaneConnection lane, Listener listener) {
       this.node = node;
       this.lane = lane;
       this.listener = listener;
@@ -130,17 +130,17 @@ public final class NettyClientDialer implements ClientDialer {
     }
 
     @Override
-    public void onData(Lane from, Data data) {
+    public void onData(LaneConnection from, Data data) {
       listener.onFrame(data.payload());
     }
 
     @Override
-    public void onBeat(Lane from) {
+    public void onBeat(LaneConnection from) {
       unansweredBeats = 0;
     }
 
     @Override
-    public void onClosed(Lane from, String reason) {
+    public void onClosed(LaneConnection from, String reason) {
       listener.onClosed(reason);
     }
   }

@@ -208,7 +208,9 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
   }
 
   private void onProven(
-      Hello hello, io.roster.net.transport.netty.Lane lane, Consumer<Optional<Refused>> answer) {
+      Hello hello,
+      io.roster.net.transport.netty.LaneConnection lane,
+      Consumer<Optional<Refused>> answer) {
     switch (hello.dialler()) {
       case Dialler.Node _
           when hello.route() instanceof Route.Onward onward && !hello.seat().isData() ->

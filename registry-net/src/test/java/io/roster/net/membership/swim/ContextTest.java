@@ -106,8 +106,8 @@ class ContextTest {
 
   private static List<InetSocketAddress> told(Context context) {
     return context.drainEffects().stream()
-        .filter(Effect.Send.class::isInstance)
-        .map(effect -> ((Effect.Send) effect).to())
+        .filter(GossipEffect.Send.class::isInstance)
+        .map(effect -> ((GossipEffect.Send) effect).to())
         .toList();
   }
 
@@ -128,7 +128,7 @@ class ContextTest {
   }
 
   private long sent() {
-    return context.drainEffects().stream().filter(Effect.Send.class::isInstance).count();
+    return context.drainEffects().stream().filter(GossipEffect.Send.class::isInstance).count();
   }
 
   private static Context context() {

@@ -92,7 +92,7 @@ class EchoTest {
   }
 
   private long sequenceSent() {
-    return ((Effect.Echo) context.drainEffects().getFirst()).sequence();
+    return ((GossipEffect.Echo) context.drainEffects().getFirst()).sequence();
   }
 
   private static Context context() {

@@ -13,7 +13,7 @@ class LateTimerTest extends OneMachine {
   @Test
   void a_stall_below_the_pause_tolerance_does_not_use_up_the_time_of_a_probe() {
     packet(PEER, new Packet.News(), new Rumor.Told(PEER));
-    step(new Input.Check(PEER.id().name()));
+    step(new GossipInput.Check(PEER.id().name()));
 
     wakeAfter(195);
     wakeAfter(100);
@@ -25,14 +25,14 @@ class LateTimerTest extends OneMachine {
 
   private void wakeAfter(long millis) {
     now += Duration.ofMillis(millis).toNanos();
-    step(new Input.Wake());
+    step(new GossipInput.Wake());
   }
 
   @Test
   void a_node_that_is_behind_in_reading_its_socket_opens_no_streams_for_probes() {
     packet(PEER, new Packet.News(), new Rumor.Told(PEER));
-    var echoes = new ArrayList<Effect.Echo>();
-    step(new Input.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
+    var echoes = new ArrayList<GossipEffect.Echo>();
+    step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
     echo(echoes.getFirst());
 
     // The first late probe sends the echo that does not come back.
@@ -41,10 +41,10 @@ class LateTimerTest extends OneMachine {
   }
 
   private long probeStreamsWithin(Duration time) {
-    var opened = new ArrayList<Effect.Open>();
+    var opened = new ArrayList<GossipEffect.Open>();
     for (long end = now + time.toNanos(); now < end; ) {
       now = Math.max(now, swim.wakeAtNanos());
-      opened.addAll(opens(step(new Input.Wake())));
+      opened.addAll(opens(step(new GossipInput.Wake())));
     }
     return opened.stream().filter(open -> open.first() instanceof StreamMessage.Probe).count();
   }

@@ -36,11 +36,11 @@ class LimitedMachineTest extends OneMachine {
   void a_failure_is_no_reason_to_ask_others() {
     List.of(PEER, OTHER, THIRD).forEach(this::know);
 
-    var effects = new ArrayList<>(step(new Input.Check(PEER.id().name())));
+    var effects = new ArrayList<>(step(new GossipInput.Check(PEER.id().name())));
     long until = now + GossipOptions.lan().probes().interval().toNanos() * 10;
     while (swim.wakeAtNanos() < until) {
       now = Math.max(now, swim.wakeAtNanos());
-      effects.addAll(step(new Input.Wake()));
+      effects.addAll(step(new GossipInput.Wake()));
     }
 
     // The others are asked to ask it, and nothing else: no round of probes has begun.

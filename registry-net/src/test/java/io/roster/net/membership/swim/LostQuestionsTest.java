@@ -22,11 +22,11 @@ class LostQuestionsTest extends OneMachine {
     know(PEER);
     know(OTHER);
 
-    var question = question(OTHER, step(new Input.Check(OTHER.id().name())));
+    var question = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     now = swim.wakeAtNanos();
-    var again = step(new Input.Wake());
+    var again = step(new GossipInput.Wake());
     var answered = questions(OTHER, packet(OTHER, new Packet.Ack(question.sequence(), OTHER.id())));
-    var unanswered = questions(PEER, step(new Input.Check(PEER.id().name())));
+    var unanswered = questions(PEER, step(new GossipInput.Check(PEER.id().name())));
 
     assertThat(sentTo(again, OTHER)).hasSize(1);
     assertThat(question(OTHER, again).addressee()).isEqualTo(question.addressee());
@@ -42,9 +42,9 @@ class LostQuestionsTest extends OneMachine {
   void an_answer_is_as_late_as_the_question_that_it_answers(boolean toTheRepeat) {
     know(OTHER);
     long askedAt = now;
-    var first = question(OTHER, step(new Input.Check(OTHER.id().name())));
+    var first = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     now = swim.wakeAtNanos();
-    var again = question(OTHER, step(new Input.Wake()));
+    var again = question(OTHER, step(new GossipInput.Wake()));
     long gap = now - askedAt;
     now += 1_000_000;
 
@@ -59,10 +59,10 @@ class LostQuestionsTest extends OneMachine {
     know(OTHER);
     long before = swim.wakeAtNanos();
 
-    var question = question(OTHER, step(new Input.Check(OTHER.id().name())));
+    var question = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     for (int repeat = 1; repeat <= 2; repeat++) {
       now = swim.wakeAtNanos();
-      assertThat(sentTo(step(new Input.Wake()), OTHER)).hasSize(1);
+      assertThat(sentTo(step(new GossipInput.Wake()), OTHER)).hasSize(1);
     }
     var answered = packet(OTHER, new Packet.Ack(question.sequence(), OTHER.id()));
 
@@ -72,12 +72,12 @@ class LostQuestionsTest extends OneMachine {
 
   @Test
   void the_first_to_itself_is_sent_again_though_all_others_answer() {
-    var echoes = new ArrayList<Effect.Echo>();
-    step(new Input.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
+    var echoes = new ArrayList<GossipEffect.Echo>();
+    step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
 
     for (int wake = 0; wake < 5; wake++) {
       now = swim.wakeAtNanos();
-      step(new Input.Wake()).forEach(effect -> noteEcho(effect, echoes));
+      step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
     }
 
     assertThat(echoes).hasSizeGreaterThan(1);
@@ -87,24 +87,26 @@ class LostQuestionsTest extends OneMachine {
   void a_second_stream_goes_beside_one_that_says_nothing_when_the_datagram_is_late() {
     know(PEER);
     long lateAt = now + GossipOptions.lan().probes().timeout().toNanos() * (swim.localHealth() + 1);
-    var first = step(new Input.Check(PEER.id().name()));
-    var before = new ArrayList<Effect>();
+    var first = step(new GossipInput.Check(PEER.id().name()));
+    var before = new ArrayList<GossipEffect>();
     while (swim.wakeAtNanos() < lateAt) {
       now = swim.wakeAtNanos();
-      before.addAll(step(new Input.Wake()));
+      before.addAll(step(new GossipInput.Wake()));
     }
     assertThat(opens(before)).isEmpty();
 
     now = lateAt;
-    var beside = step(new Input.Wake());
+    var beside = step(new GossipInput.Wake());
     var answered = packet(PEER, new Packet.Ack(question(PEER, first).sequence(), PEER.id()));
 
-    assertThat(opens(beside)).extracting(Effect.Open::to).containsExactly(PEER.gossipAddress());
-    assertThat(beside).doesNotHaveAnyElementsOfTypes(Effect.Close.class);
+    assertThat(opens(beside))
+        .extracting(GossipEffect.Open::to)
+        .containsExactly(PEER.gossipAddress());
+    assertThat(beside).doesNotHaveAnyElementsOfTypes(GossipEffect.Close.class);
     assertThat(answered)
         .contains(
-            new Effect.Close(opens(first).getFirst().stream()),
-            new Effect.Close(opens(beside).getFirst().stream()));
+            new GossipEffect.Close(opens(first).getFirst().stream()),
+            new GossipEffect.Close(opens(beside).getFirst().stream()));
   }
 
   @Test
@@ -114,7 +116,7 @@ class LostQuestionsTest extends OneMachine {
     var asked = packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     var told = packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
-    var refused = step(new Input.StreamFailed(opens(told).getFirst().stream(), true));
+    var refused = step(new GossipInput.StreamFailed(opens(told).getFirst().stream(), true));
 
     assertThat(opens(asked)).isEmpty();
     assertThat(events(refused)).hasAtLeastOneElementOfType(MemberEvent.Down.class);
@@ -124,9 +126,9 @@ class LostQuestionsTest extends OneMachine {
   void whose_port_is_closed_is_dead_as_soon_as_its_death_is_told() {
     know(PEER);
     know(OTHER);
-    var asked = step(new Input.Check(PEER.id().name()));
+    var asked = step(new GossipInput.Check(PEER.id().name()));
 
-    var refused = step(new Input.StreamFailed(opens(asked).getFirst().stream(), true));
+    var refused = step(new GossipInput.StreamFailed(opens(asked).getFirst().stream(), true));
     var told = packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
 
     assertThat(events(refused)).isEmpty();
@@ -140,7 +142,7 @@ class LostQuestionsTest extends OneMachine {
     var told = packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
 
     packet(OTHER, ping(), new Rumor.Told(member("peer", 1, 1)));
-    var refused = step(new Input.StreamFailed(opens(told).getFirst().stream(), true));
+    var refused = step(new GossipInput.StreamFailed(opens(told).getFirst().stream(), true));
 
     assertThat(state(PEER)).isEqualTo(MemberState.ALIVE);
     assertThat(events(refused)).isEmpty();
@@ -157,7 +159,7 @@ class LostQuestionsTest extends OneMachine {
 
     packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
     now = swim.wakeAtNanos();
-    var again = bodies(sentTo(step(new Input.Wake()), PEER), Packet.Ping.class);
+    var again = bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class);
 
     assertThat(again).extracting(Packet::rumors).containsExactly(List.of(two));
   }
@@ -169,7 +171,8 @@ class LostQuestionsTest extends OneMachine {
         new Member(member("peer", 2, 0).id(), elsewhere, MemberState.ALIVE, 0, PEER.metadata());
     know(PEER);
     know(OTHER);
-    var asked = bodies(sentTo(step(new Input.Check(PEER.id().name())), PEER), Packet.Ping.class);
+    var asked =
+        bodies(sentTo(step(new GossipInput.Check(PEER.id().name())), PEER), Packet.Ping.class);
 
     var replaced =
         packet(OTHER, ping(), new Rumor.Told(later), accused(later, 0, MemberState.SUSPECT));
@@ -189,13 +192,15 @@ class LostQuestionsTest extends OneMachine {
             PEER.metadata());
     know(PEER);
     know(OTHER);
-    step(new Input.Check(PEER.id().name()));
+    step(new GossipInput.Check(PEER.id().name()));
     packet(OTHER, ping(), new Rumor.Told(later));
 
-    var checked = step(new Input.Check(PEER.id().name()));
+    var checked = step(new GossipInput.Check(PEER.id().name()));
 
     assertThat(bodies(sentTo(checked, later), Packet.Ping.class)).hasSize(1);
-    assertThat(opens(checked)).extracting(Effect.Open::to).containsExactly(later.gossipAddress());
+    assertThat(opens(checked))
+        .extracting(GossipEffect.Open::to)
+        .containsExactly(later.gossipAddress());
   }
 
   @Test
@@ -206,7 +211,7 @@ class LostQuestionsTest extends OneMachine {
 
     packet(OTHER, ping(), accused(PEER, 3, MemberState.SUSPECT));
     now = swim.wakeAtNanos();
-    var again = step(new Input.Wake());
+    var again = step(new GossipInput.Wake());
 
     assertThat(bodies(sentTo(again, PEER), Packet.Ping.class))
         .isNotEmpty()
@@ -219,8 +224,8 @@ class LostQuestionsTest extends OneMachine {
   void a_death_that_was_told_is_looked_into_again_while_the_node_is_not_sure_that_it_hears() {
     know(PEER);
     know(OTHER);
-    var echoes = new ArrayList<Effect.Echo>();
-    step(new Input.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
+    var echoes = new ArrayList<GossipEffect.Echo>();
+    step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
     echo(echoes.getLast());
 
     var told = questions(PEER, packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD)));
@@ -253,19 +258,19 @@ class LostQuestionsTest extends OneMachine {
     know(third);
 
     var verified = questions(third, packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT)));
-    var checked = questions(third, step(new Input.Check(OTHER.id().name())));
+    var checked = questions(third, step(new GossipInput.Check(OTHER.id().name())));
 
     assertThat(verified).isEmpty();
     assertThat(checked).isNotEmpty();
   }
 
   /** What is asked of a member now and within ten seconds. */
-  private List<Packet> questions(Member member, List<Effect> now) {
+  private List<Packet> questions(Member member, List<GossipEffect> now) {
     var effects = new ArrayList<>(now);
     long until = this.now + 10_000_000_000L;
     while (swim.wakeAtNanos() < until) {
       this.now = Math.max(this.now, swim.wakeAtNanos());
-      effects.addAll(step(new Input.Wake()));
+      effects.addAll(step(new GossipInput.Wake()));
     }
     return bodies(sentTo(effects, member), Packet.Ping.class);
   }

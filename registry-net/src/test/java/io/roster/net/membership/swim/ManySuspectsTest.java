@@ -37,7 +37,8 @@ class ManySuspectsTest extends OneMachine {
 
     // Probes of the suspect list only this node as the accuser.
     effects.removeIf(
-        effect -> effect instanceof Effect.Send(var to, _) && to.equals(suspect.gossipAddress()));
+        effect ->
+            effect instanceof GossipEffect.Send(var to, _) && to.equals(suspect.gossipAddress()));
     assertThat(accusations(effects, suspect))
         .isNotEmpty()
         .allMatch(passed -> passed.accusers().equals(accusers.subList(0, confirmed())));
@@ -60,11 +61,11 @@ class ManySuspectsTest extends OneMachine {
 
   @Test
   void a_failure_has_a_dozen_others_looked_at() {
-    var effects = new ArrayList<>(step(new Input.Check(crowd.getFirst().id().name())));
+    var effects = new ArrayList<>(step(new GossipInput.Check(crowd.getFirst().id().name())));
     while (state(crowd.getFirst()) == MemberState.ALIVE) {
       now = swim.wakeAtNanos();
       effects.clear();
-      effects.addAll(step(new Input.Wake()));
+      effects.addAll(step(new GossipInput.Wake()));
     }
 
     assertThat(asked(effects)).hasSize(12);
@@ -76,7 +77,7 @@ class ManySuspectsTest extends OneMachine {
     var found = crowd.subList(few, 30);
     found.forEach(member -> accuse(member, List.of(SELF.id().name())));
 
-    var effects = new ArrayList<Effect>();
+    var effects = new ArrayList<GossipEffect>();
     var told = crowd.subList(0, few);
     told.forEach(member -> effects.addAll(accuse(member, List.of(OTHER.id().name()))));
 
@@ -87,17 +88,17 @@ class ManySuspectsTest extends OneMachine {
     return GossipOptions.lan().suspicion().confirmations() + 1;
   }
 
-  private List<Effect> accuse(Member suspect, List<NodeName> accusers) {
+  private List<GossipEffect> accuse(Member suspect, List<NodeName> accusers) {
     return packet(
         OTHER,
         new Packet.News(),
         new Rumor.Accused(suspect.id(), suspect.version(), MemberState.SUSPECT, accusers));
   }
 
-  private static List<Rumor.Accused> accusations(List<Effect> effects, Member about) {
+  private static List<Rumor.Accused> accusations(List<GossipEffect> effects, Member about) {
     var accusations = new ArrayList<Rumor.Accused>();
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Send(_, var packet)) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Send(_, var packet)) {
         for (Rumor rumor : packet.rumors()) {
           if (rumor instanceof Rumor.Accused accused && accused.about().equals(about.id())) {
             accusations.add(accused);
@@ -108,7 +109,7 @@ class ManySuspectsTest extends OneMachine {
     return accusations;
   }
 
-  private Set<Member> asked(List<Effect> effects) {
+  private Set<Member> asked(List<GossipEffect> effects) {
     var others = new ArrayList<>(crowd);
     others.add(OTHER);
     var asked = new HashSet<Member>();
@@ -120,11 +121,11 @@ class ManySuspectsTest extends OneMachine {
     return asked;
   }
 
-  private void run(List<Effect> into, long nanos) {
+  private void run(List<GossipEffect> into, long nanos) {
     long until = now + nanos;
     while (swim.wakeAtNanos() < until) {
       now = Math.max(now, swim.wakeAtNanos());
-      into.addAll(step(new Input.Wake()));
+      into.addAll(step(new GossipInput.Wake()));
     }
     now = until;
   }

@@ -20,7 +20,7 @@ class NewsTest extends OneMachine {
     assertThat(sentTo(effects, OTHER))
         .extracting(Packet::body)
         .hasAtLeastOneElementOfType(Packet.Ping.class);
-    assertThat(effects).hasAtLeastOneElementOfType(Effect.Open.class);
+    assertThat(effects).hasAtLeastOneElementOfType(GossipEffect.Open.class);
   }
 
   @Test
@@ -52,15 +52,15 @@ class NewsTest extends OneMachine {
     know(OTHER);
     for (long stream = 1; stream <= 20; stream++) {
       // Comparisons with those that it has met are over.
-      step(new Input.StreamFailed(stream, false));
+      step(new GossipInput.StreamFailed(stream, false));
     }
 
     var effects = packet(PEER, ping(), new Rumor.Refuted(OTHER.id(), 5, 4));
 
     assertThat(swim.member(OTHER.id().name()).orElseThrow().version()).isZero();
     assertThat(effects)
-        .filteredOn(Effect.Open.class::isInstance)
-        .extracting(effect -> ((Effect.Open) effect).to())
+        .filteredOn(GossipEffect.Open.class::isInstance)
+        .extracting(effect -> ((GossipEffect.Open) effect).to())
         .contains(PEER.gossipAddress());
   }
 
@@ -69,7 +69,7 @@ class NewsTest extends OneMachine {
     know(PEER);
     know(OTHER);
     for (long stream = 1; stream <= 20; stream++) {
-      step(new Input.StreamFailed(stream, false));
+      step(new GossipInput.StreamFailed(stream, false));
     }
     packet(PEER, ping(), accused(OTHER, 1, MemberState.SUSPECT));
 
@@ -78,8 +78,8 @@ class NewsTest extends OneMachine {
 
     assertThat(state(OTHER)).isEqualTo(MemberState.SUSPECT);
     assertThat(effects)
-        .filteredOn(Effect.Open.class::isInstance)
-        .extracting(effect -> ((Effect.Open) effect).to())
+        .filteredOn(GossipEffect.Open.class::isInstance)
+        .extracting(effect -> ((GossipEffect.Open) effect).to())
         .contains(PEER.gossipAddress());
   }
 

@@ -31,17 +31,18 @@ abstract class OneMachine {
     swim = new Swim(SELF, options, RandomGeneratorFactory.of("L64X128MixRandom").create(1));
   }
 
-  Packet.Ping question(Member member, List<Effect> effects) {
+  Packet.Ping question(Member member, List<GossipEffect> effects) {
     return (Packet.Ping) sentTo(effects, member).getFirst().body();
   }
 
-  List<Effect> step(Input input) {
+  List<GossipEffect> step(GossipInput input) {
     return swim.step(input, now);
   }
 
-  List<Effect> packet(Member from, Packet.Body body, Rumor... rumors) {
+  List<GossipEffect> packet(Member from, Packet.Body body, Rumor... rumors) {
     return step(
-        new Input.Received(from.gossipAddress(), new Packet(from.id(), body, List.of(rumors))));
+        new GossipInput.Received(
+            from.gossipAddress(), new Packet(from.id(), body, List.of(rumors))));
   }
 
   /** Lets the machine hear of a member from that member. */
@@ -51,7 +52,7 @@ abstract class OneMachine {
     now += 10_000_000_000L;
     for (int i = 0; i < 20; i++) {
       now = Math.min(Math.max(now, swim.wakeAtNanos()), now + 1_000_000_000L);
-      step(new Input.Wake());
+      step(new GossipInput.Wake());
     }
   }
 
@@ -67,27 +68,28 @@ abstract class OneMachine {
     return new Rumor.Accused(about.id(), version, state, List.of(new NodeName("someone")));
   }
 
-  static List<Effect.Open> opens(List<Effect> effects) {
+  static List<GossipEffect.Open> opens(List<GossipEffect> effects) {
     return effects.stream()
-        .filter(Effect.Open.class::isInstance)
-        .map(Effect.Open.class::cast)
+        .filter(GossipEffect.Open.class::isInstance)
+        .map(GossipEffect.Open.class::cast)
         .toList();
   }
 
-  static void noteEcho(Effect effect, List<Effect.Echo> into) {
-    if (effect instanceof Effect.Echo echo) {
+  static void noteEcho(GossipEffect effect, List<GossipEffect.Echo> into) {
+    if (effect instanceof GossipEffect.Echo echo) {
       into.add(echo);
     }
   }
 
-  void echo(Effect.Echo echo) {
+  void echo(GossipEffect.Echo echo) {
     packet(SELF, new Packet.Ping(echo.sequence(), new Packet.Named(SELF.id().name())));
   }
 
-  static List<Packet> sentTo(List<Effect> effects, Member peer) {
+  static List<Packet> sentTo(List<GossipEffect> effects, Member peer) {
     var packets = new ArrayList<Packet>();
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Send(var to, var packet) && to.equals(peer.gossipAddress())) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Send(var to, var packet)
+          && to.equals(peer.gossipAddress())) {
         packets.add(packet);
       }
     }
@@ -98,10 +100,10 @@ abstract class OneMachine {
     return packets.stream().filter(packet -> kind.isInstance(packet.body())).toList();
   }
 
-  static List<MemberEvent> events(List<Effect> effects) {
+  static List<MemberEvent> events(List<GossipEffect> effects) {
     var events = new ArrayList<MemberEvent>();
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Announce(var event)) {
+    for (GossipEffect effect : effects) {
+      if (effect instanceof GossipEffect.Announce(var event)) {
         events.add(event);
       }
     }

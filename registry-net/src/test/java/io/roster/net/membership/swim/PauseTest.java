@@ -22,8 +22,8 @@ class PauseTest extends OneMachine {
     var time = Duration.ofMillis(millis);
 
     assertThat(pause(time))
-        .filteredOn(Effect.Paused.class::isInstance)
-        .isEqualTo(reported ? List.of(new Effect.Paused(time)) : List.of());
+        .filteredOn(GossipEffect.Paused.class::isInstance)
+        .isEqualTo(reported ? List.of(new GossipEffect.Paused(time)) : List.of());
   }
 
   @ParameterizedTest
@@ -50,7 +50,7 @@ class PauseTest extends OneMachine {
     pause(Duration.ofSeconds(3));
     for (long end = now + Duration.ofSeconds(6).toNanos(); now < end; ) {
       now = Math.max(now, swim.wakeAtNanos());
-      step(new Input.Wake());
+      step(new GossipInput.Wake());
     }
     assertThat(deaths(MemberState.DEAD)).isEmpty();
   }
@@ -75,7 +75,7 @@ class PauseTest extends OneMachine {
   private long ask() {
     while (true) {
       now = Math.max(now + 1, swim.wakeAtNanos());
-      var probes = bodies(sentTo(step(new Input.Wake()), PEER), Packet.Ping.class);
+      var probes = bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class);
       if (!probes.isEmpty()) {
         return ((Packet.Ping) probes.getFirst().body()).sequence();
       }
@@ -88,20 +88,20 @@ class PauseTest extends OneMachine {
 
   private void begin() {
     know(PEER);
-    step(new Input.Start(List.of()));
+    step(new GossipInput.Start(List.of()));
   }
 
-  private List<Effect> pause(Duration time) {
+  private List<GossipEffect> pause(Duration time) {
     now = swim.wakeAtNanos() + time.toNanos();
-    return step(new Input.Wake());
+    return step(new GossipInput.Wake());
   }
 
   /** The pauses that the node blames when it is accused. */
   private List<Duration> deaths(MemberState accusation) {
     return packet(PEER, new Packet.News(), accused(SELF, swim.self().version(), accusation))
         .stream()
-        .filter(Effect.DeclaredDead.class::isInstance)
-        .map(effect -> ((Effect.DeclaredDead) effect).paused())
+        .filter(GossipEffect.DeclaredDead.class::isInstance)
+        .map(effect -> ((GossipEffect.DeclaredDead) effect).paused())
         .toList();
   }
 
@@ -129,13 +129,13 @@ class PauseTest extends OneMachine {
   }
 
   /** One probe of a peer that accepts connections and answers nothing. */
-  private List<Effect> probe() {
+  private List<GossipEffect> probe() {
     long end = now + 3 * GossipOptions.lan().probes().interval().toNanos();
-    var all = new ArrayList<>(step(new Input.Check(PEER.id().name())));
-    opens(all).forEach(open -> step(new Input.StreamAccepted(open.stream())));
+    var all = new ArrayList<>(step(new GossipInput.Check(PEER.id().name())));
+    opens(all).forEach(open -> step(new GossipInput.StreamAccepted(open.stream())));
     while (swim.wakeAtNanos() <= end) {
       now = Math.max(now, swim.wakeAtNanos());
-      var effects = step(new Input.Wake());
+      var effects = step(new GossipInput.Wake());
       for (var request : bodies(sentTo(effects, OTHER), Packet.PingRequest.class)) {
         packet(OTHER, new Packet.Nack(((Packet.PingRequest) request.body()).sequence()));
       }
@@ -170,15 +170,15 @@ class PauseTest extends OneMachine {
     /** Every timer is {@code late}. */
     Duration measure(Duration late) {
       know(PEER);
-      step(new Input.Start(List.of()));
+      step(new GossipInput.Start(List.of()));
       long since = 0;
-      var effects = step(new Input.Check(PEER.id().name()));
+      var effects = step(new GossipInput.Check(PEER.id().name()));
       while (state(PEER) != MemberState.DEAD) {
         if (accepted) {
-          opens(effects).forEach(open -> step(new Input.StreamAccepted(open.stream())));
+          opens(effects).forEach(open -> step(new GossipInput.StreamAccepted(open.stream())));
         }
         now = Math.max(now, swim.wakeAtNanos()) + late.toNanos();
-        effects = step(new Input.Wake());
+        effects = step(new GossipInput.Wake());
         since = since == 0 && state(PEER) == MemberState.SUSPECT ? now : since;
       }
       return Duration.ofNanos(now - since);

@@ -23,7 +23,7 @@ class ProbesTest extends OneMachine {
 
     for (int i = 0; i < 200 && state(PEER) != MemberState.DEAD; i++) {
       now = Math.max(now, swim.wakeAtNanos());
-      events.addAll(events(step(new Input.Wake())));
+      events.addAll(events(step(new GossipInput.Wake())));
     }
 
     assertThat(events)
@@ -36,12 +36,12 @@ class ProbesTest extends OneMachine {
   void it_probes_nobody_a_second_time_to_verify_what_it_has_just_found_itself() {
     know(PEER);
     know(OTHER);
-    step(new Input.Check(PEER.id().name()));
-    List<Effect> effects = List.of();
+    step(new GossipInput.Check(PEER.id().name()));
+    List<GossipEffect> effects = List.of();
 
     while (state(PEER) == MemberState.ALIVE) {
       now = swim.wakeAtNanos();
-      effects = step(new Input.Wake());
+      effects = step(new GossipInput.Wake());
     }
 
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
@@ -51,12 +51,12 @@ class ProbesTest extends OneMachine {
   @Test
   void a_closed_port_is_proof_once_a_datagram_went_unanswered() {
     know(PEER);
-    var opened = opens(step(new Input.Check(PEER.id().name())));
+    var opened = opens(step(new GossipInput.Check(PEER.id().name())));
 
-    step(new Input.StreamFailed(opened.getFirst().stream(), true));
+    step(new GossipInput.StreamFailed(opened.getFirst().stream(), true));
     assertThat(state(PEER)).isEqualTo(MemberState.ALIVE);
     now += GossipOptions.lan().probes().timeout().toNanos() * (swim.localHealth() + 1);
-    step(new Input.Wake());
+    step(new GossipInput.Wake());
 
     assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
   }
@@ -67,7 +67,7 @@ class ProbesTest extends OneMachine {
     know(OTHER);
     var opened = opens(packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD)));
 
-    step(new Input.StreamFailed(opened.getFirst().stream(), true));
+    step(new GossipInput.StreamFailed(opened.getFirst().stream(), true));
 
     assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
   }
@@ -87,7 +87,7 @@ class ProbesTest extends OneMachine {
         packet(OTHER, new Packet.Ack(((Packet.Ping) asked.body()).sequence(), OTHER.id()));
       }
       now = Math.max(now, swim.wakeAtNanos());
-      effects = step(new Input.Wake());
+      effects = step(new GossipInput.Wake());
     }
 
     assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
@@ -97,13 +97,13 @@ class ProbesTest extends OneMachine {
   void it_probes_nobody_to_death_while_it_does_not_hear_itself() {
     know(PEER);
     know(OTHER);
-    var echoes = new ArrayList<Effect.Echo>();
-    step(new Input.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
+    var echoes = new ArrayList<GossipEffect.Echo>();
+    step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
     echo(echoes.getLast());
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     for (long until = now + 20_000_000_000L; now < until; now = swim.wakeAtNanos()) {
-      step(new Input.Wake()).forEach(effect -> noteEcho(effect, echoes));
+      step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
     }
 
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
@@ -116,15 +116,15 @@ class ProbesTest extends OneMachine {
   void it_probes_again_once_its_lost_echo_was_sent_again() {
     know(PEER);
     know(OTHER);
-    var echoes = new ArrayList<Effect.Echo>();
-    step(new Input.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
+    var echoes = new ArrayList<GossipEffect.Echo>();
+    step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
     echo(echoes.removeLast());
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     var sentAt = new ArrayList<Long>();
     for (long until = now + 20_000_000_000L; now < until; now = swim.wakeAtNanos()) {
       int before = echoes.size();
-      step(new Input.Wake()).forEach(effect -> noteEcho(effect, echoes));
+      step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
       echoes.subList(before, echoes.size()).forEach(_ -> sentAt.add(now));
     }
 
@@ -141,7 +141,7 @@ class ProbesTest extends OneMachine {
         now < until && state(PEER) != MemberState.DEAD;
         now = swim.wakeAtNanos()) {
       echoes.clear();
-      step(new Input.Wake()).forEach(effect -> noteEcho(effect, echoes));
+      step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
       echoes.forEach(this::echo);
     }
     assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
@@ -156,9 +156,9 @@ class ProbesTest extends OneMachine {
     var told = new ArrayList<>(crowd);
     told.addAll(List.of(PEER, OTHER));
     packet(OTHER, ping(), told.stream().map(Rumor.Told::new).toArray(Rumor[]::new));
-    var first = step(new Input.Check(crowd.getFirst().id().name()));
-    crowd.subList(1, 16).forEach(member -> step(new Input.Check(member.id().name())));
-    step(new Input.Check(PEER.id().name()));
+    var first = step(new GossipInput.Check(crowd.getFirst().id().name()));
+    crowd.subList(1, 16).forEach(member -> step(new GossipInput.Check(member.id().name())));
+    step(new GossipInput.Check(PEER.id().name()));
     var charge = accused(PEER, 0, MemberState.DEAD);
     packet(OTHER, ping(), charge);
 
@@ -175,13 +175,14 @@ class ProbesTest extends OneMachine {
   @Test
   void it_seldom_probes_whom_it_hears_anyway() {
     know(PEER);
-    step(new Input.Start(List.of()));
+    step(new GossipInput.Start(List.of()));
     var probes = GossipOptions.lan().probes();
     long step = probes.interval().toNanos() / 4;
     int asked = 0;
 
     for (long until = now + 20 * probes.interval().toNanos(); now < until; now += step) {
-      for (Packet question : bodies(sentTo(step(new Input.Wake()), PEER), Packet.Ping.class)) {
+      for (Packet question :
+          bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class)) {
         asked++;
         packet(PEER, new Packet.Ack(((Packet.Ping) question.body()).sequence(), PEER.id()));
       }
@@ -193,7 +194,7 @@ class ProbesTest extends OneMachine {
 
   @Test
   void it_never_probes_itself() {
-    assertThat(step(new Input.Check(SELF.id().name()))).isEmpty();
+    assertThat(step(new GossipInput.Check(SELF.id().name()))).isEmpty();
   }
 
   @Test
@@ -203,7 +204,7 @@ class ProbesTest extends OneMachine {
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     now += Duration.ofMinutes(5).toNanos();
-    step(new Input.Wake());
+    step(new GossipInput.Wake());
 
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
     assertThat(swim.localHealth()).isPositive();

@@ -23,7 +23,7 @@ class RefutationTest extends OneMachine {
   @Test
   void it_refutes_a_death_but_not_while_it_leaves() {
     know(PEER);
-    step(new Input.Leave());
+    step(new GossipInput.Leave());
     long version = swim.self().version();
 
     packet(PEER, ping(), accused(SELF, 9, MemberState.DEAD));

@@ -50,9 +50,12 @@ class RepliesTest extends OneMachine {
     var elsewhere = OTHER.gossipAddress();
 
     var own =
-        step(new Input.Received(elsewhere, new Packet(earlier, new Packet.News(), List.of())));
+        step(
+            new GossipInput.Received(elsewhere, new Packet(earlier, new Packet.News(), List.of())));
     var peers =
-        step(new Input.Received(elsewhere, new Packet(PEER.id(), new Packet.News(), List.of())));
+        step(
+            new GossipInput.Received(
+                elsewhere, new Packet(PEER.id(), new Packet.News(), List.of())));
 
     assertThat(sentTo(own, OTHER))
         .containsExactly(new Packet(SELF.id(), new Packet.News(), List.of()));
@@ -71,7 +74,7 @@ class RepliesTest extends OneMachine {
 
     var effects =
         step(
-            new Input.Received(
+            new GossipInput.Received(
                 elsewhere.gossipAddress(), new Packet(PEER.id(), new Packet.News(), List.of())));
 
     assertThat(sentTo(effects, elsewhere)).isEmpty();

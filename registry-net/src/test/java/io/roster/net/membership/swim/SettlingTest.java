@@ -58,18 +58,18 @@ class SettlingTest extends OneMachine {
   private void meet(Member member) {
     // The first meeting compares as well; what of that is open stands in the way of nothing else.
     opens(packet(member, new Packet.News(), new Rumor.Told(member)))
-        .forEach(open -> step(new Input.StreamFailed(open.stream(), false)));
+        .forEach(open -> step(new GossipInput.StreamFailed(open.stream(), false)));
   }
 
   private void run(Duration time) {
     long until = now + time.toNanos();
     while (swim.wakeAtNanos() <= until) {
       now = Math.max(now, swim.wakeAtNanos());
-      for (var open : opens(step(new Input.Wake()))) {
+      for (var open : opens(step(new GossipInput.Wake()))) {
         if (open.first() instanceof StreamMessage.Compare) {
           comparedAfter.add(Duration.ofNanos(now - begunNanos));
         }
-        step(new Input.StreamFailed(open.stream(), false));
+        step(new GossipInput.StreamFailed(open.stream(), false));
       }
     }
     now = until;

@@ -17,7 +17,7 @@ class SupersededTest extends OneMachine {
   void it_falls_silent_when_a_later_start_of_its_name_is_there() {
     var effects = packet(PEER, ping(), new Rumor.Told(member("self", 6, 0)));
 
-    assertThat(effects).contains(new Effect.Superseded(new NodeId(new NodeName("self"), 6)));
+    assertThat(effects).contains(new GossipEffect.Superseded(new NodeId(new NodeName("self"), 6)));
     assertThat(packet(PEER, ping())).isEmpty();
     assertThat(swim.wakeAtNanos()).isEqualTo(Long.MAX_VALUE);
   }
@@ -29,18 +29,18 @@ class SupersededTest extends OneMachine {
         List.of(new StreamMessage.Known(later, 0), new StreamMessage.Known(member("new", 1, 0), 0));
 
     var effects =
-        step(new Input.StreamHeard(-1, new StreamMessage.Rows(PEER.id(), rows, List.of())));
+        step(new GossipInput.StreamHeard(-1, new StreamMessage.Rows(PEER.id(), rows, List.of())));
 
-    assertThat(effects).last().isEqualTo(new Effect.Superseded(later.id()));
+    assertThat(effects).last().isEqualTo(new GossipEffect.Superseded(later.id()));
   }
 
   @Test
   void it_falls_silent_when_a_twin_goes_before_it() {
     var before = twinOf(SELF, SELF.gossipAddress().getPort() + 2);
 
-    var effects = step(new Input.StreamHeard(-1, compare(before)));
+    var effects = step(new GossipInput.StreamHeard(-1, compare(before)));
 
-    assertThat(effects).contains(new Effect.Superseded(SELF.id()));
+    assertThat(effects).contains(new GossipEffect.Superseded(SELF.id()));
   }
 
   @Test
@@ -48,12 +48,12 @@ class SupersededTest extends OneMachine {
     know(PEER);
     var behind = twinOf(PEER, PEER.gossipAddress().getPort() - 1);
 
-    var effects = step(new Input.StreamHeard(-1, compare(behind)));
+    var effects = step(new GossipInput.StreamHeard(-1, compare(behind)));
 
     var rows = List.of(new StreamMessage.Known(PEER, 0));
     assertThat(effects)
         .containsExactly(
-            new Effect.Say(-1, new StreamMessage.Rows(SELF.id(), rows, List.of()), true));
+            new GossipEffect.Say(-1, new StreamMessage.Rows(SELF.id(), rows, List.of()), true));
   }
 
   private StreamMessage compare(Member from) {
@@ -71,9 +71,9 @@ class SupersededTest extends OneMachine {
 
     var effects =
         step(
-            new Input.Received(
+            new GossipInput.Received(
                 PEER.gossipAddress(), new Packet(later, new Packet.News(), List.of())));
 
-    assertThat(effects).contains(new Effect.Superseded(later));
+    assertThat(effects).contains(new GossipEffect.Superseded(later));
   }
 }

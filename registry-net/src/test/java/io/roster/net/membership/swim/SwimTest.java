@@ -15,11 +15,12 @@ class SwimTest extends OneMachine {
     var twin =
         new Swim(
             SELF, GossipOptions.lan(), RandomGeneratorFactory.of("L64X128MixRandom").create(1));
-    for (Input input :
+    for (GossipInput input :
         List.of(
-            new Input.Start(List.of(PEER.gossipAddress())),
-            new Input.Received(PEER.gossipAddress(), new Packet(PEER.id(), ping(), List.of())),
-            new Input.Wake())) {
+            new GossipInput.Start(List.of(PEER.gossipAddress())),
+            new GossipInput.Received(
+                PEER.gossipAddress(), new Packet(PEER.id(), ping(), List.of())),
+            new GossipInput.Wake())) {
       assertThat(twin.step(input, now)).isEqualTo(swim.step(input, now));
       now += 1_000_000_000L;
     }

@@ -35,7 +35,8 @@ class TwinsTest extends OneMachine {
     var told = new StreamMessage.Known(gone(SELF), 0);
     var rows = new StreamMessage.Rows(PEER.id(), List.of(told), List.of());
 
-    assertThat(step(new Input.StreamHeard(-1, rows))).contains(new Effect.Superseded(SELF.id()));
+    assertThat(step(new GossipInput.StreamHeard(-1, rows)))
+        .contains(new GossipEffect.Superseded(SELF.id()));
     assertThat(packet(PEER, ping())).isEmpty();
   }
 
@@ -43,17 +44,17 @@ class TwinsTest extends OneMachine {
   void whose_twin_is_said_to_have_left_falls_silent() {
     var effects = packet(PEER, ping(), accused(SELF, 1, MemberState.LEFT));
 
-    assertThat(effects).containsExactly(new Effect.Superseded(SELF.id()));
+    assertThat(effects).containsExactly(new GossipEffect.Superseded(SELF.id()));
   }
 
   @Test
   void who_said_goodbye_itself_ends_in_its_own_time() {
     know(PEER);
-    step(new Input.Leave());
+    step(new GossipInput.Leave());
 
     var effects = packet(PEER, ping(), accused(SELF, 1, MemberState.LEFT));
 
-    assertThat(effects).isNotEmpty().doesNotContain(new Effect.Superseded(SELF.id()));
+    assertThat(effects).isNotEmpty().doesNotContain(new GossipEffect.Superseded(SELF.id()));
   }
 
   @Test
@@ -73,7 +74,7 @@ class TwinsTest extends OneMachine {
     die(PEER);
 
     assertThat(opens(packet(elsewhere, ping())))
-        .extracting(Effect.Open::to)
+        .extracting(GossipEffect.Open::to)
         .containsExactly(elsewhere.gossipAddress());
   }
 
@@ -86,8 +87,8 @@ class TwinsTest extends OneMachine {
     for (int i = 0; i < 64; i++) {
       var opened = opens(packet(elsewhere, ping()));
       met += opened.size();
-      assertThat(opened).extracting(Effect.Open::first).allMatch(whoIs::equals);
-      opened.forEach(open -> step(new Input.StreamFailed(open.stream(), false)));
+      assertThat(opened).extracting(GossipEffect.Open::first).allMatch(whoIs::equals);
+      opened.forEach(open -> step(new GossipInput.StreamFailed(open.stream(), false)));
     }
 
     assertThat(met).isBetween(1, 12);
@@ -98,12 +99,12 @@ class TwinsTest extends OneMachine {
     know(PEER);
     var twin = at(PEER.gossipAddress().getPort() + 1, MemberState.ALIVE);
     var thisIs = new StreamMessage.ThisIs(List.of(twin));
-    step(new Input.StreamHeard(99, thisIs));
+    step(new GossipInput.StreamHeard(99, thisIs));
     var unasked = swim.member(PEER.id().name()).orElseThrow();
 
     for (int i = 0; i < 64; i++) {
       opens(packet(twin, ping()))
-          .forEach(open -> step(new Input.StreamHeard(open.stream(), thisIs)));
+          .forEach(open -> step(new GossipInput.StreamHeard(open.stream(), thisIs)));
     }
 
     assertThat(unasked.gossipAddress()).isEqualTo(PEER.gossipAddress());
@@ -113,10 +114,10 @@ class TwinsTest extends OneMachine {
 
   /** It is asked, and never answers. */
   private void die(Member member) {
-    step(new Input.Check(member.id().name()));
+    step(new GossipInput.Check(member.id().name()));
     for (int i = 0; i < 1_000 && state(member) != MemberState.DEAD; i++) {
       now = Math.max(now, swim.wakeAtNanos());
-      step(new Input.Wake());
+      step(new GossipInput.Wake());
     }
     assertThat(state(member)).isEqualTo(MemberState.DEAD);
   }
@@ -126,9 +127,9 @@ class TwinsTest extends OneMachine {
     return new Member(PEER.id(), address, state, 0, PEER.metadata());
   }
 
-  private List<Effect> asks(InetSocketAddress from, Packet.Addressee whom) {
+  private List<GossipEffect> asks(InetSocketAddress from, Packet.Addressee whom) {
     return step(
-        new Input.Received(from, new Packet(SELF.id(), new Packet.Ping(7, whom), List.of())));
+        new GossipInput.Received(from, new Packet(SELF.id(), new Packet.Ping(7, whom), List.of())));
   }
 
   private static Member gone(Member member) {

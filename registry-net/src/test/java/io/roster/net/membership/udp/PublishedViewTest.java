@@ -8,8 +8,8 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.net.membership.swim.Effect;
-import io.roster.net.membership.swim.Input;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
 import io.roster.net.membership.swim.Swim;
@@ -38,9 +38,9 @@ class PublishedViewTest {
 
   @Test
   void a_view_follows_a_member_from_its_first_word_until_it_is_forgotten() {
-    step(new Input.Start(List.of()));
+    step(new GossipInput.Start(List.of()));
     var news = new Packet(PEER.id(), new Packet.News(), List.of(new Rumor.Told(PEER)));
-    step(new Input.Received(PEER.gossipAddress(), news));
+    step(new GossipInput.Received(PEER.gossipAddress(), news));
     assertThat(view.member(PEER.id().name())).contains(PEER);
 
     awaitState(MemberState.SUSPECT);
@@ -54,7 +54,7 @@ class PublishedViewTest {
 
   @Test
   void a_view_shows_what_a_node_says_of_itself() {
-    step(new Input.Publish(NodeMetadata.PLAIN.withWeight(7)));
+    step(new GossipInput.Publish(NodeMetadata.PLAIN.withWeight(7)));
 
     assertThat(view.members()).extracting(each -> each.metadata().weight()).containsExactly(7);
   }
@@ -68,16 +68,16 @@ class PublishedViewTest {
 
   private void wake() {
     now = Math.max(now, swim.wakeAtNanos());
-    step(new Input.Wake());
+    step(new GossipInput.Wake());
   }
 
-  private void step(Input input) {
+  private void step(GossipInput input) {
     for (var effect : swim.step(input, now)) {
-      if (effect instanceof Effect.Echo(long sequence)) {
+      if (effect instanceof GossipEffect.Echo(long sequence)) {
         // Whoever does not hear itself accuses nobody.
         var own = new Packet.Ping(sequence, new Packet.Named(swim.self().id().name()));
         swim.step(
-            new Input.Received(
+            new GossipInput.Received(
                 swim.self().gossipAddress(), new Packet(swim.self().id(), own, List.of())),
             now);
       }

@@ -22,7 +22,7 @@ class LaneTest {
       channel.close().sync();
       var ended = new CountDownLatch(1);
 
-      new Lane(channel, LinkOptions.Limits.DEFAULT, 1).drop("silent", ended::countDown);
+      new LaneConnection(channel, LinkOptions.Limits.DEFAULT, 1).drop("silent", ended::countDown);
 
       assertThat(ended.await(5, TimeUnit.SECONDS)).isTrue();
     } finally {

@@ -105,7 +105,8 @@ class LinkTableTest {
     loops.register(channel).sync();
     var refusal = new CompletableFuture<Optional<Refused>>();
     var hello = new Hello(1, 1, "test", new Dialler.Node(PEER), seat, ByteString.EMPTY);
-    table.onProven(hello, new Lane(channel, LinkOptions.Limits.DEFAULT, 1), refusal::complete);
+    table.onProven(
+        hello, new LaneConnection(channel, LinkOptions.Limits.DEFAULT, 1), refusal::complete);
     assertThat(refusal.join()).isEmpty();
   }
 }

@@ -8,9 +8,9 @@ import io.roster.node.fleet.record.Epoch;
 import io.roster.node.fleet.record.RecordAnswer;
 import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.record.WorkerRecord;
-import io.roster.node.fleet.worker.Effect.Event;
 import io.roster.node.fleet.worker.MoveMessage.Backlog;
 import io.roster.node.fleet.worker.MoveMessage.Offer;
+import io.roster.node.fleet.worker.WorkerEffect.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class WorkerMachine {
 
   private final WorkerSetup setup;
   private final RecordKeeper keeper;
-  private List<Effect> out = new ArrayList<>();
+  private List<WorkerEffect> out = new ArrayList<>();
   private Phase phase = Phase.OPENING;
   private long now;
 
@@ -67,7 +67,7 @@ public final class WorkerMachine {
   private String whyStayed = "";
 
   /** How it ends. Set from STOPPING on. */
-  private Input.@Nullable Stop stop;
+  private WorkerInput.@Nullable Stop stop;
 
   /** A worker that has not begun. */
   public WorkerMachine(WorkerSetup setup) {
@@ -81,7 +81,7 @@ public final class WorkerMachine {
     return phase;
   }
 
-  /** When {@link Input.Tick} is due at the latest; {@link Long#MAX_VALUE} if it is not. */
+  /** When {@link WorkerInput.Tick} is due at the latest; {@link Long#MAX_VALUE} if it is not. */
   public long wakeNanos() {
     if (phase == Phase.OVER) {
       return RecordKeeper.NEVER;
@@ -93,7 +93,7 @@ public final class WorkerMachine {
   }
 
   /** Reacts to {@code input}; the effects are to be carried out in order. */
-  public List<Effect> handle(Input input, long nowNanos) {
+  public List<WorkerEffect> handle(WorkerInput input, long nowNanos) {
     now = nowNanos;
     out = new ArrayList<>();
     if (phase != Phase.OVER) {
@@ -103,20 +103,20 @@ public final class WorkerMachine {
     return out;
   }
 
-  private void take(Input input) {
+  private void take(WorkerInput input) {
     switch (input) {
-      case Input.Begin() -> open(setup.offer().map(Offer::epoch));
-      case Input.Answered(var answer) ->
+      case WorkerInput.Begin() -> open(setup.offer().map(Offer::epoch));
+      case WorkerInput.Answered(var answer) ->
           keeper.answered().ifPresent(operation -> answered(operation, answer));
-      case Input.Loaded(var state) -> loaded(state);
-      case Input.Ignored() -> {
+      case WorkerInput.Loaded(var state) -> loaded(state);
+      case WorkerInput.Ignored() -> {
         report(new Event.Ignored());
-        stop(new Input.Stop(new ExitReason.Shutdown("init chose not to run"), true));
+        stop(new WorkerInput.Stop(new ExitReason.Shutdown("init chose not to run"), true));
       }
-      case Input.Named() -> named();
-      case Input.NotNamed _, Input.NameLost _ -> notNamed();
-      case Input.Handled(long count) -> handled(count);
-      case Input.Encoded(var state) -> {
+      case WorkerInput.Named() -> named();
+      case WorkerInput.NotNamed _, WorkerInput.NameLost _ -> notNamed();
+      case WorkerInput.Handled(long count) -> handled(count);
+      case WorkerInput.Encoded(var state) -> {
         isEncoding = false;
         if (phase == Phase.REPLACED) {
           keeper.branch(state).ifPresent(this::submit);
@@ -124,24 +124,24 @@ public final class WorkerMachine {
           submit(keeper.write(state, now));
         }
       }
-      case Input.Merged(var merged, var kept) -> keeper.merged(merged, kept);
-      case Input.MoveTo(NodeId to) -> moveTo(to);
-      case Input.Heard(NodeId from, MoveMessage message) -> heard(from, message);
-      case Input.Waiting(var messages) -> {
+      case WorkerInput.Merged(var merged, var kept) -> keeper.merged(merged, kept);
+      case WorkerInput.MoveTo(NodeId to) -> moveTo(to);
+      case WorkerInput.Heard(NodeId from, MoveMessage message) -> heard(from, message);
+      case WorkerInput.Waiting(var messages) -> {
         backlog.fill(messages);
         sendBacklog();
       }
-      case Input.Stop asked -> stop(asked);
-      case Input.OwnerFound(Pid owner) -> ownerFound(owner);
-      case Input.NodeDown(NodeId node) -> nodeDown(node);
-      case Input.Repaired() -> {
+      case WorkerInput.Stop asked -> stop(asked);
+      case WorkerInput.OwnerFound(Pid owner) -> ownerFound(owner);
+      case WorkerInput.NodeDown(NodeId node) -> nodeDown(node);
+      case WorkerInput.Repaired() -> {
         keeper.doubt();
         if (phase == Phase.OFFERING) {
           // The target would open a record that may lack the latest state.
           enter(Phase.SEALING);
         }
       }
-      case Input.Tick() -> tick();
+      case WorkerInput.Tick() -> tick();
     }
   }
 
@@ -173,7 +173,7 @@ public final class WorkerMachine {
   private void store() {
     if (keeper.isBehind()) {
       isEncoding = true;
-      out.add(new Effect.Encode());
+      out.add(new WorkerEffect.Encode());
     } else {
       submit(keeper.confirm());
     }
@@ -190,7 +190,7 @@ public final class WorkerMachine {
   }
 
   private void submit(RecordOperation operation) {
-    out.add(new Effect.Submit(operation));
+    out.add(new WorkerEffect.Submit(operation));
   }
 
   private void answered(RecordOperation operation, RecordAnswer answer) {
@@ -201,7 +201,7 @@ public final class WorkerMachine {
       case RecordAnswer.Superseded(Epoch by, boolean isIncluded) -> {
         // An answer to a read is out of date once somebody else may have written.
         if (isIncluded && keeper.isWrite()) {
-          out.add(new Effect.Release(keeper.covered()));
+          out.add(new WorkerEffect.Release(keeper.covered()));
           keeper.stored(List.of());
         }
         // A target that has the record already is offered the worker again, until it says so.
@@ -229,10 +229,10 @@ public final class WorkerMachine {
     if (phase != Phase.UNREACHABLE) {
       enter(Phase.UNREACHABLE);
       report(new Event.StateLost());
-      out.add(new Effect.Refuse());
+      out.add(new WorkerEffect.Refuse());
     }
     againNanos = now + 4 * AGAIN_NANOS;
-    out.add(new Effect.TakeName(Epoch.lowest(setup.self().node())));
+    out.add(new WorkerEffect.TakeName(Epoch.lowest(setup.self().node())));
   }
 
   private void opened(WorkerRecord record) {
@@ -240,7 +240,7 @@ public final class WorkerMachine {
     keeper.opened(record, now);
     if (phase == Phase.OPENING || phase == Phase.UNREACHABLE) {
       enter(Phase.LOADING);
-      out.add(new Effect.Load(record.state()));
+      out.add(new WorkerEffect.Load(record.state()));
     } else if (phase == Phase.RESUMING && isChanged) {
       replaced();
     } else if (phase == Phase.RESUMING) {
@@ -277,11 +277,11 @@ public final class WorkerMachine {
       return;
     }
     keeper.stored(stored.unmerged());
-    out.add(new Effect.Release(keeper.covered()));
+    out.add(new WorkerEffect.Release(keeper.covered()));
     if (phase == Phase.RESUMING) {
       open(Optional.of(keeper.record().epoch()));
     } else if (mayWrite() && !stored.unmerged().isEmpty()) {
-      out.add(new Effect.Merge(stored.unmerged()));
+      out.add(new WorkerEffect.Merge(stored.unmerged()));
     }
   }
 
@@ -289,11 +289,11 @@ public final class WorkerMachine {
   private void replaced() {
     if (phase != Phase.REPLACED) {
       enter(Phase.REPLACED);
-      out.add(new Effect.Hold());
+      out.add(new WorkerEffect.Hold());
       report(new Event.Replaced());
       if (keeper.hasUnsaved()) {
         isEncoding = true;
-        out.add(new Effect.Encode());
+        out.add(new WorkerEffect.Encode());
       }
       findOwner();
     }
@@ -301,7 +301,7 @@ public final class WorkerMachine {
 
   private void findOwner() {
     againNanos = now + AGAIN_NANOS;
-    out.add(new Effect.FindOwner(keeper.record().epoch()));
+    out.add(new WorkerEffect.FindOwner(keeper.record().epoch()));
   }
 
   private void ownerFound(Pid owner) {
@@ -312,7 +312,7 @@ public final class WorkerMachine {
   }
 
   private void passOn(Pid to) {
-    out.add(new Effect.PassOn(to, backlog.sent()));
+    out.add(new WorkerEffect.PassOn(to, backlog.sent()));
     NodeId failed = to.equals(successor) ? null : target;
     if (failed != null && backlog.sent() > 0) {
       // Nobody may ever answer the messages that it was sent: their callers must not wait.
@@ -333,7 +333,7 @@ public final class WorkerMachine {
   }
 
   private void takeName() {
-    out.add(new Effect.TakeName(keeper.record().epoch()));
+    out.add(new WorkerEffect.TakeName(keeper.record().epoch()));
   }
 
   private void named() {
@@ -360,14 +360,14 @@ public final class WorkerMachine {
   private void run() {
     arrival = Optional.empty();
     enter(Phase.RUNNING);
-    out.add(new Effect.Act());
+    out.add(new WorkerEffect.Act());
     report(new Event.Running());
   }
 
   private void handled(long count) {
     keeper.handled(count);
     if (!setup.durability().holdsAnswers()) {
-      out.add(new Effect.Release(count));
+      out.add(new WorkerEffect.Release(count));
     }
   }
 
@@ -378,7 +378,7 @@ public final class WorkerMachine {
       target = to;
       backlog = new BacklogFrames();
       enter(Phase.SEALING);
-      out.add(new Effect.Hold());
+      out.add(new WorkerEffect.Hold());
     }
   }
 
@@ -468,7 +468,7 @@ public final class WorkerMachine {
 
   private void stay() {
     enter(Phase.RUNNING);
-    out.add(new Effect.Act());
+    out.add(new WorkerEffect.Act());
     takeName();
     report(new Event.Stayed(whyStayed));
   }
@@ -487,7 +487,7 @@ public final class WorkerMachine {
     if (part.index() == expected) {
       expected++;
       sinceNanos = now;
-      out.add(new Effect.TakeBacklog(part.messages()));
+      out.add(new WorkerEffect.TakeBacklog(part.messages()));
       if (part.isLast() && phase == Phase.CATCHING_UP) {
         run();
       }
@@ -496,12 +496,12 @@ public final class WorkerMachine {
   }
 
   private void tell(NodeId to, MoveMessage message) {
-    out.add(new Effect.Tell(to, message));
+    out.add(new WorkerEffect.Tell(to, message));
   }
 
   // The end
 
-  private void stop(Input.Stop asked) {
+  private void stop(WorkerInput.Stop asked) {
     if (isEncoding) {
       isEncoding = false;
       keeper.dropUnwritten();
@@ -511,7 +511,7 @@ public final class WorkerMachine {
     } else if (stop == null && phase != Phase.HANDING_OVER && phase != Phase.REPLACED) {
       stop = asked;
       enter(Phase.STOPPING);
-      out.add(new Effect.Hold());
+      out.add(new WorkerEffect.Hold());
     }
   }
 
@@ -533,7 +533,7 @@ public final class WorkerMachine {
                 offer.from().node(),
                 new MoveMessage.Refused(setup.name(), offer.epoch(), reason.toString())));
     enter(Phase.OVER);
-    out.add(new Effect.End(reason));
+    out.add(new WorkerEffect.End(reason));
   }
 
   private void nodeDown(NodeId node) {
@@ -577,7 +577,7 @@ public final class WorkerMachine {
         if (backlog.isFilled()) {
           sendBacklog();
         } else {
-          out.add(new Effect.GiveBacklog());
+          out.add(new WorkerEffect.GiveBacklog());
         }
       }
       case REPLACED -> findOwner();
@@ -592,6 +592,6 @@ public final class WorkerMachine {
   }
 
   private void report(Event event) {
-    out.add(new Effect.Report(event));
+    out.add(new WorkerEffect.Report(event));
   }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 /** A registration on its way. Confined to {@link Registrations}. */
 final class Attempt {
 
-  final Input.Register wish;
+  final NamesInput.Register wish;
   final RegistrationId id;
 
   /** Registrations of the name that are known to be over. */
@@ -32,7 +32,7 @@ final class Attempt {
 
   String waitsFor = "its turn";
 
-  Attempt(Input.Register wish, RegistrationId id) {
+  Attempt(NamesInput.Register wish, RegistrationId id) {
     this.wish = wish;
     this.id = id;
   }
@@ -50,7 +50,7 @@ final class Attempt {
 
   /** Whether it has yet to get its turn, and is refused if the name is held. */
   boolean isQueuedToRegister() {
-    return phase == Phase.QUEUED && wish.mode() instanceof Input.Mode.Unique;
+    return phase == Phase.QUEUED && wish.mode() instanceof NamesInput.Mode.Unique;
   }
 
   Registration taken(Claim holder) {

@@ -172,7 +172,7 @@ final class Disputes {
 
   /** An owner says that it gave way to another claim. */
   void heardOfLoss(Claim lost, Claim winner) {
-    holdings.outbox.effect(new Effect.Settled(lost, winner));
+    holdings.outbox.effect(new NamesEffect.Settled(lost, winner));
     var mine = holdings.own.claim(lost.name());
     if (mine.isPresent() && isForNobody(mine.get(), lost)) {
       lose(mine.get(), lost);
@@ -213,7 +213,7 @@ final class Disputes {
     var raised = mine.withEpoch(Math.max(mine.epoch(), theirs.epoch() + 1));
     holdings.hold(raised);
     keeper.writeBack(raised.name(), Set.of(theirs.id()));
-    holdings.outbox.effect(new Effect.Settled(theirs, raised));
+    holdings.outbox.effect(new NamesEffect.Settled(theirs, raised));
     return raised;
   }
 

@@ -60,8 +60,8 @@ final class Holdings {
     own.lose(lost, winner);
     contenders.remove(lost);
     publish(lost.name(), before);
-    outbox.effect(new Effect.Settled(lost, winner));
-    outbox.afterwards(new Effect.Displace(lost, winner));
+    outbox.effect(new NamesEffect.Settled(lost, winner));
+    outbox.afterwards(new NamesEffect.Displace(lost, winner));
   }
 
   void heardOf(Claim claim) {
@@ -99,7 +99,7 @@ final class Holdings {
     touched.add(name);
     var now = contenders.winner(name);
     if (!before.equals(now)) {
-      outbox.effect(new Effect.Publish(name, before, now));
+      outbox.effect(new NamesEffect.Publish(name, before, now));
     }
   }
 }

@@ -86,7 +86,7 @@ public final class NameTable {
    * @param nowNanos the time on the caller's monotonic clock
    * @return what to do, in this order
    */
-  public List<Effect> step(List<Input> inputs, long nowNanos) {
+  public List<NamesEffect> step(List<NamesInput> inputs, long nowNanos) {
     this.nowNanos = nowNanos;
     holdings.nowNanos = nowNanos;
     for (var input : inputs) {
@@ -100,7 +100,7 @@ public final class NameTable {
   }
 
   /** {@link #step(List, long)} for one input. */
-  public List<Effect> step(Input input, long nowNanos) {
+  public List<NamesEffect> step(NamesInput input, long nowNanos) {
     return step(List.of(input), nowNanos);
   }
 
@@ -148,39 +148,39 @@ public final class NameTable {
         keeper.backlog());
   }
 
-  private void take(Input input) {
+  private void take(NamesInput input) {
     switch (input) {
-      case Input.Register register -> registrations.begin(register, nowNanos);
-      case Input.Unregister unregister -> unregister(unregister);
-      case Input.Exited(Pid pid) -> exited(pid);
-      case Input.Received(NodeId from, NamesMessage message) -> received(from, message);
-      case Input.LinkUp(NodeId peer) -> {
+      case NamesInput.Register register -> registrations.begin(register, nowNanos);
+      case NamesInput.Unregister unregister -> unregister(unregister);
+      case NamesInput.Exited(Pid pid) -> exited(pid);
+      case NamesInput.Received(NodeId from, NamesMessage message) -> received(from, message);
+      case NamesInput.LinkUp(NodeId peer) -> {
         holdings.peers.linked(peer);
         greet(peer);
       }
-      case Input.LinkDown(NodeId peer) -> holdings.peers.unlinked(peer);
-      case Input.MemberUp(NodeId node) -> {
+      case NamesInput.LinkDown(NodeId peer) -> holdings.peers.unlinked(peer);
+      case NamesInput.MemberUp(NodeId node) -> {
         holdings.peers.up(node);
         holdings.forgetReplaced(node);
         registrations.memberUp(node);
         greet(node);
       }
-      case Input.MemberDown(NodeId node) -> memberDown(node);
-      case Input.Stored(long ticket, var answer) -> tickets.answered(ticket, answer, nowNanos);
-      case Input.StoreRepaired(var affected) -> {
+      case NamesInput.MemberDown(NodeId node) -> memberDown(node);
+      case NamesInput.Stored(long ticket, var answer) -> tickets.answered(ticket, answer, nowNanos);
+      case NamesInput.StoreRepaired(var affected) -> {
         repairNanos = repairs.isEmpty() ? nowNanos + REPAIR_NANOS : repairNanos;
         repairs.add(affected);
       }
-      case Input.Scanned(var held) -> keeper.scanned(held);
-      case Input.Tick() -> tick();
+      case NamesInput.Scanned(var held) -> keeper.scanned(held);
+      case NamesInput.Tick() -> tick();
     }
   }
 
-  private void unregister(Input.Unregister wish) {
+  private void unregister(NamesInput.Unregister wish) {
     var claim = holdings.own.claim(wish.name()).filter(c -> c.owner().equals(wish.pid()));
     claim.ifPresent(this::end);
     // Peers hear of the change first, then the caller, who may be on one of them.
-    holdings.outbox.afterwards(new Effect.Unregistered(wish.request(), claim.isPresent()));
+    holdings.outbox.afterwards(new NamesEffect.Unregistered(wish.request(), claim.isPresent()));
   }
 
   private void exited(Pid pid) {

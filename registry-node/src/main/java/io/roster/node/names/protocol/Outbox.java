@@ -18,19 +18,19 @@ import java.util.function.Function;
  */
 final class Outbox {
 
-  private final List<Effect> first = new ArrayList<>();
-  private final List<Effect> last = new ArrayList<>();
+  private final List<NamesEffect> first = new ArrayList<>();
+  private final List<NamesEffect> last = new ArrayList<>();
   private final Map<NodeId, List<Registered>> questions = new LinkedHashMap<>();
   private final Map<NodeId, List<Dispute>> disputes = new LinkedHashMap<>();
   private final Map<NodeId, List<Verdict>> verdicts = new LinkedHashMap<>();
   private final Map<NodeId, List<NamesMessage>> messages = new LinkedHashMap<>();
 
-  void effect(Effect effect) {
+  void effect(NamesEffect effect) {
     first.add(effect);
   }
 
   /** Done when peers have been told. */
-  void afterwards(Effect effect) {
+  void afterwards(NamesEffect effect) {
     last.add(effect);
   }
 
@@ -51,13 +51,13 @@ final class Outbox {
   }
 
   /** Everything, in order; the box is empty afterwards. */
-  List<Effect> flush(List<NamesMessage> changes, SortedSet<NodeId> peers) {
+  List<NamesEffect> flush(List<NamesMessage> changes, SortedSet<NodeId> peers) {
     var effects = new ArrayList<>(first);
     for (var peer : peers) {
-      changes.forEach(delta -> effects.add(new Effect.Send(peer, delta)));
+      changes.forEach(delta -> effects.add(new NamesEffect.Send(peer, delta)));
     }
     messages.forEach(
-        (peer, list) -> list.forEach(message -> effects.add(new Effect.Send(peer, message))));
+        (peer, list) -> list.forEach(message -> effects.add(new NamesEffect.Send(peer, message))));
     portions(questions, NamesMessage.Verify::new, effects);
     portions(verdicts, NamesMessage.Verdicts::new, effects);
     portions(disputes, NamesMessage.Contest::new, effects);
@@ -69,12 +69,14 @@ final class Outbox {
   }
 
   private static <T> void portions(
-      Map<NodeId, List<T>> byPeer, Function<List<T>, NamesMessage> message, List<Effect> effects) {
+      Map<NodeId, List<T>> byPeer,
+      Function<List<T>, NamesMessage> message,
+      List<NamesEffect> effects) {
     byPeer.forEach(
         (peer, all) -> {
           for (int i = 0; i < all.size(); i += OwnStream.PORTION) {
             var portion = all.subList(i, Math.min(all.size(), i + OwnStream.PORTION));
-            effects.add(new Effect.Send(peer, message.apply(List.copyOf(portion))));
+            effects.add(new NamesEffect.Send(peer, message.apply(List.copyOf(portion))));
           }
         });
     byPeer.clear();

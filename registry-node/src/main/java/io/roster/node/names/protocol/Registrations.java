@@ -55,7 +55,7 @@ final class Registrations {
     return count;
   }
 
-  void begin(Input.Register wish, long nowNanos) {
+  void begin(NamesInput.Register wish, long nowNanos) {
     if (count >= waitingMax) {
       answer(
           wish,
@@ -164,9 +164,9 @@ final class Registrations {
     }
     if (holder.isEmpty()) {
       switch (attempt.wish.mode()) {
-        case Input.Mode.Unique(), Input.Mode.Replace(), Input.Mode.Supersede() ->
+        case NamesInput.Mode.Unique(), NamesInput.Mode.Replace(), NamesInput.Mode.Supersede() ->
             take(attempt, first(attempt));
-        case Input.Mode.HandOver _ -> find(attempt);
+        case NamesInput.Mode.HandOver _ -> find(attempt);
       }
       return;
     }
@@ -179,20 +179,22 @@ final class Registrations {
 
   private void held(Attempt attempt, Claim holder, long nowNanos) {
     switch (attempt.wish.mode()) {
-      case Input.Mode.Replace() -> replace(attempt, holder);
-      case Input.Mode.Supersede() when isOvertaken(attempt, holder) -> replace(attempt, holder);
-      case Input.Mode.Supersede() -> doubt(attempt, holder, nowNanos);
-      case Input.Mode.Unique _, Input.Mode.HandOver _ -> doubt(attempt, holder, nowNanos);
+      case NamesInput.Mode.Replace() -> replace(attempt, holder);
+      case NamesInput.Mode.Supersede() when isOvertaken(attempt, holder) ->
+          replace(attempt, holder);
+      case NamesInput.Mode.Supersede() -> doubt(attempt, holder, nowNanos);
+      case NamesInput.Mode.Unique _, NamesInput.Mode.HandOver _ -> doubt(attempt, holder, nowNanos);
     }
   }
 
   private boolean isOvertaken(Attempt attempt, Claim holder) {
-    return attempt.wish.mode() instanceof Input.Mode.Supersede && first(attempt).isFencing(holder);
+    return attempt.wish.mode() instanceof NamesInput.Mode.Supersede
+        && first(attempt).isFencing(holder);
   }
 
   /** The holder's node says that it holds the name, or has not denied it in time. */
   private void stands(Attempt attempt, Claim holder) {
-    if (attempt.wish.mode() instanceof Input.Mode.HandOver(Pid from)
+    if (attempt.wish.mode() instanceof NamesInput.Mode.HandOver(Pid from)
         && holder.owner().equals(from)) {
       replace(attempt, holder);
     } else {
@@ -264,8 +266,8 @@ final class Registrations {
   private void replace(Attempt attempt, Claim holder) {
     var metadata =
         switch (attempt.wish.mode()) {
-          case Input.Mode.HandOver _ -> holder.metadata();
-          case Input.Mode.Unique _, Input.Mode.Replace _, Input.Mode.Supersede _ ->
+          case NamesInput.Mode.HandOver _ -> holder.metadata();
+          case NamesInput.Mode.Unique _, NamesInput.Mode.Replace _, NamesInput.Mode.Supersede _ ->
               attempt.wish.metadata();
         };
     take(attempt, holder.handedTo(attempt.wish.pid(), attempt.id, metadata));
@@ -350,9 +352,9 @@ final class Registrations {
     }
   }
 
-  private void answer(Input.Register wish, Registration registration) {
+  private void answer(NamesInput.Register wish, Registration registration) {
     // Peers hear of the change first, then the caller, who may be on one of them.
-    holdings.outbox.afterwards(new Effect.Answer(wish.request(), registration));
+    holdings.outbox.afterwards(new NamesEffect.Answer(wish.request(), registration));
   }
 
   private Optional<Attempt> head(ProcessName name) {

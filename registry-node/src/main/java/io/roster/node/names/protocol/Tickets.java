@@ -29,7 +29,7 @@ final class Tickets {
   void ask(StoreOperation operation, Then then) {
     long ticket = ++last;
     open.put(ticket, then);
-    outbox.effect(new Effect.Ask(ticket, operation));
+    outbox.effect(new NamesEffect.Ask(ticket, operation));
   }
 
   void answered(long ticket, StoreAnswer answer, long nowNanos) {

@@ -12,9 +12,9 @@ import io.roster.node.fleet.record.Epoch;
 import io.roster.node.fleet.record.RecordAnswer;
 import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.record.WorkerRecord;
-import io.roster.node.fleet.worker.Effect.Event;
 import io.roster.node.fleet.worker.MoveMessage.Offer;
 import io.roster.node.fleet.worker.MoveMessage.Refused;
+import io.roster.node.fleet.worker.WorkerEffect.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ class LostRecordTest {
           WorkerRecord.blank(NAME, 1, EPOCH).written(STATE, List.of(), List.of()));
   private static final RecordAnswer LOST = new RecordAnswer.Lost();
 
-  private final Input.Stop stop = new Input.Stop(ExitReason.shutdown(), true);
+  private final WorkerInput.Stop stop = new WorkerInput.Stop(ExitReason.shutdown(), true);
   private WorkerMachine machine = machine(Optional.empty());
   private long nowNanos;
 
@@ -51,22 +51,22 @@ class LostRecordTest {
             offer));
   }
 
-  private List<Effect> begin(RecordAnswer answer) {
-    var effects = new ArrayList<>(machine.handle(new Input.Begin(), nowNanos));
+  private List<WorkerEffect> begin(RecordAnswer answer) {
+    var effects = new ArrayList<>(machine.handle(new WorkerInput.Begin(), nowNanos));
     effects.addAll(answer(answer));
     return effects;
   }
 
-  private List<Effect> answer(RecordAnswer answer) {
-    return machine.handle(new Input.Answered(answer), nowNanos);
+  private List<WorkerEffect> answer(RecordAnswer answer) {
+    return machine.handle(new WorkerInput.Answered(answer), nowNanos);
   }
 
   /** It is time to open the record again. */
   private void passTime() {
     nowNanos += Duration.ofSeconds(1).toNanos();
     assertThat(machine.wakeNanos()).isEqualTo(nowNanos);
-    assertThat(machine.handle(new Input.Tick(), nowNanos))
-        .filteredOn(Effect.Submit.class::isInstance)
+    assertThat(machine.handle(new WorkerInput.Tick(), nowNanos))
+        .filteredOn(WorkerEffect.Submit.class::isInstance)
         .hasSize(1);
   }
 
@@ -74,20 +74,20 @@ class LostRecordTest {
   void the_worker_refuses_calls_under_its_name_and_does_not_start() {
     assertThat(begin(LOST))
         .contains(
-            new Effect.Report(new Event.StateLost()),
-            new Effect.Refuse(),
-            new Effect.TakeName(Epoch.lowest(HERE)))
-        .noneMatch(Effect.Load.class::isInstance);
+            new WorkerEffect.Report(new Event.StateLost()),
+            new WorkerEffect.Refuse(),
+            new WorkerEffect.TakeName(Epoch.lowest(HERE)))
+        .noneMatch(WorkerEffect.Load.class::isInstance);
   }
 
   @Test
   void it_starts_with_its_state_once_the_record_is_there() {
     begin(LOST);
     passTime();
-    assertThat(answer(LOST)).containsExactly(new Effect.TakeName(Epoch.lowest(HERE)));
+    assertThat(answer(LOST)).containsExactly(new WorkerEffect.TakeName(Epoch.lowest(HERE)));
     passTime();
 
-    assertThat(answer(OPENED)).containsExactly(new Effect.Load(Optional.of(STATE)));
+    assertThat(answer(OPENED)).containsExactly(new WorkerEffect.Load(Optional.of(STATE)));
   }
 
   @Test
@@ -104,7 +104,7 @@ class LostRecordTest {
   void it_ends_at_once_when_it_is_stopped() {
     begin(LOST);
 
-    assertThat(machine.handle(stop, nowNanos)).contains(new Effect.End(stop.reason()));
+    assertThat(machine.handle(stop, nowNanos)).contains(new WorkerEffect.End(stop.reason()));
   }
 
   @Test
@@ -114,7 +114,7 @@ class LostRecordTest {
     machine.handle(stop, nowNanos);
 
     assertThat(answer(OPENED))
-        .containsExactly(new Effect.Submit(new RecordOperation.Close(NAME, EPOCH, true)));
+        .containsExactly(new WorkerEffect.Submit(new RecordOperation.Close(NAME, EPOCH, true)));
   }
 
   @Test
@@ -122,8 +122,8 @@ class LostRecordTest {
     machine = machine(Optional.of(new Offer(NAME, EPOCH, 1, new Pid(THERE, 8))));
 
     assertThat(begin(LOST))
-        .filteredOn(Effect.Tell.class::isInstance)
-        .extracting(effect -> ((Effect.Tell) effect).message())
+        .filteredOn(WorkerEffect.Tell.class::isInstance)
+        .extracting(effect -> ((WorkerEffect.Tell) effect).message())
         .hasOnlyElementsOfType(Refused.class);
     assertThat(machine.phase()).isEqualTo(Phase.OVER);
   }

@@ -12,9 +12,9 @@ import io.roster.node.fleet.record.RecordAnswer;
 import io.roster.node.fleet.record.RecordAnswer.Opened;
 import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.record.WorkerRecord;
-import io.roster.node.fleet.worker.Effect.Event;
 import io.roster.node.fleet.worker.MoveMessage.HeldMessage;
 import io.roster.node.fleet.worker.MoveMessage.Offer;
+import io.roster.node.fleet.worker.WorkerEffect.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ abstract class WorkerMachineProbe {
   long nowNanos;
 
   /** Everything that the machine wanted since the last input. */
-  List<Effect> effects = List.of();
+  List<WorkerEffect> effects = List.of();
 
   WorkerMachine machine() {
     return new WorkerMachine(
@@ -66,15 +66,15 @@ abstract class WorkerMachineProbe {
 
   void run() {
     machine = machine();
-    give(new Input.Begin());
+    give(new WorkerInput.Begin());
     give(answer(new Opened(record(STATE))));
-    give(new Input.Loaded(Optional.of(STATE)), new Input.Named());
+    give(new WorkerInput.Loaded(Optional.of(STATE)), new WorkerInput.Named());
     assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
   }
 
-  void give(Input... inputs) {
-    var all = new ArrayList<Effect>();
-    for (Input input : inputs) {
+  void give(WorkerInput... inputs) {
+    var all = new ArrayList<WorkerEffect>();
+    for (WorkerInput input : inputs) {
       all.addAll(machine.handle(input, nowNanos));
     }
     effects = all;
@@ -83,33 +83,33 @@ abstract class WorkerMachineProbe {
   void pass(Duration time) {
     nowNanos += time.toNanos();
     assertThat(machine.wakeNanos()).isLessThanOrEqualTo(nowNanos);
-    give(new Input.Tick());
+    give(new WorkerInput.Tick());
   }
 
-  static Input answer(RecordAnswer answer) {
-    return new Input.Answered(answer);
+  static WorkerInput answer(RecordAnswer answer) {
+    return new WorkerInput.Answered(answer);
   }
 
   RecordOperation operation() {
     return effects.stream()
-        .filter(Effect.Submit.class::isInstance)
-        .map(effect -> ((Effect.Submit) effect).operation())
+        .filter(WorkerEffect.Submit.class::isInstance)
+        .map(effect -> ((WorkerEffect.Submit) effect).operation())
         .reduce((_, last) -> last)
         .orElseThrow();
   }
 
   List<Event> events() {
     return effects.stream()
-        .filter(Effect.Report.class::isInstance)
-        .map(effect -> ((Effect.Report) effect).event())
+        .filter(WorkerEffect.Report.class::isInstance)
+        .map(effect -> ((WorkerEffect.Report) effect).event())
         .filter(event -> !(event instanceof Event.Opening))
         .toList();
   }
 
   List<MoveMessage> told() {
     return effects.stream()
-        .filter(Effect.Tell.class::isInstance)
-        .map(effect -> ((Effect.Tell) effect).message())
+        .filter(WorkerEffect.Tell.class::isInstance)
+        .map(effect -> ((WorkerEffect.Tell) effect).message())
         .toList();
   }
 }

@@ -15,8 +15,8 @@ import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.record.WorkerRecord;
 import io.roster.node.fleet.record.WorkerRecord.Branch;
 import io.roster.node.fleet.record.WorkerRecord.Status;
-import io.roster.node.fleet.worker.Effect.Event;
 import io.roster.node.fleet.worker.MoveMessage.Offer;
+import io.roster.node.fleet.worker.WorkerEffect.Event;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ class WorkerMachineTest extends WorkerMachineProbe {
 
     @Test
     void a_record_that_a_node_that_is_up_has_open_stays_there() {
-      give(new Input.Begin(), answer(new Held(EARLIER, 1, Status.OPEN)));
+      give(new WorkerInput.Begin(), answer(new Held(EARLIER, 1, Status.OPEN)));
 
       assertThat(events()).containsExactly(new Event.Elsewhere(EARLIER));
       assertThat(machine.phase()).isEqualTo(Phase.OVER);
@@ -40,7 +40,7 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void a_record_that_a_failed_node_has_open_is_taken_over() {
       var epoch = new Epoch(50, GONE, 1);
 
-      give(new Input.Begin(), answer(new Held(epoch, 1, Status.OPEN)));
+      give(new WorkerInput.Begin(), answer(new Held(epoch, 1, Status.OPEN)));
 
       var open = (RecordOperation.Open) operation();
       assertThat(open.over()).contains(epoch);
@@ -49,30 +49,30 @@ class WorkerMachineTest extends WorkerMachineProbe {
 
     @Test
     void a_closed_record_is_opened_with_a_greater_epoch() {
-      give(new Input.Begin(), answer(new Held(LATER, 1, Status.CLOSED)));
+      give(new WorkerInput.Begin(), answer(new Held(LATER, 1, Status.CLOSED)));
 
       assertThat(((RecordOperation.Open) operation()).epoch()).isGreaterThan(LATER);
     }
 
     @Test
     void a_worker_that_has_ended_for_good_does_not_start_again() {
-      give(new Input.Begin(), answer(new Held(EARLIER, 1, Status.ENDED)));
+      give(new WorkerInput.Begin(), answer(new Held(EARLIER, 1, Status.ENDED)));
 
       assertThat(events()).containsExactly(new Event.Finished());
     }
 
     @Test
     void a_worker_of_a_generation_before_the_one_that_has_ended_does_not_start() {
-      give(new Input.Begin(), answer(new Held(EARLIER, 3, Status.ENDED)));
+      give(new WorkerInput.Begin(), answer(new Held(EARLIER, 3, Status.ENDED)));
 
       assertThat(events()).containsExactly(new Event.Finished());
     }
 
     @Test
     void a_worker_that_is_stopped_before_it_starts_ends_although_a_failed_node_has_its_record() {
-      var stop = new Input.Stop(new ExitReason.Shutdown("no longer wanted"), true);
+      var stop = new WorkerInput.Stop(new ExitReason.Shutdown("no longer wanted"), true);
 
-      give(new Input.Begin(), stop);
+      give(new WorkerInput.Begin(), stop);
       give(answer(new Held(new Epoch(50, GONE, 1), 1, Status.OPEN)));
       assertThat(operation()).isInstanceOf(RecordOperation.Open.class);
       give(answer(new Opened(record(STATE))));
@@ -82,7 +82,7 @@ class WorkerMachineTest extends WorkerMachineProbe {
 
     @Test
     void an_operation_of_unknown_outcome_is_repeated_unchanged() {
-      give(new Input.Begin());
+      give(new WorkerInput.Begin());
       var open = operation();
 
       give(answer(new Indeterminate("")));
@@ -93,17 +93,17 @@ class WorkerMachineTest extends WorkerMachineProbe {
 
     @Test
     void init_gets_the_stored_state() {
-      give(new Input.Begin(), answer(new Opened(record(STATE))));
+      give(new WorkerInput.Begin(), answer(new Opened(record(STATE))));
 
-      assertThat(effects).contains(new Effect.Load(Optional.of(STATE)));
+      assertThat(effects).contains(new WorkerEffect.Load(Optional.of(STATE)));
     }
 
     @Test
     void a_worker_whose_name_is_refused_confirms_its_epoch() {
-      give(new Input.Begin(), answer(new Opened(record(STATE))));
-      give(new Input.Loaded(Optional.of(STATE)));
+      give(new WorkerInput.Begin(), answer(new Opened(record(STATE))));
+      give(new WorkerInput.Loaded(Optional.of(STATE)));
 
-      give(new Input.NotNamed());
+      give(new WorkerInput.NotNamed());
 
       assertThat(operation()).isInstanceOf(RecordOperation.Confirm.class);
     }
@@ -116,18 +116,18 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void an_answer_leaves_when_the_state_is_stored() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(CHANGED));
-      assertThat(effects).noneMatch(Effect.Release.class::isInstance);
+      give(new WorkerInput.Handled(1), new WorkerInput.Encoded(CHANGED));
+      assertThat(effects).noneMatch(WorkerEffect.Release.class::isInstance);
 
       give(answer(new Stored(2, List.of())));
-      assertThat(effects).contains(new Effect.Release(1));
+      assertThat(effects).contains(new WorkerEffect.Release(1));
     }
 
     @Test
     void an_answer_that_changed_nothing_leaves_when_the_epoch_is_confirmed() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(STATE));
+      give(new WorkerInput.Handled(1), new WorkerInput.Encoded(STATE));
 
       assertThat(operation()).isInstanceOf(RecordOperation.Confirm.class);
     }
@@ -136,21 +136,22 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void a_write_covers_all_messages_handled_before_it() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(CHANGED));
-      give(new Input.Handled(2), new Input.Handled(3));
+      give(new WorkerInput.Handled(1), new WorkerInput.Encoded(CHANGED));
+      give(new WorkerInput.Handled(2), new WorkerInput.Handled(3));
       assertThat(effects).isEmpty();
       give(answer(new Stored(2, List.of())));
 
-      assertThat(effects).contains(new Effect.Release(1), new Effect.Encode());
-      give(new Input.Encoded(STATE), answer(new Stored(3, List.of())));
-      assertThat(effects).contains(new Effect.Release(3));
+      assertThat(effects).contains(new WorkerEffect.Release(1), new WorkerEffect.Encode());
+      give(new WorkerInput.Encoded(STATE), answer(new Stored(3, List.of())));
+      assertThat(effects).contains(new WorkerEffect.Release(3));
     }
 
     @Test
     void nothing_is_due_while_the_store_is_asked() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(CHANGED), new Input.Handled(2));
+      give(
+          new WorkerInput.Handled(1), new WorkerInput.Encoded(CHANGED), new WorkerInput.Handled(2));
 
       assertThat(machine.wakeNanos()).isEqualTo(Long.MAX_VALUE);
     }
@@ -160,18 +161,18 @@ class WorkerMachineTest extends WorkerMachineProbe {
       durability = new Durability.Interval(Duration.ofSeconds(1));
       run();
 
-      give(new Input.Handled(1));
-      assertThat(effects).containsExactly(new Effect.Release(1));
+      give(new WorkerInput.Handled(1));
+      assertThat(effects).containsExactly(new WorkerEffect.Release(1));
 
       pass(Duration.ofSeconds(1));
-      assertThat(effects).containsExactly(new Effect.Encode());
+      assertThat(effects).containsExactly(new WorkerEffect.Encode());
     }
 
     @Test
     void a_lost_record_is_written_back() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(CHANGED), answer(new Lost()));
+      give(new WorkerInput.Handled(1), new WorkerInput.Encoded(CHANGED), answer(new Lost()));
 
       assertThat(((RecordOperation.Restore) operation()).record().state()).contains(CHANGED);
     }
@@ -180,11 +181,11 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void a_state_that_is_kept_is_written_back_with_a_lost_record() {
       var branch = new Branch(EARLIER, 3, STATE, false);
       run();
-      give(new Input.Repaired(), answer(new Stored(1, List.of(branch))));
-      give(new Input.Merged(List.of(), List.of(EARLIER)), new Input.Encoded(CHANGED));
+      give(new WorkerInput.Repaired(), answer(new Stored(1, List.of(branch))));
+      give(new WorkerInput.Merged(List.of(), List.of(EARLIER)), new WorkerInput.Encoded(CHANGED));
       give(answer(new Stored(2, List.of())));
 
-      give(new Input.Repaired(), answer(new Lost()));
+      give(new WorkerInput.Repaired(), answer(new Lost()));
 
       assertThat(((RecordOperation.Restore) operation()).record().branches())
           .containsExactly(new Branch(EARLIER, 3, STATE, true));
@@ -195,10 +196,10 @@ class WorkerMachineTest extends WorkerMachineProbe {
       run();
       var branch = new Branch(EARLIER, 3, CHANGED, false);
 
-      give(new Input.Repaired(), answer(new Stored(1, List.of(branch))));
-      assertThat(effects).contains(new Effect.Merge(List.of(branch)));
+      give(new WorkerInput.Repaired(), answer(new Stored(1, List.of(branch))));
+      assertThat(effects).contains(new WorkerEffect.Merge(List.of(branch)));
 
-      give(new Input.Merged(List.of(EARLIER), List.of()), new Input.Encoded(STATE));
+      give(new WorkerInput.Merged(List.of(EARLIER), List.of()), new WorkerInput.Encoded(STATE));
       assertThat(((RecordOperation.Write) operation()).merged()).containsExactly(EARLIER);
     }
   }
@@ -210,37 +211,46 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void an_answer_leaves_if_its_write_was_stored_before() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(CHANGED), answer(new Superseded(LATER, true)));
+      give(
+          new WorkerInput.Handled(1),
+          new WorkerInput.Encoded(CHANGED),
+          answer(new Superseded(LATER, true)));
 
-      assertThat(effects).contains(new Effect.Release(1), new Effect.Hold());
+      assertThat(effects).contains(new WorkerEffect.Release(1), new WorkerEffect.Hold());
     }
 
     @Test
     void an_answer_to_a_read_does_not_leave() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(STATE), answer(new Superseded(LATER, true)));
+      give(
+          new WorkerInput.Handled(1),
+          new WorkerInput.Encoded(STATE),
+          answer(new Superseded(LATER, true)));
 
-      assertThat(effects).noneMatch(Effect.Release.class::isInstance);
+      assertThat(effects).noneMatch(WorkerEffect.Release.class::isInstance);
     }
 
     @Test
     void its_messages_go_to_the_new_process() {
       run();
-      give(new Input.Handled(1), new Input.Encoded(CHANGED), answer(new Superseded(LATER, false)));
+      give(
+          new WorkerInput.Handled(1),
+          new WorkerInput.Encoded(CHANGED),
+          answer(new Superseded(LATER, false)));
 
-      give(new Input.OwnerFound(OTHER));
+      give(new WorkerInput.OwnerFound(OTHER));
 
       assertThat(effects)
           .containsExactly(
-              new Effect.PassOn(OTHER, 0), new Effect.End(new ExitReason.Moved(OTHER)));
+              new WorkerEffect.PassOn(OTHER, 0), new WorkerEffect.End(new ExitReason.Moved(OTHER)));
     }
 
     @Test
     void it_finds_out_when_a_later_process_is_to_move_to_its_node() {
       run();
 
-      give(new Input.Heard(THERE, new Offer(NAME, LATER, 1, OTHER)));
+      give(new WorkerInput.Heard(THERE, new Offer(NAME, LATER, 1, OTHER)));
 
       assertThat(operation()).isInstanceOf(RecordOperation.Confirm.class);
     }
@@ -249,15 +259,16 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void it_stores_a_state_that_only_it_has_before_it_ends() {
       durability = new Durability.OnMove();
       run();
-      give(new Input.Handled(1), new Input.Repaired(), new Input.Encoded(CHANGED));
+      give(
+          new WorkerInput.Handled(1), new WorkerInput.Repaired(), new WorkerInput.Encoded(CHANGED));
 
       give(answer(new Superseded(LATER, false)));
-      assertThat(effects).contains(new Effect.Encode());
-      give(new Input.Encoded(CHANGED), new Input.OwnerFound(OTHER));
+      assertThat(effects).contains(new WorkerEffect.Encode());
+      give(new WorkerInput.Encoded(CHANGED), new WorkerInput.OwnerFound(OTHER));
       assertThat(((RecordOperation.Restore) operation()).record().state()).contains(CHANGED);
       assertThat(machine.phase()).isEqualTo(Phase.REPLACED);
 
-      give(answer(new Superseded(LATER, true)), new Input.OwnerFound(OTHER));
+      give(answer(new Superseded(LATER, true)), new WorkerInput.OwnerFound(OTHER));
       assertThat(machine.phase()).isEqualTo(Phase.OVER);
     }
 
@@ -265,9 +276,12 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void it_stores_no_state_that_the_other_process_began_with() {
       durability = new Durability.OnMove();
       run();
-      give(new Input.Repaired(), new Input.Handled(1), answer(new Superseded(LATER, true)));
+      give(
+          new WorkerInput.Repaired(),
+          new WorkerInput.Handled(1),
+          answer(new Superseded(LATER, true)));
 
-      give(new Input.Encoded(STATE));
+      give(new WorkerInput.Encoded(STATE));
 
       assertThat(effects).isEmpty();
     }
@@ -276,11 +290,17 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void it_stores_no_state_that_only_init_has_made() {
       durability = new Durability.OnMove();
       machine = machine();
-      give(new Input.Begin(), answer(new Opened(WorkerRecord.blank(NAME, 1, epoch()))));
-      give(new Input.Loaded(Optional.of(STATE)), new Input.Named(), new Input.Handled(1));
-      give(new Input.Repaired(), new Input.Encoded(STATE), answer(new Superseded(LATER, false)));
+      give(new WorkerInput.Begin(), answer(new Opened(WorkerRecord.blank(NAME, 1, epoch()))));
+      give(
+          new WorkerInput.Loaded(Optional.of(STATE)),
+          new WorkerInput.Named(),
+          new WorkerInput.Handled(1));
+      give(
+          new WorkerInput.Repaired(),
+          new WorkerInput.Encoded(STATE),
+          answer(new Superseded(LATER, false)));
 
-      give(new Input.Encoded(STATE));
+      give(new WorkerInput.Encoded(STATE));
 
       assertThat(effects).isEmpty();
     }
@@ -288,20 +308,20 @@ class WorkerMachineTest extends WorkerMachineProbe {
     @Test
     void it_ends_at_once_if_the_worker_is_no_longer_wanted() {
       run();
-      give(new Input.NameLost(), answer(new Superseded(LATER, false)));
+      give(new WorkerInput.NameLost(), answer(new Superseded(LATER, false)));
       var reason = new ExitReason.Shutdown("no longer wanted");
 
-      give(new Input.Stop(reason, true));
+      give(new WorkerInput.Stop(reason, true));
 
-      assertThat(effects).containsExactly(new Effect.End(reason));
+      assertThat(effects).containsExactly(new WorkerEffect.End(reason));
     }
 
     @Test
     void it_waits_for_a_process_on_a_node_that_is_up() {
       run();
-      give(new Input.NameLost(), answer(new Superseded(LATER, false)));
+      give(new WorkerInput.NameLost(), answer(new Superseded(LATER, false)));
 
-      give(new Input.OwnerFound(new Pid(GONE, 1)));
+      give(new WorkerInput.OwnerFound(new Pid(GONE, 1)));
 
       assertThat(machine.phase()).isEqualTo(Phase.REPLACED);
     }
@@ -316,20 +336,24 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void the_state_is_stored_and_the_record_closed_before_the_process_ends() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(CHANGED), new Input.Stop(reason, false));
+      give(
+          new WorkerInput.Handled(1),
+          new WorkerInput.Encoded(CHANGED),
+          new WorkerInput.Stop(reason, false));
       give(answer(new Stored(2, List.of())));
       assertThat(operation()).isEqualTo(new RecordOperation.Close(NAME, epoch(), false));
       give(answer(new Stored(2, List.of())));
 
-      assertThat(effects).containsExactly(new Effect.End(reason));
+      assertThat(effects).containsExactly(new WorkerEffect.End(reason));
     }
 
     @Test
     void a_record_that_may_lack_the_latest_state_is_not_closed() {
       run();
 
-      give(new Input.Handled(1), new Input.Encoded(CHANGED), new Input.Repaired());
-      give(new Input.Stop(reason, false), answer(new Stored(2, List.of())));
+      give(
+          new WorkerInput.Handled(1), new WorkerInput.Encoded(CHANGED), new WorkerInput.Repaired());
+      give(new WorkerInput.Stop(reason, false), answer(new Stored(2, List.of())));
 
       assertThat(operation()).isEqualTo(new RecordOperation.Confirm(NAME, epoch(), 2));
     }
@@ -337,16 +361,19 @@ class WorkerMachineTest extends WorkerMachineProbe {
     @Test
     void a_store_that_does_not_answer_delays_the_end_for_five_seconds() {
       run();
-      give(new Input.Stop(reason, false));
+      give(new WorkerInput.Stop(reason, false));
 
       pass(Duration.ofSeconds(5));
 
-      assertThat(effects).containsExactly(new Effect.End(reason));
+      assertThat(effects).containsExactly(new WorkerEffect.End(reason));
     }
 
     @Test
     void a_worker_that_is_stopped_while_it_opens_closes_its_record() {
-      give(new Input.Begin(), new Input.Stop(reason, true), answer(new Opened(record(STATE))));
+      give(
+          new WorkerInput.Begin(),
+          new WorkerInput.Stop(reason, true),
+          answer(new Opened(record(STATE))));
 
       assertThat(operation()).isInstanceOf(RecordOperation.Close.class);
     }
@@ -355,10 +382,10 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void answers_whose_state_cannot_be_encoded_are_dropped() {
       run();
 
-      give(new Input.Handled(1), new Input.Stop(reason, false));
+      give(new WorkerInput.Handled(1), new WorkerInput.Stop(reason, false));
 
       assertThat(operation()).isInstanceOf(RecordOperation.Close.class);
-      assertThat(effects).noneMatch(Effect.Release.class::isInstance);
+      assertThat(effects).noneMatch(WorkerEffect.Release.class::isInstance);
     }
   }
 }

@@ -12,12 +12,12 @@ import io.roster.node.fleet.record.RecordAnswer.Superseded;
 import io.roster.node.fleet.record.RecordOperation;
 import io.roster.node.fleet.record.WorkerRecord;
 import io.roster.node.fleet.record.WorkerRecord.Status;
-import io.roster.node.fleet.worker.Effect.Event;
 import io.roster.node.fleet.worker.MoveMessage.Backlog;
 import io.roster.node.fleet.worker.MoveMessage.Offer;
 import io.roster.node.fleet.worker.MoveMessage.Received;
 import io.roster.node.fleet.worker.MoveMessage.Refused;
 import io.roster.node.fleet.worker.MoveMessage.Taken;
+import io.roster.node.fleet.worker.WorkerEffect.Event;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,10 @@ class WorkerMoveTest extends WorkerMachineProbe {
     @Test
     void the_state_is_stored_before_the_target_is_asked() {
       run();
-      give(new Input.Handled(1), new Input.Encoded(CHANGED), new Input.MoveTo(THERE));
+      give(
+          new WorkerInput.Handled(1),
+          new WorkerInput.Encoded(CHANGED),
+          new WorkerInput.MoveTo(THERE));
       assertThat(told()).isEmpty();
 
       give(answer(new Stored(2, List.of())));
@@ -45,18 +48,18 @@ class WorkerMoveTest extends WorkerMachineProbe {
     void the_target_gets_what_arrived_meanwhile_and_then_the_process_ends() {
       offerIt();
 
-      give(new Input.Heard(THERE, new Taken(NAME, epoch(), OTHER)));
+      give(new WorkerInput.Heard(THERE, new Taken(NAME, epoch(), OTHER)));
       pass(Duration.ofMillis(20));
-      assertThat(effects).containsExactly(new Effect.GiveBacklog());
-      give(new Input.Waiting(List.of(MESSAGE)));
+      assertThat(effects).containsExactly(new WorkerEffect.GiveBacklog());
+      give(new WorkerInput.Waiting(List.of(MESSAGE)));
       assertThat(told()).containsExactly(new Backlog(NAME, epoch(), 0, List.of(MESSAGE), true));
-      give(new Input.Heard(THERE, new Received(NAME, epoch(), 1)));
+      give(new WorkerInput.Heard(THERE, new Received(NAME, epoch(), 1)));
 
       assertThat(effects)
           .containsExactly(
-              new Effect.Report(new Event.Moved(THERE)),
-              new Effect.PassOn(OTHER, 1),
-              new Effect.End(new ExitReason.Moved(OTHER)));
+              new WorkerEffect.Report(new Event.Moved(THERE)),
+              new WorkerEffect.PassOn(OTHER, 1),
+              new WorkerEffect.End(new ExitReason.Moved(OTHER)));
     }
 
     @Test
@@ -64,19 +67,23 @@ class WorkerMoveTest extends WorkerMachineProbe {
       offerIt();
       var before = epoch();
 
-      give(new Input.Heard(THERE, new Refused(NAME, before, "no")));
+      give(new WorkerInput.Heard(THERE, new Refused(NAME, before, "no")));
       assertThat(((RecordOperation.Open) operation()).over()).contains(before);
       give(answer(new Opened(record(STATE))));
 
-      assertThat(effects).contains(new Effect.Act(), new Effect.Report(new Event.Stayed("no")));
+      assertThat(effects)
+          .contains(new WorkerEffect.Act(), new WorkerEffect.Report(new Event.Stayed("no")));
     }
 
     @Test
     void a_worker_whose_target_fails_before_it_is_asked_goes_on() {
       run();
-      give(new Input.Handled(1), new Input.MoveTo(THERE), new Input.Encoded(CHANGED));
+      give(
+          new WorkerInput.Handled(1),
+          new WorkerInput.MoveTo(THERE),
+          new WorkerInput.Encoded(CHANGED));
 
-      give(new Input.NodeDown(THERE), answer(new Stored(2, List.of())));
+      give(new WorkerInput.NodeDown(THERE), answer(new Stored(2, List.of())));
 
       assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
       assertThat(told()).isEmpty();
@@ -86,7 +93,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
     void a_record_that_a_failed_target_has_open_is_taken_back() {
       run();
       var epoch = new Epoch(900, GONE, 1);
-      give(new Input.MoveTo(GONE), new Input.NodeDown(GONE));
+      give(new WorkerInput.MoveTo(GONE), new WorkerInput.NodeDown(GONE));
 
       give(answer(new Held(epoch, 1, Status.OPEN)));
 
@@ -100,7 +107,9 @@ class WorkerMoveTest extends WorkerMachineProbe {
     void a_worker_whose_target_fails_before_it_got_messages_goes_on() {
       offerIt();
 
-      give(new Input.Heard(THERE, new Taken(NAME, epoch(), OTHER)), new Input.NodeDown(THERE));
+      give(
+          new WorkerInput.Heard(THERE, new Taken(NAME, epoch(), OTHER)),
+          new WorkerInput.NodeDown(THERE));
 
       assertThat(machine.phase()).isEqualTo(Phase.RESUMING);
     }
@@ -108,17 +117,17 @@ class WorkerMoveTest extends WorkerMachineProbe {
     @Test
     void callers_whose_messages_a_failed_target_may_have_handled_hear_of_it() {
       offerIt();
-      give(new Input.Heard(THERE, new Taken(NAME, epoch(), OTHER)));
+      give(new WorkerInput.Heard(THERE, new Taken(NAME, epoch(), OTHER)));
       pass(Duration.ofMillis(20));
-      give(new Input.Waiting(List.of(MESSAGE)), new Input.NodeDown(THERE));
+      give(new WorkerInput.Waiting(List.of(MESSAGE)), new WorkerInput.NodeDown(THERE));
       var next = new Pid(HERE, 9);
 
-      give(new Input.OwnerFound(next));
+      give(new WorkerInput.OwnerFound(next));
 
       assertThat(effects)
           .containsExactly(
-              new Effect.PassOn(next, 1),
-              new Effect.End(new ExitReason.NoConnection(THERE.name())));
+              new WorkerEffect.PassOn(next, 1),
+              new WorkerEffect.End(new ExitReason.NoConnection(THERE.name())));
     }
 
     @Test
@@ -126,7 +135,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
       offerIt();
       WorkerRecord twice = record(STATE).written(CHANGED, List.of(), List.of());
 
-      give(new Input.NodeDown(THERE), answer(new Opened(twice)));
+      give(new WorkerInput.NodeDown(THERE), answer(new Opened(twice)));
 
       assertThat(events()).containsExactly(new Event.Replaced());
     }
@@ -135,7 +144,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
     void a_target_waits_while_the_store_may_lack_the_latest_state() {
       offerIt();
 
-      give(new Input.Repaired());
+      give(new WorkerInput.Repaired());
       assertThat(operation()).isEqualTo(new RecordOperation.Confirm(NAME, epoch(), 1));
       assertThat(told()).isEmpty();
       give(answer(new Stored(1, List.of())));
@@ -147,7 +156,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
     void a_move_goes_on_if_the_target_had_the_latest_state_when_the_store_was_repaired() {
       offerIt();
 
-      give(new Input.Repaired(), answer(new Superseded(LATER, true)));
+      give(new WorkerInput.Repaired(), answer(new Superseded(LATER, true)));
 
       assertThat(told()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
       assertThat(machine.phase()).isEqualTo(Phase.OFFERING);
@@ -156,16 +165,19 @@ class WorkerMoveTest extends WorkerMachineProbe {
     @Test
     void a_worker_whose_state_cannot_be_stored_stays() {
       run();
-      give(new Input.Handled(1), new Input.Encoded(CHANGED), new Input.MoveTo(THERE));
+      give(
+          new WorkerInput.Handled(1),
+          new WorkerInput.Encoded(CHANGED),
+          new WorkerInput.MoveTo(THERE));
 
       pass(Duration.ofSeconds(5));
 
-      assertThat(effects).contains(new Effect.Act());
+      assertThat(effects).contains(new WorkerEffect.Act());
     }
 
     private void offerIt() {
       run();
-      give(new Input.MoveTo(THERE));
+      give(new WorkerInput.MoveTo(THERE));
     }
   }
 
@@ -178,12 +190,12 @@ class WorkerMoveTest extends WorkerMachineProbe {
     void the_backlog_comes_before_what_arrived_here() {
       arrive();
       assertThat(told()).containsExactly(new Taken(NAME, EARLIER, SELF));
-      assertThat(effects).doesNotContain(new Effect.Act());
+      assertThat(effects).doesNotContain(new WorkerEffect.Act());
 
-      give(new Input.Heard(THERE, new Backlog(NAME, EARLIER, 0, List.of(MESSAGE), true)));
+      give(new WorkerInput.Heard(THERE, new Backlog(NAME, EARLIER, 0, List.of(MESSAGE), true)));
 
       assertThat(effects.subList(0, 2))
-          .containsExactly(new Effect.TakeBacklog(List.of(MESSAGE)), new Effect.Act());
+          .containsExactly(new WorkerEffect.TakeBacklog(List.of(MESSAGE)), new WorkerEffect.Act());
       assertThat(told()).containsExactly(new Received(NAME, EARLIER, 1));
     }
 
@@ -191,18 +203,19 @@ class WorkerMoveTest extends WorkerMachineProbe {
     void a_part_of_the_backlog_that_is_repeated_is_taken_once() {
       arrive();
       var part = new Backlog(NAME, EARLIER, 0, List.of(MESSAGE), false);
-      give(new Input.Heard(THERE, part));
+      give(new WorkerInput.Heard(THERE, part));
 
-      give(new Input.Heard(THERE, part));
+      give(new WorkerInput.Heard(THERE, part));
 
-      assertThat(effects).containsExactly(new Effect.Tell(THERE, new Received(NAME, EARLIER, 1)));
+      assertThat(effects)
+          .containsExactly(new WorkerEffect.Tell(THERE, new Received(NAME, EARLIER, 1)));
     }
 
     @Test
     void it_runs_without_the_backlog_of_a_failed_node() {
       arrive();
 
-      give(new Input.NodeDown(THERE));
+      give(new WorkerInput.NodeDown(THERE));
 
       assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
     }
@@ -212,7 +225,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
       offer = Optional.of(first);
       machine = machine();
 
-      give(new Input.Begin(), answer(new Held(LATER, 1, Status.OPEN)));
+      give(new WorkerInput.Begin(), answer(new Held(LATER, 1, Status.OPEN)));
 
       assertThat(told()).hasOnlyElementsOfType(Refused.class);
       assertThat(machine.phase()).isEqualTo(Phase.OVER);
@@ -221,8 +234,8 @@ class WorkerMoveTest extends WorkerMachineProbe {
     private void arrive() {
       offer = Optional.of(first);
       machine = machine();
-      give(new Input.Begin(), answer(new Opened(record(STATE))));
-      give(new Input.Loaded(Optional.of(STATE)), new Input.Named());
+      give(new WorkerInput.Begin(), answer(new Opened(record(STATE))));
+      give(new WorkerInput.Loaded(Optional.of(STATE)), new WorkerInput.Named());
     }
   }
 }

@@ -36,7 +36,7 @@ class ArbiterFailureTest {
   @Test
   void the_new_owner_of_a_name_that_is_taken_over_keeps_it_and_both_live() {
     var next = b.spawn();
-    long request = b.register(ORDERS, next, new Input.Mode.Replace());
+    long request = b.register(ORDERS, next, new NamesInput.Mode.Replace());
     cluster.runFor(500);
 
     bringTheArbiterBack();
@@ -50,7 +50,7 @@ class ArbiterFailureTest {
   @Test
   void a_name_is_handed_over_when_the_arbiter_is_back() {
     var next = b.spawn();
-    long request = b.register(ORDERS, next, new Input.Mode.HandOver(owner));
+    long request = b.register(ORDERS, next, new NamesInput.Mode.HandOver(owner));
     cluster.runFor(500);
 
     bringTheArbiterBack();
@@ -61,9 +61,9 @@ class ArbiterFailureTest {
   @Test
   void an_owner_whose_node_was_wrongly_declared_dead_keeps_its_name() {
     long request = b.register(ORDERS, b.spawn());
-    b.step(new Input.MemberDown(a.id));
+    b.step(new NamesInput.MemberDown(a.id));
     cluster.runFor(50);
-    b.step(new Input.MemberUp(a.id));
+    b.step(new NamesInput.MemberUp(a.id));
 
     bringTheArbiterBack();
 

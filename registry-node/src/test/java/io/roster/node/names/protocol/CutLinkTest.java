@@ -31,7 +31,7 @@ class CutLinkTest {
       var node = cluster.on(pair.getFirst());
       var peer = cluster.on(pair.getLast()).id;
       node.linked.remove(peer);
-      node.step(new Input.LinkDown(peer));
+      node.step(new NamesInput.LinkDown(peer));
     }
   }
 
@@ -40,7 +40,7 @@ class CutLinkTest {
       var node = cluster.on(pair.getFirst());
       var peer = cluster.on(pair.getLast()).id;
       node.linked.add(peer);
-      node.step(new Input.LinkUp(peer));
+      node.step(new NamesInput.LinkUp(peer));
     }
   }
 
@@ -121,7 +121,7 @@ class CutLinkTest {
     cut("a", "b");
 
     var to = cluster.on("b").spawn();
-    long transfer = cluster.on("b").register(ORDERS, to, new Input.Mode.HandOver(from));
+    long transfer = cluster.on("b").register(ORDERS, to, new NamesInput.Mode.HandOver(from));
     cluster.runFor(1_500);
 
     assertThat(cluster.on("b").answers)
@@ -136,7 +136,7 @@ class CutLinkTest {
     cluster.runFor(1_000);
     cut("b", "d");
     var after = cluster.on("b").spawn();
-    cluster.on("b").register(ORDERS, after, new Input.Mode.Replace());
+    cluster.on("b").register(ORDERS, after, new NamesInput.Mode.Replace());
     cluster.runFor(1_000);
 
     mend("a", "c");

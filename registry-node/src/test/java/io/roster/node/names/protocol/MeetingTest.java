@@ -170,7 +170,7 @@ class MeetingTest {
     cluster.on("a").register(ORDERS, former);
     cluster.runFor(1_000);
     var next = cluster.on("b").spawn();
-    cluster.on("b").register(ORDERS, next, new Input.Mode.Replace());
+    cluster.on("b").register(ORDERS, next, new NamesInput.Mode.Replace());
     cluster.runFor(1_000);
 
     cluster.on("a").kill(former);

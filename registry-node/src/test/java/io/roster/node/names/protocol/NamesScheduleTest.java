@@ -71,14 +71,14 @@ class NamesScheduleTest {
       case 4 -> {
         var pid = node.spawn();
         cluster.note(pid, "replaces", name);
-        node.register(name, pid, new Input.Mode.Replace());
+        node.register(name, pid, new NamesInput.Mode.Replace());
       }
       case 5 -> {
         var holder = node.published.get(name);
         if (holder != null) {
           var pid = node.spawn();
           cluster.note(pid, "takes", name, "from", holder.owner());
-          node.register(name, pid, new Input.Mode.HandOver(holder.owner()));
+          node.register(name, pid, new NamesInput.Mode.HandOver(holder.owner()));
         }
       }
       case 6, 7 -> {

@@ -27,7 +27,7 @@ class NodeLossTest {
   }
 
   private void declareDeadOn(SimNames.Node node) {
-    node.step(new Input.MemberDown(cluster.on("a").id));
+    node.step(new NamesInput.MemberDown(cluster.on("a").id));
   }
 
   @Test
@@ -60,7 +60,7 @@ class NodeLossTest {
   @Test
   void a_node_that_lost_the_link_first_waits_for_gossip_before_it_refuses() {
     var b = cluster.on("b");
-    b.step(new Input.LinkDown(cluster.on("a").id));
+    b.step(new NamesInput.LinkDown(cluster.on("a").id));
     var pid = b.spawn();
     long request = b.register(ORDERS, pid);
     assertThat(b.answers).doesNotContainKey(request);

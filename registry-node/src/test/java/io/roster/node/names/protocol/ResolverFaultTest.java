@@ -144,13 +144,13 @@ class ResolverFaultTest {
     split.cluster.runUntil("aware", () -> a.table.claims(ORDERS).size() == 2);
     for (var pair : List.of(List.of(a, b), List.of(b, a))) {
       pair.getFirst().linked.remove(pair.getLast().id);
-      pair.getFirst().step(new Input.LinkDown(pair.getLast().id));
+      pair.getFirst().step(new NamesInput.LinkDown(pair.getLast().id));
     }
     split.cluster.runFor(60_000);
 
     for (var pair : List.of(List.of(a, b), List.of(b, a))) {
       pair.getFirst().linked.add(pair.getLast().id);
-      pair.getFirst().step(new Input.LinkUp(pair.getLast().id));
+      pair.getFirst().step(new NamesInput.LinkUp(pair.getLast().id));
     }
     split.cluster.runFor(5_000);
 

@@ -61,7 +61,7 @@ final class SimNames {
     final Map<Long, Registration> answers = new HashMap<>();
     final Map<ProcessName, Claim> published = new HashMap<>();
     final Set<Pid> told = new LinkedHashSet<>();
-    final List<Effect.Settled> settled = new ArrayList<>();
+    final List<NamesEffect.Settled> settled = new ArrayList<>();
     final Set<NodeId> linked = new HashSet<>();
     boolean running = true;
     private int ticksLeftOut;
@@ -88,37 +88,37 @@ final class SimNames {
 
     void kill(Pid pid) {
       if (alive.remove(pid)) {
-        step(new Input.Exited(pid));
+        step(new NamesInput.Exited(pid));
       }
     }
 
-    long register(ProcessName name, Pid pid, Input.Mode mode) {
+    long register(ProcessName name, Pid pid, NamesInput.Mode mode) {
       return register(name, pid, Map.of(), mode);
     }
 
     /** Registers a process that replaces those with a smaller fence. */
     long supersede(ProcessName name, Pid pid, String fence) {
-      return register(name, pid, Map.of(Claim.FENCE, fence), new Input.Mode.Supersede());
+      return register(name, pid, Map.of(Claim.FENCE, fence), new NamesInput.Mode.Supersede());
     }
 
     private long register(
-        ProcessName name, Pid pid, Map<String, String> metadata, Input.Mode mode) {
+        ProcessName name, Pid pid, Map<String, String> metadata, NamesInput.Mode mode) {
       long request = ++requests;
       step(
-          new Input.Register(
+          new NamesInput.Register(
               request, name, pid, metadata, mode, nowNanos, nowNanos + 5_000 * MILLI));
       return request;
     }
 
     long register(ProcessName name, Pid pid) {
-      return register(name, pid, new Input.Mode.Unique());
+      return register(name, pid, new NamesInput.Mode.Unique());
     }
 
     void unregister(ProcessName name, Pid pid) {
-      step(new Input.Unregister(++requests, name, pid));
+      step(new NamesInput.Unregister(++requests, name, pid));
     }
 
-    void step(Input input) {
+    void step(NamesInput input) {
       if (!running) {
         return;
       }
@@ -133,28 +133,28 @@ final class SimNames {
         return;
       }
       ticksLeftOut = 0;
-      step(new Input.Tick());
+      step(new NamesInput.Tick());
     }
 
-    private void perform(Effect effect) {
+    private void perform(NamesEffect effect) {
       switch (effect) {
-        case Effect.Send(NodeId to, NamesMessage message) -> send(this, to, message);
-        case Effect.Publish(var name, var before, var now) -> {
+        case NamesEffect.Send(NodeId to, NamesMessage message) -> send(this, to, message);
+        case NamesEffect.Publish(var name, var before, var now) -> {
           if (!java.util.Optional.ofNullable(published.get(name)).equals(before)) {
             throw new AssertionError("published " + published.get(name) + " is not " + before);
           }
           now.ifPresentOrElse(claim -> published.put(name, claim), () -> published.remove(name));
         }
-        case Effect.Ask(long ticket, StoreOperation operation) -> ask(this, ticket, operation);
-        case Effect.Answer(long request, Registration registration) ->
+        case NamesEffect.Ask(long ticket, StoreOperation operation) -> ask(this, ticket, operation);
+        case NamesEffect.Answer(long request, Registration registration) ->
             answers.put(request, registration);
-        case Effect.Unregistered _ -> {}
-        case Effect.Displace(Claim lost, Claim winner) -> {
+        case NamesEffect.Unregistered _ -> {}
+        case NamesEffect.Displace(Claim lost, Claim winner) -> {
           note(lost, "displaced by", winner);
           told.add(lost.owner());
           after(1_000, () -> kill(lost.owner()));
         }
-        case Effect.Settled conflict -> settled.add(conflict);
+        case NamesEffect.Settled conflict -> settled.add(conflict);
       }
     }
   }
@@ -288,7 +288,7 @@ final class SimNames {
           }
         });
     apart.forEach(Runnable::run);
-    after(1_500, () -> nodes().forEach(node -> node.step(new Input.StoreRepaired(_ -> true))));
+    after(1_500, () -> nodes().forEach(node -> node.step(new NamesInput.StoreRepaired(_ -> true))));
   }
 
   void runFor(long millis) {
@@ -330,7 +330,7 @@ final class SimNames {
 
   private void scan(Node node) {
     if (node.running) {
-      store(node.name()).scan(held -> node.step(new Input.Scanned(held)));
+      store(node.name()).scan(held -> node.step(new NamesInput.Scanned(held)));
       after(10_000, () -> scan(node));
     }
   }
@@ -363,14 +363,14 @@ final class SimNames {
     for (var pair : List.of(List.of(one, other), List.of(other, one))) {
       var node = pair.get(0);
       var peer = pair.get(1);
-      after(random.nextInt(300), () -> ifStill(node, peer, new Input.MemberUp(peer.id)));
-      after(random.nextInt(300), () -> ifStill(node, peer, new Input.LinkUp(peer.id)));
+      after(random.nextInt(300), () -> ifStill(node, peer, new NamesInput.MemberUp(peer.id)));
+      after(random.nextInt(300), () -> ifStill(node, peer, new NamesInput.LinkUp(peer.id)));
     }
   }
 
-  private void ifStill(Node node, Node peer, Input input) {
+  private void ifStill(Node node, Node peer, NamesInput input) {
     if (connected(node, peer)) {
-      if (input instanceof Input.LinkUp) {
+      if (input instanceof NamesInput.LinkUp) {
         node.linked.add(peer.id);
       }
       node.step(input);
@@ -383,14 +383,14 @@ final class SimNames {
         random.nextInt(200),
         () -> {
           if (!connected(node, peer)) {
-            node.step(new Input.LinkDown(peer.id));
+            node.step(new NamesInput.LinkDown(peer.id));
           }
         });
     after(
         300 + random.nextInt(1_500),
         () -> {
           if (!connected(node, peer)) {
-            node.step(new Input.MemberDown(peer.id));
+            node.step(new NamesInput.MemberDown(peer.id));
           }
         });
   }
@@ -411,7 +411,7 @@ final class SimNames {
             scheduled++,
             () -> {
               if (connected(from, peer) && peer.id.equals(to)) {
-                peer.step(new Input.Received(from.id, message));
+                peer.step(new NamesInput.Received(from.id, message));
               }
             }));
   }
@@ -442,6 +442,6 @@ final class SimNames {
   }
 
   private void stored(Node node, long ticket, StoreAnswer answer) {
-    after(1 + random.nextInt(5), () -> node.step(new Input.Stored(ticket, answer)));
+    after(1 + random.nextInt(5), () -> node.step(new NamesInput.Stored(ticket, answer)));
   }
 }

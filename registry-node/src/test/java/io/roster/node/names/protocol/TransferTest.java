@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Resolver;
-import io.roster.node.names.protocol.Input.Mode.HandOver;
+import io.roster.node.names.protocol.NamesInput.Mode.HandOver;
 import io.roster.node.names.store.StoredName;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,7 +100,7 @@ class TransferTest {
     a.register(ORDERS, from);
     cluster.runFor(1_000);
     cluster.crash("a");
-    b.step(new Input.MemberDown(a.id));
+    b.step(new NamesInput.MemberDown(a.id));
 
     long transfer = b.register(ORDERS, b.spawn(), new HandOver(from));
     cluster.runFor(AT_ONCE_MILLIS);

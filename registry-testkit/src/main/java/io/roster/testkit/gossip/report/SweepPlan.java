@@ -5,7 +5,7 @@ import io.roster.testkit.gossip.Anomaly;
 import io.roster.testkit.gossip.Lifeguard;
 import io.roster.testkit.gossip.Scenario;
 import io.roster.testkit.gossip.TrialOptions;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class SweepPlan {
 
   private static final List<Integer> NODES = List.of(3, 5, 10, 32, 100, 300, 1_000, 3_000, 10_000);
   private static final List<Double> LOSS = List.of(0.0, 0.01, 0.05, 0.1, 0.2, 0.3);
-  private static final Link LAN = Link.lan().losing(0.01);
+  private static final LinkQuality LAN = LinkQuality.lan().losing(0.01);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   /**
@@ -64,7 +64,7 @@ final class SweepPlan {
   private void presets() {
     for (int nodes : List.of(5, 10, 100, 1_000)) {
       for (String preset : List.of("loopback", "lan", "wan", "memberlist-lan")) {
-        var link = preset.equals("wan") ? Link.wan().losing(0.01) : LAN;
+        var link = preset.equals("wan") ? LinkQuality.wan().losing(0.01) : LAN;
         for (var scenario : List.of(Scenario.CRASH, Scenario.QUIET)) {
           var trial =
               new TrialOptions(
@@ -101,7 +101,7 @@ final class SweepPlan {
     for (double share : LOSS) {
       for (int nodes : List.of(10, 100)) {
         for (var scenario : List.of(Scenario.CRASH, Scenario.QUIET)) {
-          var link = Link.lan().losing(share);
+          var link = LinkQuality.lan().losing(share);
           var hold = Duration.ofSeconds(nodes > 10 ? 10 : 60);
           var trial = new TrialOptions(nodes, scenario, GossipOptions.lan(), link, hold, 1, true);
           var variant = "%.0f %% lost".formatted(share * 100);

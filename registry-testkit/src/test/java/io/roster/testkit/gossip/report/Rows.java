@@ -5,7 +5,7 @@ import io.roster.testkit.gossip.Figures;
 import io.roster.testkit.gossip.Scenario;
 import io.roster.testkit.gossip.Summary;
 import io.roster.testkit.gossip.TrialOptions;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -49,7 +49,7 @@ final class Rows {
 
   private static TrialOptions options(Scenario scenario, int nodes) {
     return new TrialOptions(
-        nodes, scenario, GossipOptions.lan(), Link.lan(), Duration.ofSeconds(10), 1, true);
+        nodes, scenario, GossipOptions.lan(), LinkQuality.lan(), Duration.ofSeconds(10), 1, true);
   }
 
   private static Row row(Optional<Sweep> sweep, Scenario scenario, int nodes, long... millis) {

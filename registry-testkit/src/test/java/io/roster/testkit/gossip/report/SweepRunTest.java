@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.roster.net.membership.GossipOptions;
 import io.roster.testkit.gossip.Scenario;
 import io.roster.testkit.gossip.TrialOptions;
-import io.roster.testkit.sim.Link;
+import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +105,7 @@ class SweepRunTest {
   private static Cell crash(int nodes, int seeds) {
     var trial =
         new TrialOptions(
-            nodes, Scenario.CRASH, GossipOptions.lan(), Link.lan(), Duration.ZERO, 1, true);
+            nodes, Scenario.CRASH, GossipOptions.lan(), LinkQuality.lan(), Duration.ZERO, 1, true);
     return new Cell(Optional.of(Sweep.NODES), "lan", trial, seeds);
   }
 }

@@ -12,69 +12,72 @@ import java.util.List;
 import java.util.Optional;
 
 /** What the host of a {@link WorkerMachine} does for it, in order. */
-public sealed interface Effect {
+public sealed interface WorkerEffect {
 
-  /** Submit an operation to the store; answered by {@link Input.Answered}. */
-  record Submit(RecordOperation operation) implements Effect {}
+  /** Submit an operation to the store; answered by {@link WorkerInput.Answered}. */
+  record Submit(RecordOperation operation) implements WorkerEffect {}
 
   /** Refuse the calls that are held, and those that arrive before {@link Load}. */
-  record Refuse() implements Effect {}
+  record Refuse() implements WorkerEffect {}
 
   /**
    * Run the server's {@code init}, and replace the state that it made by the stored one; answered
-   * by {@link Input.Loaded}, {@link Input.Ignored} or {@link Input.Stop}.
+   * by {@link WorkerInput.Loaded}, {@link WorkerInput.Ignored} or {@link WorkerInput.Stop}.
    *
    * @param state encoded; empty if none is stored
    */
-  record Load(Optional<ByteString> state) implements Effect {}
+  record Load(Optional<ByteString> state) implements WorkerEffect {}
 
   /**
-   * Make the global name lead to this process, whoever has it; answered by {@link Input.Named} or
-   * {@link Input.NotNamed}.
+   * Make the global name lead to this process, whoever has it; answered by {@link
+   * WorkerInput.Named} or {@link WorkerInput.NotNamed}.
    *
    * @param epoch orders the claims of one worker's processes
    */
-  record TakeName(Epoch epoch) implements Effect {}
+  record TakeName(Epoch epoch) implements WorkerEffect {}
 
   /** Handle messages: first those of the backlog, then those held, then the mailbox. */
-  record Act() implements Effect {}
+  record Act() implements WorkerEffect {}
 
   /** Handle no more messages, and hold what arrives. */
-  record Hold() implements Effect {}
+  record Hold() implements WorkerEffect {}
 
-  /** Encode the present state; answered at once by {@link Input.Encoded} or {@link Input.Stop}. */
-  record Encode() implements Effect {}
+  /**
+   * Encode the present state; answered at once by {@link WorkerInput.Encoded} or {@link
+   * WorkerInput.Stop}.
+   */
+  record Encode() implements WorkerEffect {}
 
   /**
    * Send what the server produced while it handled its first {@code count} messages.
    *
    * @param count in total, since the process began
    */
-  record Release(long count) implements Effect {}
+  record Release(long count) implements WorkerEffect {}
 
   /**
    * Merge states of another part of a split cluster into the present one; answered at once by
-   * {@link Input.Merged}.
+   * {@link WorkerInput.Merged}.
    */
-  record Merge(List<Branch> branches) implements Effect {}
+  record Merge(List<Branch> branches) implements WorkerEffect {}
 
   /** Send a message to the other node of the move. */
-  record Tell(NodeId to, MoveMessage message) implements Effect {}
+  record Tell(NodeId to, MoveMessage message) implements WorkerEffect {}
 
-  /** Encode the messages that are held; answered at once by {@link Input.Waiting}. */
-  record GiveBacklog() implements Effect {}
+  /** Encode the messages that are held; answered at once by {@link WorkerInput.Waiting}. */
+  record GiveBacklog() implements WorkerEffect {}
 
   /** Put messages of the old process before those that are held. */
-  record TakeBacklog(List<HeldMessage> messages) implements Effect {}
+  record TakeBacklog(List<HeldMessage> messages) implements WorkerEffect {}
 
   /**
-   * Find the process that the name leads to; answered by {@link Input.OwnerFound} if it is one of a
-   * later epoch, and by {@link Input.Stop} if there will be none because the worker is no longer
-   * wanted. Asked again until then.
+   * Find the process that the name leads to; answered by {@link WorkerInput.OwnerFound} if it is
+   * one of a later epoch, and by {@link WorkerInput.Stop} if there will be none because the worker
+   * is no longer wanted. Asked again until then.
    *
    * @param epoch of this process
    */
-  record FindOwner(Epoch epoch) implements Effect {}
+  record FindOwner(Epoch epoch) implements WorkerEffect {}
 
   /**
    * Drop the output that was not released. Send the messages that caused it, and then those that
@@ -83,13 +86,13 @@ public sealed interface Effect {
    * @param to the process
    * @param skipped how many of the messages held have been sent to it before
    */
-  record PassOn(Pid to, int skipped) implements Effect {}
+  record PassOn(Pid to, int skipped) implements WorkerEffect {}
 
   /** Tell the node about the worker. */
-  record Report(Event event) implements Effect {}
+  record Report(Event event) implements WorkerEffect {}
 
   /** End the process. */
-  record End(ExitReason reason) implements Effect {}
+  record End(ExitReason reason) implements WorkerEffect {}
 
   /** What the node learns of a worker. */
   sealed interface Event {

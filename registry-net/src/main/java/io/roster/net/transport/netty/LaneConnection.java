@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * One connection that has proved itself. {@link #offer} is thread-safe; the rest runs on the
  * channel's thread.
  */
-final class Lane extends ChannelInboundHandlerAdapter {
+final class LaneConnection extends ChannelInboundHandlerAdapter {
 
   /** One drain packs no more, so that the other channels of its thread get their turn. */
   private static final int DRAIN_BYTES_MAX = 1 << 20;
@@ -66,7 +66,7 @@ final class Lane extends ChannelInboundHandlerAdapter {
   private @Nullable Owner owner;
   private volatile @Nullable String farewell;
 
-  Lane(Channel channel, LinkOptions.Limits limits, int protocol) {
+  LaneConnection(Channel channel, LinkOptions.Limits limits, int protocol) {
     this.channel = channel;
     this.limits = limits;
     this.protocol = protocol;
@@ -165,7 +165,7 @@ final class Lane extends ChannelInboundHandlerAdapter {
   }
 
   /** Continues this lane on {@code next}, which has an owner and is not open, and then closes. */
-  void handOverTo(Lane next) {
+  void handOverTo(LaneConnection next) {
     next.isWriter = false;
     next.buffer = buffer;
     var _ = switched.thenRun(next::open);
@@ -347,13 +347,13 @@ final class Lane extends ChannelInboundHandlerAdapter {
   interface Owner {
 
     /** A message of one of the features. */
-    void onData(Lane lane, Data data);
+    void onData(LaneConnection lane, Data data);
 
     /** The peer says that it lives. */
-    void onBeat(Lane lane);
+    void onBeat(LaneConnection lane);
 
     /** The connection is gone. */
-    void onClosed(Lane lane, String reason);
+    void onClosed(LaneConnection lane, String reason);
   }
 
   private enum Reading {

@@ -8,7 +8,7 @@ import io.roster.node.names.store.StoreOperation;
 import java.util.Optional;
 
 /** What a {@link NameTable} wants done, in order. Immutable. */
-public sealed interface Effect {
+public sealed interface NamesEffect {
 
   /**
    * Tell a peer, on the control lane. Lost if there is no link.
@@ -16,7 +16,7 @@ public sealed interface Effect {
    * @param to the peer
    * @param message what to tell
    */
-  record Send(NodeId to, NamesMessage message) implements Effect {}
+  record Send(NodeId to, NamesMessage message) implements NamesEffect {}
 
   /**
    * Lookups of {@code name} find this from now on.
@@ -25,15 +25,16 @@ public sealed interface Effect {
    * @param before what they found until now
    * @param now what they find
    */
-  record Publish(ProcessName name, Optional<Claim> before, Optional<Claim> now) implements Effect {}
+  record Publish(ProcessName name, Optional<Claim> before, Optional<Claim> now)
+      implements NamesEffect {}
 
   /**
    * Ask the arbiter.
    *
-   * @param ticket the number of the operation, for {@link Input.Stored}
+   * @param ticket the number of the operation, for {@link NamesInput.Stored}
    * @param operation what to ask
    */
-  record Ask(long ticket, StoreOperation operation) implements Effect {}
+  record Ask(long ticket, StoreOperation operation) implements NamesEffect {}
 
   /**
    * Answer a registration.
@@ -41,7 +42,7 @@ public sealed interface Effect {
    * @param request the caller's number
    * @param registration what became of it
    */
-  record Answer(long request, Registration registration) implements Effect {}
+  record Answer(long request, Registration registration) implements NamesEffect {}
 
   /**
    * Answer a request to give a name up.
@@ -49,7 +50,7 @@ public sealed interface Effect {
    * @param request the caller's number
    * @param held whether the process held it
    */
-  record Unregistered(long request, boolean held) implements Effect {}
+  record Unregistered(long request, boolean held) implements NamesEffect {}
 
   /**
    * A process of this node lost its name: tell it, and end it when its grace is over.
@@ -57,7 +58,7 @@ public sealed interface Effect {
    * @param lost its claim
    * @param winner the claim that stands
    */
-  record Displace(Claim lost, Claim winner) implements Effect {}
+  record Displace(Claim lost, Claim winner) implements NamesEffect {}
 
   /**
    * A conflict was decided; keep it for the record. Every node that hears of it records it once.
@@ -65,5 +66,5 @@ public sealed interface Effect {
    * @param lost the claim that gave way
    * @param winner the claim that stands
    */
-  record Settled(Claim lost, Claim winner) implements Effect {}
+  record Settled(Claim lost, Claim winner) implements NamesEffect {}
 }

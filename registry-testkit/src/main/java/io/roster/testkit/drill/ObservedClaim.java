@@ -7,4 +7,4 @@ package io.roster.testkit.drill;
  * @param name the name
  * @param node the node of the process, from one
  */
-public record Claim(int id, String name, int node) {}
+public record ObservedClaim(int id, String name, int node) {}

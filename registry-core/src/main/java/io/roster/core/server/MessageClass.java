@@ -10,7 +10,7 @@ import java.util.Map;
  * Which messages a server class takes, from its declaration: what is of another type is no message
  * of its own, and must not reach its handler.
  */
-final class MessageTypes {
+final class MessageClass {
 
   private static final ClassValue<Class<?>> BY_SERVER =
       new ClassValue<>() {
@@ -20,7 +20,7 @@ final class MessageTypes {
         }
       };
 
-  private MessageTypes() {}
+  private MessageClass() {}
 
   /** The message type of {@code server}; {@code Object} where the declaration leaves it open. */
   static Class<?> of(Class<?> server) {

@@ -12,11 +12,11 @@ import java.time.Duration;
  * @param burst how many datagrams of one way are lost in a row, on average; with 1 each is lost or
  *     not whatever became of the one before
  */
-public record Link(
+public record LinkQuality(
     Duration delayMin, Duration delayMean, double loss, double duplication, double burst) {
 
   /** Checks the shares. */
-  public Link {
+  public LinkQuality {
     if (!(loss >= 0 && loss <= 1 && duplication >= 0 && duplication <= 1)) {
       throw new IllegalArgumentException(
           "expected shares from 0 to 1, got: loss %s, duplication %s".formatted(loss, duplication));
@@ -29,27 +29,27 @@ public record Link(
   }
 
   /** One site: fractions of a millisecond, nothing lost. */
-  public static Link lan() {
-    return new Link(Duration.ofNanos(100_000), Duration.ofNanos(200_000), 0, 0, 1);
+  public static LinkQuality lan() {
+    return new LinkQuality(Duration.ofNanos(100_000), Duration.ofNanos(200_000), 0, 0, 1);
   }
 
   /** Several sites: 40 milliseconds and more, nothing lost. */
-  public static Link wan() {
-    return new Link(Duration.ofMillis(40), Duration.ofMillis(10), 0, 0, 1);
+  public static LinkQuality wan() {
+    return new LinkQuality(Duration.ofMillis(40), Duration.ofMillis(10), 0, 0, 1);
   }
 
   /** The same, losing a share of datagrams. */
-  public Link losing(double share) {
-    return new Link(delayMin, delayMean, share, duplication, burst);
+  public LinkQuality losing(double share) {
+    return new LinkQuality(delayMin, delayMean, share, duplication, burst);
   }
 
   /** The same, doubling a share of datagrams. */
-  public Link doubling(double share) {
-    return new Link(delayMin, delayMean, loss, share, burst);
+  public LinkQuality doubling(double share) {
+    return new LinkQuality(delayMin, delayMean, loss, share, burst);
   }
 
   /** The same, losing as many, but so many in a row. */
-  public Link inBursts(double mean) {
-    return new Link(delayMin, delayMean, loss, duplication, mean);
+  public LinkQuality inBursts(double mean) {
+    return new LinkQuality(delayMin, delayMean, loss, duplication, mean);
   }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** What a {@link NameTable} hears of. Immutable. */
-public sealed interface Input {
+public sealed interface NamesInput {
 
   /**
    * A process of this node wants a name. The shell has attached an exit hook to it: {@link Exited}
@@ -32,7 +32,7 @@ public sealed interface Input {
       Mode mode,
       long hybridTime,
       long deadlineNanos)
-      implements Input {}
+      implements NamesInput {}
 
   /**
    * A process of this node gives a name up.
@@ -41,14 +41,14 @@ public sealed interface Input {
    * @param name the name
    * @param pid the process
    */
-  record Unregister(long request, ProcessName name, Pid pid) implements Input {}
+  record Unregister(long request, ProcessName name, Pid pid) implements NamesInput {}
 
   /**
    * A process of this node ended.
    *
    * @param pid the process
    */
-  record Exited(Pid pid) implements Input {}
+  record Exited(Pid pid) implements NamesInput {}
 
   /**
    * A peer said something.
@@ -56,35 +56,35 @@ public sealed interface Input {
    * @param from the peer
    * @param message what it said
    */
-  record Received(NodeId from, NamesMessage message) implements Input {}
+  record Received(NodeId from, NamesMessage message) implements NamesInput {}
 
   /**
    * A link is up.
    *
    * @param peer the peer
    */
-  record LinkUp(NodeId peer) implements Input {}
+  record LinkUp(NodeId peer) implements NamesInput {}
 
   /**
    * A link is down.
    *
    * @param peer the peer
    */
-  record LinkDown(NodeId peer) implements Input {}
+  record LinkDown(NodeId peer) implements NamesInput {}
 
   /**
    * Gossip says that a node is up.
    *
    * @param node the node
    */
-  record MemberUp(NodeId node) implements Input {}
+  record MemberUp(NodeId node) implements NamesInput {}
 
   /**
    * Gossip says that a node failed, left or was replaced.
    *
    * @param node the node
    */
-  record MemberDown(NodeId node) implements Input {}
+  record MemberDown(NodeId node) implements NamesInput {}
 
   /**
    * The arbiter answered.
@@ -92,20 +92,20 @@ public sealed interface Input {
    * @param ticket the number of the operation
    * @param answer what it said
    */
-  record Stored(long ticket, StoreAnswer answer) implements Input {}
+  record Stored(long ticket, StoreAnswer answer) implements NamesInput {}
 
   /** The arbiter may have lost records. */
-  record StoreRepaired(Predicate<ProcessName> affected) implements Input {}
+  record StoreRepaired(Predicate<ProcessName> affected) implements NamesInput {}
 
   /**
    * Records that the arbiter keeps on this node.
    *
    * @param held some of them
    */
-  record Scanned(List<StoredName.Held> held) implements Input {}
+  record Scanned(List<StoredName.Held> held) implements NamesInput {}
 
   /** Time has passed: send again, give up, compare. */
-  record Tick() implements Input {}
+  record Tick() implements NamesInput {}
 
   /** What to do about a name that is held already. */
   sealed interface Mode {
