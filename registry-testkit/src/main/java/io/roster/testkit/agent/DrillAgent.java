@@ -47,7 +47,7 @@ public final class DrillAgent {
       case "remove" -> {
         var holder = holders.get(line.number(0));
         if (holder != null) {
-          var _ = system.send(holder, new Holder.GiveUp());
+          var _ = system.send(holder, new ClaimProcess.GiveUp());
         }
       }
       case "replica" -> tell.accept(replica(line.number(0)));
@@ -59,7 +59,7 @@ public final class DrillAgent {
   }
 
   private void claim(int id, ProcessName name) {
-    var pid = system.spawn(new Holder(id, name, names, tell));
+    var pid = system.spawn(new ClaimProcess(id, name, names, tell));
     holders.put(id, pid);
     system.whenExited(pid, reason -> tell.accept(AgentLine.of("ended", id, reason)));
   }

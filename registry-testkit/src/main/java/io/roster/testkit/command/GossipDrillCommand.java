@@ -3,9 +3,9 @@ package io.roster.testkit.command;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
-import io.roster.testkit.drill.gossip.Fault;
 import io.roster.testkit.drill.gossip.GossipDrill;
 import io.roster.testkit.drill.gossip.GossipDrillOptions;
+import io.roster.testkit.drill.gossip.GossipFault;
 import io.roster.testkit.drill.gossip.GossipVerdict;
 import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class GossipDrillCommand implements RosterCommand {
               + "nothing passes between two sides; oneway: what one node sends is lost; "
               + "partial: nothing passes between two nodes; busy: other programs keep every "
               + "core busy. Default: ${DEFAULT-VALUE}.")
-  private Fault fault;
+  private GossipFault fault;
 
   @Option(
       names = "--hold",

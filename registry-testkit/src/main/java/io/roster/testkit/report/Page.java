@@ -55,12 +55,12 @@ public final class Page {
   }
 
   /** Adds a table that is always seen. */
-  public Page table(Table table) {
+  public Page table(ReportTable table) {
     return table(table, _ -> "");
   }
 
   /** Adds a table whose cells have the style that {@code tone} names for their text. */
-  public Page table(Table table, UnaryOperator<String> tone) {
+  public Page table(ReportTable table, UnaryOperator<String> tone) {
     body.append(table.html(tone));
     return this;
   }
@@ -77,7 +77,7 @@ public final class Page {
    * @param note what was done to get it
    * @param svg the drawing, as it is
    */
-  public Page plot(String heading, String note, String svg, Table table) {
+  public Page plot(String heading, String note, String svg, ReportTable table) {
     body.append(
         """
         <figure><figcaption><h3>%s</h3><p class="note">%s</p></figcaption>

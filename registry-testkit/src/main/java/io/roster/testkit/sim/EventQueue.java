@@ -3,13 +3,11 @@ package io.roster.testkit.sim;
 import java.util.Arrays;
 
 /**
- * What is to happen, earliest first; of one instant, in the order of adding. A heap with four
- * children to a node and its times in an array: with hundreds of thousands of events a queue of
- * objects does little but wait for memory. Not thread-safe.
+ * Events ordered by time, then by insertion. A 4-ary heap over primitive arrays: with hundreds of
+ * thousands of events, a heap of objects spends most of its time on cache misses.
  */
 final class EventQueue {
 
-  /** No event is later. */
   static final long NEVER = Long.MAX_VALUE;
 
   private static final int CHILDREN = 4;
@@ -30,7 +28,7 @@ final class EventQueue {
     int hole = size++;
     while (hole > 0) {
       int parent = (hole - 1) / CHILDREN;
-      // One of the same time was added before, and stays before.
+      // An event with the same time was added earlier and stays first.
       if (times[parent] <= atNanos) {
         break;
       }
@@ -40,12 +38,11 @@ final class EventQueue {
     put(hole, atNanos, order, action);
   }
 
-  /** When the next one is, or {@link #NEVER}. */
   long nextAtNanos() {
     return size == 0 ? NEVER : times[0];
   }
 
-  /** Takes the next one; there must be one. */
+  /** Removes the next event. The queue must not be empty. */
   Runnable take() {
     var taken = actions[0];
     int last = --size;
@@ -92,7 +89,7 @@ final class EventQueue {
     actions[at] = action;
   }
 
-  @SuppressWarnings("NullAway") // beyond the size nothing is read
+  @SuppressWarnings("NullAway") // slots beyond the size are never read
   private void clear(int at) {
     actions[at] = null;
   }

@@ -3,15 +3,14 @@ package io.roster.testkit.sim;
 import java.util.stream.LongStream;
 
 /**
- * Which seeds a test runs with: {@code -Dsim.seed=42} for that one alone, {@code -Dsim.seeds=5000}
- * for as many, else what the test asks for. {@code -Dsim.first=5001} begins with another than the
- * first.
+ * The seeds of a test. {@code -Dsim.seed=42} runs one seed, {@code -Dsim.seeds=5000} sets their
+ * number, and {@code -Dsim.first=5001} sets the first one.
  */
 public final class SeedRange {
 
   private SeedRange() {}
 
-  /** The seeds of a test that asks for {@code count} by itself. */
+  /** Returns {@code count} seeds unless a system property overrides it. */
   public static LongStream seeds(int count) {
     var one = Long.getLong("sim.seed");
     long first = Long.getLong("sim.first", 1);

@@ -7,72 +7,66 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import java.util.random.RandomGeneratorFactory;
 
 /**
- * The network between hosts of type {@code H}: delay, loss, duplication and cuts for datagrams;
- * order and delivery, or a break, for connections.
+ * A simulated network. Datagrams can be delayed, lost and duplicated. A connection delivers in
+ * order or breaks.
  *
- * @param <H> what a host is known by; equal hosts are one host
+ * @param <H> the key of a host, such as its name or address
  */
 public final class SimNetwork<H> {
 
-  /** How long a datagram from a host to itself takes. */
-  private static final Duration LOOP = Duration.ofNanos(30_000);
+  private static final Duration LOOPBACK_DELAY = Duration.ofNanos(30_000);
 
-  /** What a host waits for an answer before it tries to connect again. */
-  private static final Duration CONNECT_AGAIN = Duration.ofSeconds(1);
+  private static final Duration SYN_RETRANSMIT = Duration.ofSeconds(1);
 
-  /** Full buffers lose datagrams within a host as well, but far fewer than links do. */
+  /** Loopback loses this share of the link's loss rate, because buffers overflow there too. */
   private static final double LOCAL_SHARE = 0.1;
 
   private final Simulation simulation;
   private final RandomGenerator random;
 
-  /** Apart, so that what a host says to itself disturbs nobody else's chances. */
+  /** Separate, so that loopback traffic does not shift the other random draws. */
   private final RandomGenerator localRandom;
 
   private LinkQuality link;
 
-  /** Hosts of different sides do not reach each other; empty if there is no such split. */
+  /** The side of each host in a split; empty without a split. */
   private final Map<H, Integer> sides = new HashMap<>();
 
-  private final Set<Way<H>> cuts = new HashSet<>();
+  private final Set<Direction<H>> cuts = new HashSet<>();
 
-  /** When the last packet of a connection arrives; the next one must not overtake it. */
-  private final Map<Way<H>, Long> arrivals = new HashMap<>();
+  /** When the last packet of a connection arrives. The next one must not overtake it. */
+  private final Map<Direction<H>, Long> arrivals = new HashMap<>();
 
-  /** Where a burst of losses is under way. */
-  private final Set<Way<H>> bursts = new HashSet<>();
+  /** The directions with a loss burst in progress. */
+  private final Set<Direction<H>> bursts = new HashSet<>();
 
-  private record Way<H>(H from, H to) {}
+  private record Direction<H>(H from, H to) {}
 
-  /** A whole network. */
   public SimNetwork(Simulation simulation, LinkQuality link) {
     this.simulation = simulation;
     this.random = simulation.fork();
-    this.localRandom = RandomGeneratorFactory.of("L64X128MixRandom").create(~simulation.seed());
+    this.localRandom = Simulation.generator(~simulation.seed());
     this.link = link;
   }
 
-  /** Changes how it behaves from now on. */
+  /** Changes delay, loss and duplication for all later packets. */
   public void behave(LinkQuality next) {
     link = next;
     bursts.clear();
   }
 
-  /** Cuts one way, and that way only. */
   public void cutOneWay(H from, H to) {
-    cuts.add(new Way<>(from, to));
+    cuts.add(new Direction<>(from, to));
   }
 
-  /** Cuts both ways between two hosts. */
   public void cut(H left, H right) {
     cutOneWay(left, right);
     cutOneWay(right, left);
   }
 
-  /** Splits the network: hosts reach those of their own side alone. Hosts not named reach all. */
+  /** Lets hosts reach only their own side. Hosts that are not listed reach everyone. */
   public void split(Collection<? extends Collection<H>> parts) {
     sides.clear();
     int side = 0;
@@ -90,9 +84,8 @@ public final class SimNetwork<H> {
     cuts.clear();
   }
 
-  /** Whether packets get from one host to the other now. */
   public boolean passes(H from, H to) {
-    if (!cuts.isEmpty() && cuts.contains(new Way<>(from, to))) {
+    if (!cuts.isEmpty() && cuts.contains(new Direction<>(from, to))) {
       return false;
     }
     if (sides.isEmpty()) {
@@ -103,7 +96,7 @@ public final class SimNetwork<H> {
     return left == null || right == null || left.equals(right);
   }
 
-  /** Sends a datagram: {@code deliver} runs never, once or twice, whenever it arrives. */
+  /** Sends a datagram: {@code deliver} runs zero, one or two times. */
   public void datagram(H from, H to, Runnable deliver) {
     if (!passes(from, to) || isLost(from, to)) {
       return;
@@ -114,53 +107,50 @@ public final class SimNetwork<H> {
     }
   }
 
-  /** Bursts begin and end by chance, so that of all datagrams the link's share is lost. */
+  /** Bursts start and end at random, at rates that preserve the link's average loss. */
   private boolean isLost(H from, H to) {
     if (link.burst() == 1) {
       return random.nextDouble() < link.loss();
     }
-    var way = new Way<>(from, to);
-    if (bursts.contains(way)) {
+    var direction = new Direction<>(from, to);
+    if (bursts.contains(direction)) {
       if (random.nextDouble() < 1 / link.burst()) {
-        bursts.remove(way);
+        bursts.remove(direction);
       }
     } else if (random.nextDouble() < link.loss() / (1 - link.loss()) / link.burst()) {
-      bursts.add(way);
+      bursts.add(direction);
     }
-    return bursts.contains(way);
+    return bursts.contains(direction);
   }
 
-  /**
-   * Sends a datagram from a host to itself: no cut is in its way, and a tenth of the links' loss is
-   * its own.
-   */
+  /** Sends a datagram over loopback, which cuts do not affect. */
   public void local(Runnable deliver) {
     if (localRandom.nextDouble() >= link.loss() * LOCAL_SHARE) {
-      simulation.after(LOOP, deliver);
+      simulation.after(LOOPBACK_DELAY, deliver);
     }
   }
 
   /**
-   * Sends over a connection: {@code deliver} runs once, after all that went the same way before;
-   * or, if the way is cut, {@code broken} runs when {@code patience} is over.
+   * Sends over a connection: {@code deliver} runs once, in order. If either direction is cut,
+   * {@code broken} runs after {@code timeout} instead.
    */
-  public void connected(H from, H to, Duration patience, Runnable deliver, Runnable broken) {
-    var way = new Way<>(from, to);
-    long before = arrivals.getOrDefault(way, Long.MIN_VALUE);
-    arrivals.put(way, connected(from, to, patience, before, deliver, broken));
+  public void connected(H from, H to, Duration timeout, Runnable deliver, Runnable broken) {
+    var direction = new Direction<>(from, to);
+    long before = arrivals.getOrDefault(direction, Long.MIN_VALUE);
+    arrivals.put(direction, connected(from, to, timeout, before, deliver, broken));
   }
 
   /**
-   * The same for one of several connections between two hosts, which do not wait for each other.
+   * Sends over one of several independent connections between two hosts.
    *
-   * @param beforeNanos when what was sent before arrives
-   * @return when this arrives; as before, where the way is cut
+   * @param beforeNanos the arrival time of the previous message on this connection
+   * @return the arrival time of this message, or {@code beforeNanos} if it is lost
    */
-  @SuppressWarnings("ParameterNumber") // the connection is a way and what was sent on it
+  @SuppressWarnings("ParameterNumber") // the caller keeps the state of the connection
   public long connected(
-      H from, H to, Duration patience, long beforeNanos, Runnable deliver, Runnable broken) {
+      H from, H to, Duration timeout, long beforeNanos, Runnable deliver, Runnable broken) {
     if (!passes(from, to) || !passes(to, from)) {
-      simulation.after(patience, broken);
+      simulation.after(timeout, broken);
       return beforeNanos;
     }
     long resend = random.nextDouble() < link.loss() ? 200_000_000L : 0;
@@ -169,21 +159,18 @@ public final class SimNetwork<H> {
     return at;
   }
 
-  /**
-   * How long it takes to connect to a host that is reached: a packet each way, which are sent again
-   * after a second if they are lost.
-   */
+  /** The duration of a TCP handshake. Each of its two packets is retransmitted if it is lost. */
   public Duration handshake() {
     var taken = delay().plus(delay());
     for (int packet = 0; packet < 2; packet++) {
       if (random.nextDouble() < link.loss()) {
-        taken = taken.plus(CONNECT_AGAIN);
+        taken = taken.plus(SYN_RETRANSMIT);
       }
     }
     return taken;
   }
 
-  /** One delay, by chance. */
+  /** A random one-way delay. */
   public Duration delay() {
     double tail = -Math.log(1 - random.nextDouble());
     return link.delayMin().plusNanos((long) (link.delayMean().toNanos() * tail));

@@ -1,136 +1,117 @@
 package io.roster.testkit.sim;
 
-import io.roster.core.time.Ticker;
-import io.roster.core.time.Timers;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A world on one thread: one random stream, one clock, one queue. Every invariant is checked after
- * every event, and whatever fails is reported with the seed and the last lines of the trace.
- *
- * <p>
- *
- * {@snippet :
- * var simulation = new Simulation(seed);
- * simulation.invariant("one owner", () -> require(owners() <= 1, "two owners"));
- * simulation.after(Duration.ofMillis(5), () -> node.step(new Wake()));
- * simulation.runUntil("joined", Duration.ofSeconds(10), () -> node.members() == 3);
- * }
+ * A virtual clock, an event queue and a seeded random generator, on one thread. Checks all
+ * invariants after every event, and reports a failure with the seed and the end of the trace.
  */
 public final class Simulation {
+  private static final int TRACE_LINES = 200;
 
   private final long seed;
+  private final boolean isTraced;
   private final RandomGenerator random;
   private final EventQueue queue = new EventQueue();
   private final List<Invariant> invariants = new ArrayList<>();
-  private final Trace trace = new Trace();
+  private final Queue<Note> trace = new ArrayDeque<>();
   private long nowNanos;
-  private long executed;
 
-  private record Invariant(String name, Runnable check) {}
+  private record Invariant(String label, Runnable check) {}
 
-  /** A failure that already says all there is to say. */
-  private static final class Told extends AssertionError {
+  private record Note(long atNanos, String line) {}
+
+  /** Contains the seed and the trace already. */
+  private static final class SimFailure extends AssertionError {
     private static final long serialVersionUID = 1L;
 
-    Told(String message, @Nullable Throwable cause) {
+    SimFailure(String message, @Nullable Throwable cause) {
       super(message, cause);
     }
   }
 
-  /** A world in which nothing has happened yet. */
   public Simulation(long seed) {
-    this.seed = seed;
-    this.random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+    this(seed, true);
   }
 
-  /** What this run is known by. */
+  /** Unless {@code isTraced}, {@link #note(Supplier)} does nothing, which is faster. */
+  public Simulation(long seed, boolean isTraced) {
+    this.seed = seed;
+    this.isTraced = isTraced;
+    this.random = generator(seed);
+  }
+
+  static RandomGenerator generator(long seed) {
+    return RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+  }
+
   public long seed() {
     return seed;
   }
 
-  /** All chance of this world. */
   public RandomGenerator random() {
     return random;
   }
 
-  /** A random stream of its own for one part, so that parts do not disturb each other's chances. */
+  /** A separate generator, so that the draws of one component do not shift those of another. */
   public RandomGenerator fork() {
-    return RandomGeneratorFactory.of("L64X128MixRandom").create(random.nextLong());
+    return generator(random.nextLong());
   }
 
-  /** The clock, for what asks for one. */
-  public Ticker ticker() {
-    return () -> nowNanos;
-  }
-
-  /** Timers of this world. */
-  public Timers timers() {
-    return (delay, action) -> {
-      boolean[] pending = {true};
-      after(
-          delay,
-          () -> {
-            if (pending[0]) {
-              pending[0] = false;
-              action.run();
-            }
-          });
-      return () -> {
-        boolean was = pending[0];
-        pending[0] = false;
-        return was;
-      };
-    };
-  }
-
-  /** The moment, in nanoseconds since the beginning. */
   public long nowNanos() {
     return nowNanos;
   }
 
-  /** The moment since the beginning. */
   public Duration now() {
     return Duration.ofNanos(nowNanos);
   }
 
-  /** How many events have run. */
-  public long executed() {
-    return executed;
-  }
-
-  /** Queues {@code action}; actions of one instant run in the order they were queued. */
+  /** Schedules an event. Events with the same time run in the order of scheduling. */
   public void after(Duration delay, Runnable action) {
     at(nowNanos + delay.toNanos(), action);
   }
 
-  /** Queues {@code action} for a moment; one that has passed means now. */
+  /** Schedules an event. A time in the past means now. */
   public void at(long atNanos, Runnable action) {
     queue.add(Math.max(atNanos, nowNanos), action);
   }
 
-  /** Checks {@code check} after every event from now on; it throws when it does not hold. */
+  /** Runs {@code check} after every event. It must throw if the invariant is violated. */
   public void invariant(String name, Runnable check) {
-    invariants.add(new Invariant(name, check));
+    invariants.add(new Invariant("invariant \"" + name + "\"", check));
   }
 
-  /** Notes a line for whoever reads a failure. */
+  /** Adds a line to the trace. */
   public void note(String line) {
-    trace.add(nowNanos, line);
+    if (trace.size() == TRACE_LINES) {
+      trace.remove();
+    }
+    trace.add(new Note(nowNanos, line));
   }
 
-  /** The last lines noted. */
-  public Trace trace() {
-    return trace;
+  /** Adds a line that is expensive to build. */
+  public void note(Supplier<String> line) {
+    if (isTraced) {
+      note(line.get());
+    }
   }
 
-  /** Runs all that happens within {@code time}. */
+  public String trace() {
+    return trace.stream()
+        .map(note -> "%12.6f  %s%n".formatted(note.atNanos() / 1e9, note.line()))
+        .collect(Collectors.joining());
+  }
+
   public void runFor(Duration time) {
     long until = nowNanos + time.toNanos();
     while (queue.nextAtNanos() <= until) {
@@ -139,12 +120,7 @@ public final class Simulation {
     nowNanos = until;
   }
 
-  /**
-   * Runs until {@code reached} holds.
-   *
-   * @return how long it took
-   * @throws AssertionError if it does not within {@code limit}
-   */
+  /** Runs until the condition holds and returns the elapsed time. Fails after {@code limit}. */
   public Duration runUntil(String goal, Duration limit, BooleanSupplier reached) {
     long from = nowNanos;
     if (!reaches(limit, reached)) {
@@ -153,7 +129,7 @@ public final class Simulation {
     return Duration.ofNanos(nowNanos - from);
   }
 
-  /** Runs until {@code reached} holds, but not beyond {@code limit}; whether it holds then. */
+  /** Runs until the condition holds. Returns false after {@code limit}. */
   public boolean reaches(Duration limit, BooleanSupplier reached) {
     long until = nowNanos + limit.toNanos();
     while (!reached.getAsBoolean()) {
@@ -165,31 +141,29 @@ public final class Simulation {
     return true;
   }
 
-  /** An error that names the seed and shows the trace. */
+  /** Creates an error that contains the seed and the trace. */
   public AssertionError failure(String what, @Nullable Throwable cause) {
-    return new Told(
-        "seed %d, at %.3f s: %s%n%s".formatted(seed, nowNanos / 1e9, what, trace), cause);
+    return new SimFailure(
+        "seed %d, at %.3f s: %s%n%s".formatted(seed, nowNanos / 1e9, what, trace()), cause);
+  }
+
+  AssertionError explain(String label, Throwable thrown) {
+    return thrown instanceof SimFailure failure ? failure : failure(label + ": " + thrown, thrown);
   }
 
   private void runNext() {
     nowNanos = queue.nextAtNanos();
-    var event = queue.take();
-    executed++;
-    try {
-      event.run();
-    } catch (Told e) {
-      throw e;
-    } catch (RuntimeException | AssertionError e) {
-      throw failure("an event failed: " + e, e);
-    }
+    run("an event failed", queue.take());
     for (Invariant invariant : invariants) {
-      try {
-        invariant.check().run();
-      } catch (Told e) {
-        throw e;
-      } catch (RuntimeException | AssertionError e) {
-        throw failure("invariant \"" + invariant.name() + "\": " + e.getMessage(), e);
-      }
+      run(invariant.label(), invariant.check());
+    }
+  }
+
+  private void run(String label, Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException | AssertionError e) {
+      throw explain(label, e);
     }
   }
 }

@@ -346,7 +346,7 @@ class GossipSimTest {
         cluster,
         "one replaced",
         () -> first.state() == SimNode.State.LEFT || twin.state() == SimNode.State.LEFT);
-    assertThat(cluster.simulation().trace().toString()).contains("is replaced by n0#1");
+    assertThat(cluster.simulation().trace()).contains("is replaced by n0#1");
   }
 
   @ParameterizedTest
@@ -374,7 +374,7 @@ class GossipSimTest {
       cluster.simulation().runFor(Duration.ofSeconds(2));
       cluster.crash(cluster.node("n3"));
       cluster.simulation().runFor(Duration.ofSeconds(5));
-      runs.add(cluster.simulation().trace().toString());
+      runs.add(cluster.simulation().trace());
     }
 
     assertThat(runs.getFirst()).isEqualTo(runs.getLast()).contains("down n3#1 DEAD");

@@ -18,12 +18,12 @@ class EventQueueTest {
   private final List<Integer> ran = new ArrayList<>();
 
   @Test
-  void an_empty_queue_has_nothing_next() {
+  void an_empty_queue_has_no_next_time() {
     assertThat(queue.nextAtNanos()).isEqualTo(EventQueue.NEVER);
   }
 
   @RepeatedTest(20)
-  void the_earliest_comes_first_and_of_one_instant_the_one_added_first(RepetitionInfo run) {
+  void events_are_ordered_by_time_and_then_by_insertion(RepetitionInfo run) {
     var random = new Random(run.getCurrentRepetition());
     var waiting = new ArrayList<Added>();
     var expected = new ArrayList<Integer>();

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What the network loses, and what that costs. */
 class SimNetworkTest {
 
   private static final int SENT = 10_000;
@@ -17,12 +16,12 @@ class SimNetworkTest {
   }
 
   @Test
-  void within_a_host_a_tenth_of_the_loss_is_left() {
+  void loopback_has_a_tenth_of_the_loss_rate() {
     assertThat(arrived(LinkQuality.lan().losing(0.5))).isBetween(9_400, 9_600);
   }
 
   @Test
-  void in_bursts_as_much_is_lost_but_many_in_a_row() {
+  void bursts_keep_the_average_loss_rate() {
     var simulation = new Simulation(1);
     var link = LinkQuality.lan().losing(0.3).inBursts(10);
     var network = new SimNetwork<String>(simulation, link);
@@ -45,7 +44,7 @@ class SimNetworkTest {
   }
 
   @Test
-  void a_packet_of_a_handshake_that_is_lost_costs_a_second() {
+  void a_lost_handshake_packet_costs_a_second() {
     var network = new SimNetwork<String>(new Simulation(1), LinkQuality.lan().losing(0.5));
     int[] seconds = new int[3];
 

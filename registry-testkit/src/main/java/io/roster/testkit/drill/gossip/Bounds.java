@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 record Bounds(Duration larger, Duration smaller, Duration back) {
 
-  static Bounds of(Fault fault) {
+  static Bounds of(GossipFault fault) {
     var back = Duration.ofSeconds(3);
     return switch (fault) {
       // A host that refuses connections is evidence; a silent one has to be waited for.

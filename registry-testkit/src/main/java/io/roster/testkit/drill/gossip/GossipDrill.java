@@ -143,7 +143,7 @@ public final class GossipDrill {
   }
 
   private void hold(int number, long began) throws InterruptedException {
-    if (options.fault() == Fault.KILL) {
+    if (options.fault() == GossipFault.KILL) {
       var others = options.largerSide(number);
       int victim = options.victim(number);
       if (await(BACK_WITHIN, () -> hosts.gone(others, victim))) {

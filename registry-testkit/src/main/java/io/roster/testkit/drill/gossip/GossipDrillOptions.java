@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
  * @param rounds how often, each time to the next node
  * @param calm for how long nobody may suspect anybody before a fault
  */
-public record GossipDrillOptions(int nodes, Fault fault, Duration hold, int rounds, Duration calm) {
+public record GossipDrillOptions(
+    int nodes, GossipFault fault, Duration hold, int rounds, Duration calm) {
 
   private static final int NODES_MAX = 64;
   private static final int ROUNDS_MAX = 100;

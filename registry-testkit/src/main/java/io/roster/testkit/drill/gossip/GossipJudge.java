@@ -82,7 +82,7 @@ public final class GossipJudge {
     var smaller = options.smallerSide(round.number());
     for (int observer = 1; observer <= options.nodes(); observer++) {
       boolean isLarger = larger.contains(observer);
-      if (options.fault().isSeen() && (isLarger || options.fault() == Fault.CUT)) {
+      if (options.fault().isSeen() && (isLarger || options.fault() == GossipFault.CUT)) {
         look(observer, isLarger ? smaller : larger, isLarger ? bounds.larger() : bounds.smaller());
       }
     }
@@ -99,7 +99,7 @@ public final class GossipJudge {
           "%d times a node was taken for dead before the fault, when all could be reached"
               .formatted(early));
     }
-    if (accusations > 0 && options.fault() == Fault.BUSY) {
+    if (accusations > 0 && options.fault() == GossipFault.BUSY) {
       judgeAccusations(accusations);
     }
     if (!round.whole()) {
@@ -172,13 +172,13 @@ public final class GossipJudge {
             .filter(
                 sighting ->
                     bothIn(larger, sighting)
-                        || (options.fault() == Fault.CUT && bothIn(smaller, sighting))
+                        || (options.fault() == GossipFault.CUT && bothIn(smaller, sighting))
                         || isOfOneThatGoesOn(smaller, sighting))
             .count();
   }
 
   private boolean isOfOneThatGoesOn(List<Integer> stopped, Sighting sighting) {
-    return options.fault() == Fault.STOP
+    return options.fault() == GossipFault.STOP
         && stopped.contains(sighting.observer())
         && sighting.atNanos() >= round.endNanos();
   }

@@ -1,7 +1,7 @@
 package io.roster.testkit.drill.workers;
 
 import io.roster.testkit.report.JsonLine;
-import io.roster.testkit.report.Table;
+import io.roster.testkit.report.ReportTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -69,8 +69,8 @@ public record WorkerVerdict(
   }
 
   /** A row for each kind of step. */
-  public Table table() {
-    return new Table(
+  public ReportTable table() {
+    return new ReportTable(
         List.of("after", "times", "answers", "longest", "allowed", "too late", "missing"),
         periods.stream()
             .map(

@@ -7,7 +7,7 @@ import io.roster.testkit.plot.BarPlot;
 import io.roster.testkit.plot.Numbers;
 import io.roster.testkit.plot.Scale;
 import io.roster.testkit.report.Page;
-import io.roster.testkit.report.Table;
+import io.roster.testkit.report.ReportTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -75,7 +75,7 @@ final class AblationPlots {
         table("parts", names, groups));
   }
 
-  static Table table(String first, List<String> names, List<BarPlot.Group> groups) {
+  static ReportTable table(String first, List<String> names, List<BarPlot.Group> groups) {
     var header = new ArrayList<String>(List.of(first));
     header.addAll(names);
     var rows = new ArrayList<List<String>>();
@@ -84,7 +84,7 @@ final class AblationPlots {
       group.values().forEach(value -> row.add(Numbers.text(value)));
       rows.add(List.copyOf(row));
     }
-    return new Table(List.copyOf(header), List.copyOf(rows));
+    return new ReportTable(List.copyOf(header), List.copyOf(rows));
   }
 
   private static double mean(Row row, ToLongFunction<Summary> count) {

@@ -8,7 +8,7 @@ import io.roster.testkit.plot.Numbers;
 import io.roster.testkit.plot.Scale;
 import io.roster.testkit.plot.Series;
 import io.roster.testkit.plot.Series.Point;
-import io.roster.testkit.report.Table;
+import io.roster.testkit.report.ReportTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -82,7 +82,7 @@ final class Charts {
   }
 
   /** One row for each place on the first axis, one column for each series. */
-  static Table table(String first, List<Series> lines) {
+  static ReportTable table(String first, List<Series> lines) {
     var header = new ArrayList<String>(List.of(first));
     lines.forEach(line -> header.add(line.name()));
     var rows = new ArrayList<List<String>>();
@@ -91,11 +91,11 @@ final class Charts {
       lines.forEach(line -> row.add(at(line, x)));
       rows.add(List.copyOf(row));
     }
-    return new Table(List.copyOf(header), List.copyOf(rows));
+    return new ReportTable(List.copyOf(header), List.copyOf(rows));
   }
 
   /** When given shares were reached, one row for each series. */
-  static Table reached(String unit, List<Series> lines) {
+  static ReportTable reached(String unit, List<Series> lines) {
     var shares = List.of(1.0, 10.0, 50.0, 90.0, 99.0, 100.0);
     var header = new ArrayList<String>(List.of(unit + " until"));
     shares.forEach(share -> header.add(Numbers.text(share) + " %"));
@@ -112,7 +112,7 @@ final class Charts {
       }
       rows.add(List.copyOf(row));
     }
-    return new Table(List.copyOf(header), List.copyOf(rows));
+    return new ReportTable(List.copyOf(header), List.copyOf(rows));
   }
 
   static List<Row> with(Collection<Row> rows, Scenario scenario) {

@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip.report;
 
 import io.roster.testkit.plot.Numbers;
-import io.roster.testkit.report.Table;
+import io.roster.testkit.report.ReportTable;
 import java.util.List;
 import java.util.OptionalDouble;
 
@@ -43,8 +43,8 @@ public record Goal(
   }
 
   /** One line for each. */
-  public static Table table(List<Goal> goals) {
-    return new Table(
+  public static ReportTable table(List<Goal> goals) {
+    return new ReportTable(
         List.of("goal", "asked", "measured", "seeds", "verdict"),
         goals.stream().map(Goal::texts).toList());
   }

@@ -5,7 +5,7 @@ import io.roster.testkit.gossip.Summary;
 import io.roster.testkit.gossip.TrialOptions;
 import io.roster.testkit.plot.Numbers;
 import io.roster.testkit.report.JsonLine;
-import io.roster.testkit.report.Table;
+import io.roster.testkit.report.ReportTable;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -58,8 +58,8 @@ public record Row(Cell cell, Summary summary) {
   }
 
   /** Times in milliseconds, loads in bytes and packets per node and second. */
-  public static Table table(List<Row> rows) {
-    return new Table(HEADER, rows.stream().map(Row::texts).toList());
+  public static ReportTable table(List<Row> rows) {
+    return new ReportTable(HEADER, rows.stream().map(Row::texts).toList());
   }
 
   /** The same for programs; {@code null} is what was not measured. */

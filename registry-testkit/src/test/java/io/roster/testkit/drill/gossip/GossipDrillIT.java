@@ -20,7 +20,7 @@ class GossipDrillIT {
 
   @ParameterizedTest
   @EnumSource
-  void every_fault_is_seen_by_whom_it_concerns_once_and_by_nobody_else(Fault fault)
+  void every_fault_is_seen_by_whom_it_concerns_once_and_by_nobody_else(GossipFault fault)
       throws Exception {
     var options = new GossipDrillOptions(5, fault, Duration.ofSeconds(6), 1, Duration.ofSeconds(5));
 

@@ -22,7 +22,7 @@ class GossipJudgeTest {
 
   private final List<Sighting> sightings = new ArrayList<>();
 
-  private static GossipDrillOptions options(Fault fault, int nodes) {
+  private static GossipDrillOptions options(GossipFault fault, int nodes) {
     return new GossipDrillOptions(nodes, fault, Duration.ofSeconds(10), 1, Duration.ofSeconds(5));
   }
 
@@ -30,7 +30,7 @@ class GossipJudgeTest {
     sightings.add(new Sighting(observer, subject, kind, Duration.ofMillis(atMillis).toNanos()));
   }
 
-  private Judgement judge(Fault fault, int nodes) {
+  private Judgement judge(GossipFault fault, int nodes) {
     var before = sightings.stream().filter(one -> one.atNanos() < BEGIN).toList();
     sightings.removeAll(before);
     sightings.sort(Comparator.comparingLong(Sighting::atNanos));
@@ -49,7 +49,7 @@ class GossipJudgeTest {
 
   @ParameterizedTest
   @EnumSource(names = {"KILL", "STOP", "ONEWAY"})
-  void one_that_is_seen_to_go_and_come_by_all_passes(Fault fault) {
+  void one_that_is_seen_to_go_and_come_by_all_passes(GossipFault fault) {
     allSeeTheThird();
 
     var judgement = judge(fault, 3);
@@ -69,7 +69,7 @@ class GossipJudgeTest {
     saw(1, 3, Kind.DOWN, 10_500);
     saw(1, 3, Kind.UP, 20_500);
 
-    var judgement = judge(Fault.KILL, 3);
+    var judgement = judge(GossipFault.KILL, 3);
 
     assertThat(judgement.complaints())
         .containsExactly("n2 saw n3 go 0 times and come 0 times, expected once each");
@@ -82,7 +82,7 @@ class GossipJudgeTest {
     saw(2, 3, Kind.DOWN, 21_000);
     saw(2, 3, Kind.UP, 22_000);
 
-    assertThat(judge(Fault.STOP, 3).complaints())
+    assertThat(judge(GossipFault.STOP, 3).complaints())
         .containsExactly("n2 saw n3 go 2 times and come 2 times, expected once each");
   }
 
@@ -93,11 +93,11 @@ class GossipJudgeTest {
       saw(observer, 3, Kind.UP, 23_100);
     }
 
-    assertThat(judge(Fault.STOP, 3).complaints())
+    assertThat(judge(GossipFault.STOP, 3).complaints())
         .containsExactly(
             "n1 saw the last one come back after 3100 ms, expected within 3000 ms",
             "n2 saw the last one come back after 3100 ms, expected within 3000 ms");
-    assertThat(judge(Fault.KILL, 3).complaints())
+    assertThat(judge(GossipFault.KILL, 3).complaints())
         .contains("n1 saw the last one go after 2400 ms, expected within 1000 ms");
   }
 
@@ -110,7 +110,7 @@ class GossipJudgeTest {
       saw(3, large, Kind.UP, 21_000);
     }
 
-    var judgement = judge(Fault.CUT, 3);
+    var judgement = judge(GossipFault.CUT, 3);
 
     assertThat(judgement.complaints()).isEmpty();
     assertThat(judgement.seen()).hasSize(3);
@@ -123,7 +123,7 @@ class GossipJudgeTest {
     saw(1, 2, Kind.DOWN, 12_000);
     saw(1, 2, Kind.UP, 12_100);
 
-    var judgement = judge(Fault.KILL, 3);
+    var judgement = judge(GossipFault.KILL, 3);
 
     assertThat(judgement.falseDeaths()).isEqualTo(1);
     assertThat(judgement.complaints())
@@ -136,7 +136,7 @@ class GossipJudgeTest {
     saw(3, 1, Kind.DOWN, 9_000);
     saw(3, 1, Kind.UP, 9_500);
 
-    var judgement = judge(Fault.KILL, 3);
+    var judgement = judge(GossipFault.KILL, 3);
 
     assertThat(judgement.falseDeaths()).isEqualTo(1);
     assertThat(judgement.complaints())
@@ -150,8 +150,8 @@ class GossipJudgeTest {
     saw(3, 1, Kind.DOWN, 20_100);
     saw(3, 1, Kind.UP, 20_200);
 
-    assertThat(judge(Fault.STOP, 3).falseDeaths()).isEqualTo(1);
-    assertThat(judge(Fault.ONEWAY, 3).falseDeaths()).isZero();
+    assertThat(judge(GossipFault.STOP, 3).falseDeaths()).isEqualTo(1);
+    assertThat(judge(GossipFault.ONEWAY, 3).falseDeaths()).isZero();
   }
 
   @Test
@@ -159,21 +159,21 @@ class GossipJudgeTest {
     saw(3, 1, Kind.SUSPECTED, 12_000);
     saw(3, 1, Kind.REFUTED, 12_100);
 
-    var suspected = judge(Fault.PARTIAL, 3);
+    var suspected = judge(GossipFault.PARTIAL, 3);
     assertThat(suspected.complaints()).isEmpty();
     assertThat(suspected.accusations()).isEqualTo(1);
 
     saw(3, 1, Kind.DOWN, 13_000);
-    assertThat(judge(Fault.PARTIAL, 3).falseDeaths()).isEqualTo(1);
+    assertThat(judge(GossipFault.PARTIAL, 3).falseDeaths()).isEqualTo(1);
   }
 
   @Test
   void busy_cores_are_no_reason_to_suspect_anybody() {
-    assertThat(judge(Fault.BUSY, 3).complaints()).isEmpty();
+    assertThat(judge(GossipFault.BUSY, 3).complaints()).isEmpty();
 
     saw(3, 1, Kind.SUSPECTED, 12_000);
 
-    assertThat(judge(Fault.BUSY, 3).complaints())
+    assertThat(judge(GossipFault.BUSY, 3).complaints())
         .containsExactly("1 times a node was suspected that could be reached");
   }
 
@@ -185,7 +185,7 @@ class GossipJudgeTest {
     saw(1, 2, Kind.SUSPECTED, 12_000);
     saw(3, 1, Kind.SUSPECTED, 15_000);
 
-    assertThat(judge(Fault.BUSY, 3).complaints())
+    assertThat(judge(GossipFault.BUSY, 3).complaints())
         .containsExactly(
             "1 times a node was suspected that had stalled; its answer was expected within 100 ms",
             "3 times a node was suspected that could be reached");
@@ -195,7 +195,7 @@ class GossipJudgeTest {
   void a_cluster_that_is_not_whole_at_the_end_fails() {
     var judgement =
         GossipJudge.judge(
-            options(Fault.PARTIAL, 3), new Round(0, BEGIN, END, List.of(), List.of(), false));
+            options(GossipFault.PARTIAL, 3), new Round(0, BEGIN, END, List.of(), List.of(), false));
 
     assertThat(judgement.complaints())
         .containsExactly("at the end not every node sees all others alive");
@@ -209,7 +209,7 @@ class GossipJudgeTest {
       rounds.add(new Judgement(seen, OptionalLong.of(ms - 100), 0, 2, List.of()));
     }
 
-    var verdict = new GossipVerdict(options(Fault.KILL, 8), 1, rounds);
+    var verdict = new GossipVerdict(options(GossipFault.KILL, 8), 1, rounds);
 
     assertThat(verdict.toJson())
         .isEqualTo(
@@ -222,7 +222,8 @@ class GossipJudgeTest {
   @Test
   void sides_and_victims_go_round_the_nodes() {
     var options =
-        new GossipDrillOptions(8, Fault.CUT, Duration.ofSeconds(5), 20, Duration.ofSeconds(5));
+        new GossipDrillOptions(
+            8, GossipFault.CUT, Duration.ofSeconds(5), 20, Duration.ofSeconds(5));
 
     assertThat(options.smallerSide(0)).containsExactly(1, 2, 8);
     assertThat(options.smallerSide(1)).containsExactly(1, 7, 8);
@@ -232,16 +233,17 @@ class GossipJudgeTest {
 
   @Test
   void what_makes_no_sense_is_refused() {
-    assertThatThrownBy(() -> options(Fault.KILL, 2)).hasMessageContaining("expected 3 to 64 nodes");
+    assertThatThrownBy(() -> options(GossipFault.KILL, 2))
+        .hasMessageContaining("expected 3 to 64 nodes");
     assertThatThrownBy(
             () ->
                 new GossipDrillOptions(
-                    8, Fault.STOP, Duration.ofSeconds(1), 1, Duration.ofSeconds(5)))
+                    8, GossipFault.STOP, Duration.ofSeconds(1), 1, Duration.ofSeconds(5)))
         .hasMessageContaining("expected a fault of 5 s or more, got: 1000 ms");
     assertThatThrownBy(
             () ->
                 new GossipDrillOptions(
-                    8, Fault.STOP, Duration.ofSeconds(5), 0, Duration.ofSeconds(5)))
+                    8, GossipFault.STOP, Duration.ofSeconds(5), 0, Duration.ofSeconds(5)))
         .hasMessageContaining("expected 1 to 100 rounds, got: 0");
   }
 }

@@ -14,12 +14,12 @@ import java.util.stream.IntStream;
  * @param header the names of the columns
  * @param rows as many texts in each as there are columns
  */
-public record Table(List<String> header, List<List<String>> rows) {
+public record ReportTable(List<String> header, List<List<String>> rows) {
 
   private static final Pattern NUMBER = Pattern.compile("[-+]?[\\d,.]+( (ms|s|m|h|%|×))?|-|");
 
   /** Checks that every row has every column. */
-  public Table {
+  public ReportTable {
     for (List<String> row : rows) {
       if (row.size() != header.size()) {
         throw new IllegalArgumentException(

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * @param names where it is registered
  * @param tell takes what happens
  */
-record Holder(int id, ProcessName name, NameRegistry names, Consumer<AgentLine> tell)
+record ClaimProcess(int id, ProcessName name, NameRegistry names, Consumer<AgentLine> tell)
     implements ProcessBody {
 
   /** Asks a holder to give its name up. */

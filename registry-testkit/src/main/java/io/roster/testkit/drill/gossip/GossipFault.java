@@ -3,7 +3,7 @@ package io.roster.testkit.drill.gossip;
 import java.util.Locale;
 
 /** What is done to nodes that gossip. */
-public enum Fault {
+public enum GossipFault {
   /**
    * One process is killed, {@code kill -9}; its host refuses connections. It starts again later.
    */

@@ -7,10 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** One table for terminals, for documents and for pages. */
-class TableTest {
+class ReportTableTest {
 
-  private final Table table =
-      new Table(
+  private final ReportTable table =
+      new ReportTable(
           List.of("goal", "seconds"), List.of(List.of("a | b", "1,234"), List.of("<c>", "-")));
 
   @Test
@@ -38,7 +38,7 @@ class TableTest {
   @Test
   void a_row_with_too_few_columns_is_refused() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new Table(List.of("a", "b"), List.of(List.of("1"))))
+        .isThrownBy(() -> new ReportTable(List.of("a", "b"), List.of(List.of("1"))))
         .withMessage("expected 2 columns, got: [1]");
   }
 }
