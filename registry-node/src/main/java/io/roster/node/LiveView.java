@@ -149,8 +149,7 @@ final class LiveView implements NodeView {
         metadata.weight(),
         List.copyOf(metadata.roles()),
         metadata.protocols().oldest(),
-        metadata.protocols().newest(),
-        metadata.load());
+        metadata.protocols().newest());
   }
 
   private static NameRow row(Claim claim) {

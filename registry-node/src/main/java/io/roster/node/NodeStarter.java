@@ -8,6 +8,8 @@ import io.roster.net.client.ClientAcceptor;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
+import io.roster.net.membership.discovery.DnsSeeds;
+import io.roster.net.membership.discovery.SeedName;
 import io.roster.net.membership.udp.GossipMembership;
 import io.roster.net.membership.udp.GossipSettings;
 import io.roster.net.membership.udp.Incarnations;
@@ -46,6 +48,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -80,11 +83,7 @@ final class NodeStarter {
     var memory = memory();
     var given = givenKeys(options.cluster());
     var keyring = keyring(memory, given);
-    var discovery =
-        stops.push(
-            "discovery",
-            Discovery.open(
-                options.name(), options.cluster(), options.network().listen().advertise()));
+    var discovery = stops.push("discovery", seeds());
     var id = settle(keyring, memory, discovery);
     var system =
         stops.push(
@@ -101,8 +100,7 @@ final class NodeStarter {
             .withSeeds(discovery)
             .onSuperseded(replacement::heardOf);
     var membership = stops.push("gossip", GossipMembership.start(gossip));
-    stops.push("load", LoadWatch.start(membership, Ticker.SYSTEM));
-    discovery.announce(membership.self().gossipAddress());
+
     transport.onLinks(new BrokenLinks(membership));
     var types = modules.messageTypes();
     var messages = MessageCodec.of(types, system);
@@ -281,5 +279,17 @@ final class NodeStarter {
         options.local().keepsData()
             ? FleetOptions.DEFAULT.withDataDirectory(options.local().dataDirectory())
             : FleetOptions.DEFAULT);
+  }
+
+  private DnsSeeds seeds() throws IOException {
+    var cluster = options.cluster();
+    var names = new ArrayList<SeedName>();
+    cluster.seeds().forEach(seed -> names.add(new SeedName.Host(seed.host(), seed.port())));
+    cluster.discovery().srv().forEach(name -> names.add(new SeedName.Srv(name)));
+    var server = cluster.discovery().dnsServer();
+    return new DnsSeeds(
+        options.name(),
+        names,
+        server.isPresent() ? Optional.of(server.get().resolve()) : Optional.empty());
   }
 }

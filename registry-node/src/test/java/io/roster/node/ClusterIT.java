@@ -26,22 +26,18 @@ import io.roster.net.transport.netty.NettyTransport;
 import io.roster.node.admin.NodeView;
 import io.roster.node.config.ClusterOptions;
 import io.roster.node.config.ClusterSecurity;
-import io.roster.node.config.DiscoveryOptions;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.ListenOptions;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Preset;
 import io.roster.node.config.Secret;
 import io.roster.node.fleet.WorkerStart;
-import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
@@ -73,8 +69,7 @@ class ClusterIT {
   }
 
   @Test
-  void operators_see_what_gossip_does_and_its_watch_of_the_load_ends_with_the_node()
-      throws Exception {
+  void operators_see_what_gossip_does() throws Exception {
     var node = RosterNode.builder(NodeOptions.loopback("observed")).start();
     nodes.add(node);
 
@@ -96,40 +91,6 @@ class ClusterIT {
     assertThat(node.view().readiness().checks())
         .extracting(NodeView.Check::name)
         .containsExactly("replaced", "joined", "linked", "arbiter", "healed");
-    assertThat(threads()).contains("load@observed");
-    node.close();
-    await().atMost(PATIENCE).until(() -> !threads().contains("load@observed"));
-  }
-
-  private static List<String> threads() {
-    return Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList();
-  }
-
-  @Test
-  void nodes_without_written_seeds_find_each_other_by_multicast() throws Exception {
-    var group = new HostPort("239.77.7.2", freePort());
-    for (var name : List.of("a", "b")) {
-      var options = NodeOptions.loopback(name);
-      var cluster =
-          new ClusterOptions(
-              "roster",
-              List.of(),
-              ClusterSecurity.DEVELOPMENT,
-              Preset.LOOPBACK,
-              new DiscoveryOptions(List.of(), Optional.empty(), Optional.of(group)));
-      nodes.add(RosterNode.builder(options.withCluster(cluster)).start());
-    }
-
-    for (var node : nodes) {
-      await().atMost(PATIENCE).until(() -> up(node) == 2);
-      await().atMost(PATIENCE).until(() -> node.view().readiness().ready());
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (var socket = new DatagramSocket(0)) {
-      return socket.getLocalPort();
-    }
   }
 
   @Test

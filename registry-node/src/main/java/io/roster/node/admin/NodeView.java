@@ -141,7 +141,6 @@ public interface NodeView {
    * @param roles what it is for
    * @param protocolOldest the oldest version of the link protocol that it speaks
    * @param protocolNewest the newest one
-   * @param load how many quarters of its machine's processor time are in use, from 0 to 4
    */
   record MemberRow(
       String name,
@@ -159,8 +158,7 @@ public interface NodeView {
       int weight,
       List<String> roles,
       int protocolOldest,
-      int protocolNewest,
-      int load) {
+      int protocolNewest) {
 
     /** The state of a start that Hazelcast counts as a member and gossip does not know. */
     public static final String UNKNOWN = "unknown";
@@ -196,8 +194,7 @@ public interface NodeView {
           0,
           List.of(),
           1,
-          1,
-          0);
+          1);
     }
 
     /** Whether it is a Hazelcast member that belongs to no node. */

@@ -84,7 +84,6 @@ public final class MembersCommand implements RosterCommand {
             "link",
             "hazelcast",
             "weight",
-            "load",
             "gossip");
     for (var member : members.members()) {
       var cells = cells(members, member);
@@ -122,7 +121,6 @@ public final class MembersCommand implements RosterCommand {
         link(member),
         "member",
         "-",
-        "-",
         "-"
       };
     }
@@ -137,7 +135,6 @@ public final class MembersCommand implements RosterCommand {
       link(member),
       arbiter(member),
       member.weight(),
-      member.isUp() ? 25 * member.load() + " %" : "-",
       member.gossip()
     };
   }

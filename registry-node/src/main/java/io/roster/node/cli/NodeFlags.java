@@ -56,12 +56,6 @@ final class NodeFlags {
   private @Nullable String dnsServer;
 
   @Option(
-      names = "--discover-multicast",
-      paramLabel = "GROUP:PORT",
-      description = "For development: nodes find each other in a group such as 239.77.7.1:7077.")
-  private @Nullable String discoverMulticast;
-
-  @Option(
       names = "--secret-file",
       paramLabel = "FILE",
       description = "A file whose first line is the cluster's secret; else ROSTER_CLUSTER_SECRET.")
@@ -190,7 +184,7 @@ final class NodeFlags {
     put(values, "roster.cluster.seeds", copy(seeds));
     put(values, "roster.discovery.srv", copy(discoverSrv));
     put(values, "roster.discovery.dns-server", dnsServer);
-    put(values, "roster.discovery.multicast", discoverMulticast);
+
     put(values, "roster.cluster.secret-file", secretFile);
     put(values, "roster.cluster.certs", certs);
     put(values, "roster.cluster.unencrypted", unencrypted ? true : null);

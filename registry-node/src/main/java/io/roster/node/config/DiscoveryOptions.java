@@ -9,14 +9,11 @@ import java.util.Optional;
  * @param srv names with SRV records, looked up again for ever
  * @param dnsServer whom to ask about them and about the seeds' host names; empty: this machine's
  *     own servers
- * @param multicast the group in which nodes tell each other where they are; for development
  */
-public record DiscoveryOptions(
-    List<String> srv, Optional<HostPort> dnsServer, Optional<HostPort> multicast) {
+public record DiscoveryOptions(List<String> srv, Optional<HostPort> dnsServer) {
 
   /** By the written seeds alone. */
-  public static final DiscoveryOptions NONE =
-      new DiscoveryOptions(List.of(), Optional.empty(), Optional.empty());
+  public static final DiscoveryOptions NONE = new DiscoveryOptions(List.of(), Optional.empty());
 
   /** Copies. */
   public DiscoveryOptions {
@@ -25,6 +22,6 @@ public record DiscoveryOptions(
 
   /** Whether somebody may be found this way. */
   public boolean findsAny() {
-    return !srv.isEmpty() || multicast.isPresent();
+    return !srv.isEmpty();
   }
 }

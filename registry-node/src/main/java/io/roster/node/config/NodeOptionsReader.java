@@ -96,18 +96,9 @@ final class NodeOptionsReader {
         throw new BadOption("roster.discovery.srv", e);
       }
     }
-    var multicast = hostPort(from, "roster.discovery.multicast");
-    multicast.ifPresent(
-        group -> {
-          if (!address(group.host()).isMulticastAddress()) {
-            throw new BadOption(
-                "roster.discovery.multicast", "a group such as 239.77.7.1:7077", group);
-          }
-        });
+
     return new DiscoveryOptions(
-        from.texts("roster.discovery.srv"),
-        hostPort(from, "roster.discovery.dns-server"),
-        multicast);
+        from.texts("roster.discovery.srv"), hostPort(from, "roster.discovery.dns-server"));
   }
 
   private static Optional<HostPort> hostPort(OptionsReader from, String key) {

@@ -138,7 +138,6 @@ class DoctorTest {
         1,
         List.of(),
         old,
-        young,
-        0);
+        young);
   }
 }

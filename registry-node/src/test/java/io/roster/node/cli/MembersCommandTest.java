@@ -38,8 +38,7 @@ class MembersCommandTest {
         1,
         List.of(),
         1,
-        1,
-        3);
+        1);
   }
 
   @Test
@@ -61,9 +60,8 @@ class MembersCommandTest {
         .satisfiesExactly(
             line -> assertThat(line).contains("name", "state", "version", "round trip"),
             line -> assertThat(line).containsPattern("a \\*.*alive +2 +- +up +member"),
-            line ->
-                assertThat(line).containsPattern("b .*suspect +5 +1\\.2 ms +up +member +1 +75 %"),
-            line -> assertThat(line).containsPattern("c .*dead +1 +- +- +- +1 +- "),
+            line -> assertThat(line).containsPattern("b .*suspect +5 +1\\.2 ms +up +member +1 "),
+            line -> assertThat(line).containsPattern("c .*dead +1 +- +- +- +1 "),
             line ->
                 assertThat(line)
                     .isEqualTo(
@@ -162,7 +160,7 @@ class MembersCommandTest {
         .satisfiesExactly(
             line -> assertThat(line).startsWith("name"),
             line -> assertThat(line).containsPattern("a \\* +7 +alive"),
-            line -> assertThat(line).matches("a +5 +unknown to gossip +- +- +- +member +- +- +-"),
+            line -> assertThat(line).matches("a +5 +unknown to gossip +- +- +- +member +- +-"),
             line -> assertThat(line).startsWith("1 of 2 up;"));
   }
 }
