@@ -229,7 +229,7 @@ final class NodeStarter {
           case LAN -> GossipOptions.lan();
           case WAN -> GossipOptions.wan();
         };
-    return preset.withReconnect(reconnect -> reconnect.withForgetAfter(cluster.forgetAfter()));
+    return preset.withForgetAfter(cluster.forgetAfter());
   }
 
   private HazelcastArbiter arbiter(GossipMembership membership) throws IOException {

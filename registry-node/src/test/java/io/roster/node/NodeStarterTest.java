@@ -27,9 +27,7 @@ class NodeStarterTest {
                 "3d"));
 
     assertThat(NodeStarter.gossip(options.cluster()))
-        .isEqualTo(
-            preset(preset)
-                .withReconnect(reconnect -> reconnect.withForgetAfter(Duration.ofDays(3))));
+        .isEqualTo(preset(preset).withForgetAfter(Duration.ofDays(3)));
   }
 
   private static GossipOptions preset(String preset) {

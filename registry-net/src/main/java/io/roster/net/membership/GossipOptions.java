@@ -1,107 +1,114 @@
 package io.roster.net.membership;
 
 import java.time.Duration;
-import java.util.function.UnaryOperator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * How fast and how carefully the members of a cluster watch each other. Every member should run the
- * same. Immutable; begin with a preset and change what should differ:
- *
- * <pre>{@code
- * GossipOptions.lan().withProbes(probes -> probes.withTimeout(Duration.ofMillis(50)))
- * }</pre>
- *
- * @param probes how members are asked whether they are there
- * @param health how far a member doubts itself before it doubts others
- * @param suspicion how long a suspect has to speak up
- * @param refutation how it is given the chance to
- * @param dissemination how news spread
- * @param pushPull how whole views are compared
- * @param reconnect how failed members are tried again
+ * The timing and limits of gossip; see docs/GOSSIP.md. All members should use the same. Immutable.
  */
-public record GossipOptions(
-    ProbeOptions probes,
-    HealthOptions health,
-    SuspicionOptions suspicion,
-    RefutationOptions refutation,
-    DisseminationOptions dissemination,
-    PushPullOptions pushPull,
-    ReconnectOptions reconnect) {
+public final class GossipOptions implements Cloneable {
+  /** The largest datagram. It fits every common MTU. */
+  public static final int PACKET_BYTES_MAX = 1_400;
 
-  /** For nodes of one site: round trips of a few milliseconds. */
+  /** Additions to plain SWIM. Simulations disable them to measure their effect. */
+  public enum Extension {
+    /** Repeat unanswered pings. */
+    REPEATS,
+    /** Probe more members after a failure, and the oldest suspect in every interval. */
+    LOOK_AROUND,
+    /** Send rumors to the next members in name order. */
+    NEIGHBOURS,
+    /** Send rumors at once when idle, and a backlog several times per interval. */
+    PORTIONS,
+    /** Sync views once more after joins. */
+    SETTLING,
+    /** Probe more slowly when this node seems to be at fault. */
+    HEALTH,
+    /** Start with a long suspicion timeout, and shorten it with each confirmation. */
+    CONFIRMATIONS,
+    /** Send the accusation with every datagram to a suspect. */
+    BUDDY,
+    /** Probe members that others suspect. */
+    VERIFIERS,
+    /** Verify reported deaths. */
+    DEATHS,
+    /** Detect local pauses, and give paused suspects more time. */
+    PAUSES,
+    /** Suspect others only after a successful self-ping. */
+    ECHO
+  }
+
+  private EnumSet<Extension> extensions = EnumSet.allOf(Extension.class);
+  private Duration probeInterval = Duration.ofMillis(200);
+  private int probesPerInterval = 2;
+  private Duration probeTimeout = Duration.ofMillis(80);
+  private int probeRepeats = 9;
+  private Duration pauseTolerance = Duration.ofMillis(200);
+  private int suspicionMultiplier = 6;
+  private double suspicionGrowth = 0.15;
+  private int confirmations = 3;
+  private Duration gossipInterval = Duration.ofMillis(100);
+  private int fanout = 3;
+  private int retransmitMultiplier = 4;
+  private Duration syncInterval = Duration.ofSeconds(10);
+  private Duration streamTimeout = Duration.ofSeconds(2);
+  private Duration settling = Duration.ofMillis(2_500);
+  private Duration reconnectInterval = Duration.ofSeconds(1);
+  private Duration forgetAfter = Duration.ofDays(1);
+  private int membersMax = 65_536;
+
+  private GossipOptions() {}
+
+  /** For one site: round trips of a few milliseconds. */
   public static GossipOptions lan() {
-    return new GossipOptions(
-        ProbeOptions.LAN,
-        HealthOptions.LAN,
-        SuspicionOptions.LAN,
-        RefutationOptions.LAN,
-        DisseminationOptions.LAN,
-        PushPullOptions.LAN,
-        ReconnectOptions.LAN);
+    return new GossipOptions();
   }
 
-  /** For nodes on one machine that also does other work: round trips are short, pauses long. */
+  /** For one busy machine: short round trips, long pauses. */
   public static GossipOptions loopback() {
-    return lan()
-        .withProbes(probes -> probes.withTimeout(Duration.ofMillis(120)).withRepeats(4))
-        .withSuspicion(suspicion -> suspicion.withMultiplier(8))
-        .withPushPull(pushPull -> pushPull.withTimeout(Duration.ofSeconds(1)));
+    var options = lan();
+    options.probeTimeout = Duration.ofMillis(120);
+    options.probeRepeats = 4;
+    options.suspicionMultiplier = 8;
+    options.streamTimeout = Duration.ofSeconds(1);
+    return options;
   }
 
-  /** For nodes of several sites: round trips of up to some hundred milliseconds. */
+  /** For several sites: round trips of up to a few hundred milliseconds. */
   public static GossipOptions wan() {
-    return lan()
-        .withProbes(
-            probes ->
-                probes
-                    .withInterval(Duration.ofSeconds(1))
-                    .withPerInterval(1)
-                    .withTimeout(Duration.ofMillis(500))
-                    .withRepeats(2))
-        .withHealth(health -> health.withPauseTolerance(Duration.ofMillis(500)))
-        .withSuspicion(suspicion -> suspicion.withMultiplier(6).withGrowth(1))
-        .withDissemination(news -> news.withInterval(Duration.ofMillis(300)).withFanout(4))
-        .withPushPull(
-            pushPull ->
-                pushPull
-                    .withInterval(Duration.ofSeconds(30))
-                    .withTimeout(Duration.ofSeconds(10))
-                    .withSettling(Duration.ofMillis(7_500)))
-        .withReconnect(reconnect -> reconnect.withInterval(Duration.ofSeconds(2)));
+    var options = oneProbePerSecond();
+    options.probeRepeats = 2;
+    options.pauseTolerance = Duration.ofMillis(500);
+    options.gossipInterval = Duration.ofMillis(300);
+    options.fanout = 4;
+    options.settling = Duration.ofMillis(7_500);
+    options.reconnectInterval = Duration.ofSeconds(2);
+    return options;
   }
 
-  /** What HashiCorp's memberlist runs on a LAN by default, for comparison. */
+  /** The LAN defaults of HashiCorp's memberlist, for comparison. */
   public static GossipOptions memberlistLan() {
-    return lan()
-        .withProbes(
-            probes ->
-                probes
-                    .withInterval(Duration.ofSeconds(1))
-                    .withPerInterval(1)
-                    .withTimeout(Duration.ofMillis(500))
-                    .withRepeats(0)
-                    .withLookAround(0))
-        .withHealth(health -> health.withPauseTolerance(Duration.ZERO).withEcho(false))
-        .withSuspicion(
-            suspicion ->
-                suspicion
-                    .withMultiplier(4)
-                    .withGrowth(1)
-                    .withPause(Duration.ZERO)
-                    .withConfirmations(2))
-        .withRefutation(refutation -> new RefutationOptions(refutation.buddy(), 0, false))
-        .withDissemination(
-            news -> news.withInterval(Duration.ofMillis(200)).withPortions(0).withNeighbours(0))
-        .withPushPull(
-            pushPull ->
-                pushPull
-                    .withInterval(Duration.ofSeconds(30))
-                    .withTimeout(Duration.ofSeconds(10))
-                    .withSettling(Duration.ZERO))
-        .withReconnect(reconnect -> reconnect.withInterval(Duration.ofSeconds(30)));
+    var options = oneProbePerSecond();
+    options.suspicionMultiplier = 4;
+    options.confirmations = 2;
+    options.gossipInterval = Duration.ofMillis(200);
+    options.reconnectInterval = Duration.ofSeconds(30);
+    return options.withOnly(Extension.HEALTH, Extension.CONFIRMATIONS, Extension.BUDDY);
   }
 
-  /** The preset called {@code name}: loopback, lan, wan or memberlist-lan. */
+  private static GossipOptions oneProbePerSecond() {
+    var options = lan();
+    options.probeInterval = Duration.ofSeconds(1);
+    options.probesPerInterval = 1;
+    options.probeTimeout = Duration.ofMillis(500);
+    options.suspicionGrowth = 1;
+    options.syncInterval = Duration.ofSeconds(30);
+    options.streamTimeout = Duration.ofSeconds(10);
+    return options;
+  }
+
   public static GossipOptions preset(String name) {
     return switch (name) {
       case "loopback" -> loopback();
@@ -114,45 +121,178 @@ public record GossipOptions(
     };
   }
 
-  /** The same with another {@link #probes}. */
-  public GossipOptions withProbes(UnaryOperator<ProbeOptions> change) {
-    return new GossipOptions(
-        change.apply(probes), health, suspicion, refutation, dissemination, pushPull, reconnect);
+  public boolean has(Extension extension) {
+    return extensions.contains(extension);
   }
 
-  /** The same with another {@link #health}. */
-  public GossipOptions withHealth(UnaryOperator<HealthOptions> change) {
-    return new GossipOptions(
-        probes, change.apply(health), suspicion, refutation, dissemination, pushPull, reconnect);
+  /** The minimum suspicion timeout in a cluster of this size. */
+  public Duration suspicionMin(int members) {
+    double tens = Math.max(0, Math.log10(Math.max(1, members)) - 1);
+    double intervals = suspicionMultiplier * (1 + suspicionGrowth * tens);
+    return Duration.ofNanos((long) (intervals * probeInterval.toNanos()));
   }
 
-  /** The same with another {@link #suspicion}. */
-  public GossipOptions withSuspicion(UnaryOperator<SuspicionOptions> change) {
-    return new GossipOptions(
-        probes, health, change.apply(suspicion), refutation, dissemination, pushPull, reconnect);
+  /** The duration of a probe, and the unit of suspicion timeouts. */
+  public Duration probeInterval() {
+    return probeInterval;
   }
 
-  /** The same with another {@link #refutation}. */
-  public GossipOptions withRefutation(UnaryOperator<RefutationOptions> change) {
-    return new GossipOptions(
-        probes, health, suspicion, change.apply(refutation), dissemination, pushPull, reconnect);
+  public int probesPerInterval() {
+    return probesPerInterval;
   }
 
-  /** The same with another {@link #dissemination}. */
-  public GossipOptions withDissemination(UnaryOperator<DisseminationOptions> change) {
-    return new GossipOptions(
-        probes, health, suspicion, refutation, change.apply(dissemination), pushPull, reconnect);
+  /** The wait for a direct ack before indirect probes start. */
+  public Duration probeTimeout() {
+    return probeTimeout;
   }
 
-  /** The same with another {@link #pushPull}. */
-  public GossipOptions withPushPull(UnaryOperator<PushPullOptions> change) {
-    return new GossipOptions(
-        probes, health, suspicion, refutation, dissemination, change.apply(pushPull), reconnect);
+  public int probeRepeats() {
+    return has(Extension.REPEATS) ? probeRepeats : 0;
   }
 
-  /** The same with another {@link #reconnect}. */
-  public GossipOptions withReconnect(UnaryOperator<ReconnectOptions> change) {
-    return new GossipOptions(
-        probes, health, suspicion, refutation, dissemination, pushPull, change.apply(reconnect));
+  /** A timer that fires later than this means that the process was paused. */
+  public Duration pauseTolerance() {
+    return pauseTolerance;
+  }
+
+  /** The number of further accusers that reduce a suspicion timeout to its minimum. */
+  public int confirmations() {
+    return has(Extension.CONFIRMATIONS) ? confirmations : 0;
+  }
+
+  public Duration gossipInterval() {
+    return gossipInterval;
+  }
+
+  public int fanout() {
+    return fanout;
+  }
+
+  /** How often a rumor is sent per decimal digit of the cluster size. */
+  public int retransmitMultiplier() {
+    return retransmitMultiplier;
+  }
+
+  public Duration syncInterval() {
+    return syncInterval;
+  }
+
+  public Duration streamTimeout() {
+    return streamTimeout;
+  }
+
+  /** The delay between the last join and one more view sync. */
+  public Duration settling() {
+    return settling;
+  }
+
+  public Duration reconnectInterval() {
+    return reconnectInterval;
+  }
+
+  public Duration forgetAfter() {
+    return forgetAfter;
+  }
+
+  public int membersMax() {
+    return membersMax;
+  }
+
+  public GossipOptions without(Extension extension) {
+    return with(copy -> copy.extensions.remove(extension));
+  }
+
+  /** Disables all other extensions. */
+  public GossipOptions withOnly(Extension... kept) {
+    return with(copy -> copy.extensions.retainAll(List.of(kept)));
+  }
+
+  public GossipOptions withForgetAfter(Duration value) {
+    requirePositive("forgetAfter", value, value.isPositive());
+    return with(copy -> copy.forgetAfter = value);
+  }
+
+  public GossipOptions withConfirmations(int value) {
+    requirePositive("confirmations", value, value > 0);
+    return with(copy -> copy.confirmations = value);
+  }
+
+  public GossipOptions withMembersMax(int value) {
+    requirePositive("membersMax", value, value > 0);
+    return with(copy -> copy.membersMax = value);
+  }
+
+  public GossipOptions withSuspicionMultiplier(int value) {
+    requirePositive("suspicionMultiplier", value, value > 0);
+    return with(copy -> copy.suspicionMultiplier = value);
+  }
+
+  public GossipOptions withSuspicionGrowth(double value) {
+    requirePositive("suspicionGrowth", value, value > 0);
+    return with(copy -> copy.suspicionGrowth = value);
+  }
+
+  public GossipOptions withRetransmitMultiplier(int value) {
+    requirePositive("retransmitMultiplier", value, value > 0);
+    return with(copy -> copy.retransmitMultiplier = value);
+  }
+
+  public GossipOptions withSyncInterval(Duration value) {
+    requirePositive("syncInterval", value, value.isPositive());
+    return with(copy -> copy.syncInterval = value);
+  }
+
+  public GossipOptions withStreamTimeout(Duration value) {
+    requirePositive("streamTimeout", value, value.isPositive());
+    return with(copy -> copy.streamTimeout = value);
+  }
+
+  private static void requirePositive(String option, Object value, boolean isPositive) {
+    if (!isPositive) {
+      throw new IllegalArgumentException("expected a positive " + option + ", got: " + value);
+    }
+  }
+
+  private GossipOptions with(Consumer<GossipOptions> change) {
+    try {
+      var copy = (GossipOptions) clone();
+      copy.extensions = extensions.clone();
+      change.accept(copy);
+      return copy;
+    } catch (CloneNotSupportedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private List<Object> values() {
+    return List.of(
+        extensions,
+        probeInterval,
+        probesPerInterval,
+        probeTimeout,
+        probeRepeats,
+        pauseTolerance,
+        suspicionMultiplier,
+        suspicionGrowth,
+        confirmations,
+        gossipInterval,
+        fanout,
+        retransmitMultiplier,
+        syncInterval,
+        streamTimeout,
+        settling,
+        reconnectInterval,
+        forgetAfter,
+        membersMax);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof GossipOptions options && values().equals(options.values());
+  }
+
+  @Override
+  public int hashCode() {
+    return values().hashCode();
   }
 }

@@ -3,6 +3,7 @@ package io.roster.net.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.roster.net.membership.GossipOptions.Extension;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -14,15 +15,21 @@ class GossipOptionsTest {
   void the_preset_for_comparison_is_what_memberlist_runs_on_a_lan() {
     var options = GossipOptions.memberlistLan();
 
-    assertThat(options.probes())
-        .isEqualTo(new ProbeOptions(Duration.ofSeconds(1), 1, Duration.ofMillis(500), 0, 3, 0));
-    assertThat(options.suspicion()).isEqualTo(new SuspicionOptions(4, 1, 6, Duration.ZERO, 2));
-    assertThat(options.health().slowdownMax()).isEqualTo(8);
-    assertThat(options.dissemination())
-        .isEqualTo(new DisseminationOptions(Duration.ofMillis(200), 3, 4, 1_400, 0, 0));
-    assertThat(options.pushPull())
-        .isEqualTo(
-            new PushPullOptions(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ZERO));
+    assertThat(options.probeInterval()).hasSeconds(1);
+    assertThat(options.probesPerInterval()).isOne();
+    assertThat(options.probeTimeout()).hasMillis(500);
+    assertThat(options.probeRepeats()).isZero();
+    assertThat(options.suspicionMin(10)).hasSeconds(4);
+    assertThat(options.suspicionMin(100)).hasSeconds(8);
+    assertThat(options.confirmations()).isEqualTo(2);
+    assertThat(options.gossipInterval()).hasMillis(200);
+    assertThat(options.fanout()).isEqualTo(3);
+    assertThat(options.retransmitMultiplier()).isEqualTo(4);
+    assertThat(options.syncInterval()).hasSeconds(30);
+    assertThat(options.streamTimeout()).hasSeconds(10);
+    assertThat(Extension.values())
+        .filteredOn(options::has)
+        .containsExactly(Extension.HEALTH, Extension.CONFIRMATIONS, Extension.BUDDY);
   }
 
   @Test
@@ -47,45 +54,18 @@ class GossipOptionsTest {
   void a_change_of_one_option_leaves_the_others() {
     var lan = GossipOptions.lan();
 
-    var changed = lan.withSuspicion(suspicion -> suspicion.withConfirmations(1));
+    var changed = lan.withConfirmations(1);
 
-    assertThat(changed.suspicion())
-        .isEqualTo(new SuspicionOptions(6, 0.15, 6, Duration.ofMillis(1_900), 1));
-    assertThat(changed.withSuspicion(_ -> lan.suspicion())).isEqualTo(lan);
+    assertThat(changed.confirmations()).isOne();
+    assertThat(changed.withConfirmations(3)).isEqualTo(lan);
+    assertThat(lan.without(Extension.ECHO)).isNotEqualTo(lan);
   }
 
   @Test
   void a_bad_option_is_refused_with_its_name_and_value() {
     refuses(
-        lan -> lan.withProbes(probes -> probes.withTimeout(Duration.ofMillis(200))),
-        "expected a probe timeout below the probe interval of PT0.2S, got: PT0.2S");
-    refuses(
-        lan -> lan.withProbes(probes -> probes.withRepeats(17)),
-        "expected repeats of a probe from 0 to 16, got: 17");
-    refuses(
-        lan -> lan.withProbes(probes -> probes.withLookAround(65)),
-        "expected members to look at from 0 to 64, got: 65");
-    refuses(
-        lan -> lan.withDissemination(news -> news.withPortions(-1)),
-        "expected portions of an interval from 0 to 64, got: -1");
-    refuses(
-        lan -> lan.withDissemination(news -> news.withNeighbours(65)),
-        "expected neighbours from 0 to 64, got: 65");
-    refuses(
-        lan -> lan.withProbes(probes -> probes.withIndirect(17)),
-        "expected indirect probes from 0 to 16, got: 17");
-    refuses(
-        lan -> lan.withDissemination(news -> news.withPacketBytesMax(999)),
-        "expected packetBytesMax from 1000 to 65000, got: 999");
-    refuses(
-        lan -> lan.withReconnect(reconnect -> reconnect.withInterval(Duration.ZERO)),
-        "expected a positive reconnect interval, got: PT0S");
-    refuses(
-        lan -> lan.withPushPull(pushPull -> pushPull.withSettling(Duration.ofMillis(-1))),
-        "expected a push-pull settling of zero or more, got: PT-0.001S");
-    refuses(
-        lan -> lan.withHealth(health -> health.withPauseTolerance(Duration.ofNanos(-1))),
-        "expected a pauseTolerance of zero or more, got: PT-0.000000001S");
+        lan -> lan.withForgetAfter(Duration.ZERO), "expected a positive forgetAfter, got: PT0S");
+    refuses(lan -> lan.withMembersMax(-1), "expected a positive membersMax, got: -1");
   }
 
   private static void refuses(UnaryOperator<GossipOptions> change, String why) {

@@ -1,6 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -44,7 +45,7 @@ final class ChargeCheck {
   }
 
   private void asked(NodeName name, InetSocketAddress to, Packet packet) {
-    if (!cluster.options().refutation().buddy()) {
+    if (!cluster.options().has(Extension.BUDDY)) {
       return;
     }
     var suspect =

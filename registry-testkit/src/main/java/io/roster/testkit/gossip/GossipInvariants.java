@@ -1,6 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
+import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -82,7 +83,7 @@ public final class GossipInvariants implements GossipSim.Observer {
   }
 
   private Watch watch(SimNode node) {
-    var join = new JoinCheck(node, cluster.options().reconnect().membersMax());
+    var join = new JoinCheck(node, cluster.options().membersMax());
     return new Watch(
         new ClockCheck(node, cluster.simulation().nowNanos()),
         new NameCheck(node),
@@ -120,7 +121,7 @@ public final class GossipInvariants implements GossipSim.Observer {
   private void sent(SimNode node, Packet packet) {
     int bytes = cluster.bytesOf(packet);
     Law.I7.require(
-        bytes <= cluster.options().dissemination().packetBytesMax(),
+        bytes <= GossipOptions.PACKET_BYTES_MAX,
         () -> "%s sends %d bytes".formatted(node.id(), bytes));
     for (Rumor rumor : packet.rumors()) {
       if (rumor instanceof Rumor.Accused news) {

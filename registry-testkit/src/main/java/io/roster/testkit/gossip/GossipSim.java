@@ -48,7 +48,7 @@ public final class GossipSim {
 
   private final Map<InetSocketAddress, SimNode> byAddress = new LinkedHashMap<>();
   private final List<Observer> observers = new ArrayList<>();
-  private Driver driver = (node, input, nowNanos) -> node.swim().step(input, nowNanos);
+  private Driver driver = (node, input, nowNanos) -> node.swim().handle(input, nowNanos);
   private ToLongFunction<SimNode> clock;
 
   /** Of the packets of the last step; whoever looks at one reckons it once. */
@@ -79,7 +79,7 @@ public final class GossipSim {
     this.simulation = simulation;
     this.network = network;
     this.options = options;
-    this.streams = new SimStreams(this, network, options.pushPull().timeout());
+    this.streams = new SimStreams(this, network, options.streamTimeout());
     this.clock = node -> simulation.nowNanos() + origin(node);
   }
 

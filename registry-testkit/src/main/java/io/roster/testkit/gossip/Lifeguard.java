@@ -1,9 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.net.membership.GossipOptions;
-import io.roster.net.membership.HealthOptions;
-import io.roster.net.membership.RefutationOptions;
-import java.time.Duration;
+import io.roster.net.membership.GossipOptions.Extension;
 
 /**
  * Which of Lifeguard's components a run has, to see what each is good for: plain SWIM, each alone,
@@ -31,36 +29,15 @@ public enum Lifeguard {
   /** A preset with these components alone. */
   public GossipOptions of(GossipOptions preset) {
     return switch (this) {
-      case SWIM -> plain(preset);
-      case LHA_PROBE -> doubting(plain(preset));
-      case LHA_SUSPICION -> confirming(plain(preset));
-      case BUDDY -> telling(plain(preset));
-      case ALL -> doubting(confirming(telling(plain(preset))));
+      case SWIM -> preset.withOnly();
+      case LHA_PROBE -> preset.withOnly(Extension.HEALTH);
+      case LHA_SUSPICION -> preset.withOnly(Extension.CONFIRMATIONS).withConfirmations(3);
+      case BUDDY -> preset.withOnly(Extension.BUDDY);
+      case ALL ->
+          preset
+              .withOnly(Extension.HEALTH, Extension.CONFIRMATIONS, Extension.BUDDY)
+              .withConfirmations(3);
       case ROSTER -> preset;
     };
-  }
-
-  private static GossipOptions plain(GossipOptions preset) {
-    return preset
-        .withProbes(probes -> probes.withRepeats(0).withLookAround(0))
-        .withDissemination(news -> news.withPortions(0).withNeighbours(0))
-        .withPushPull(pushPull -> pushPull.withSettling(Duration.ZERO))
-        .withHealth(_ -> new HealthOptions(0, Duration.ZERO, false))
-        .withSuspicion(
-            suspicion ->
-                suspicion.withMaxMultiplier(1).withPause(Duration.ZERO).withConfirmations(0))
-        .withRefutation(_ -> RefutationOptions.NONE);
-  }
-
-  private static GossipOptions doubting(GossipOptions options) {
-    return options.withHealth(health -> health.withSlowdownMax(8));
-  }
-
-  private static GossipOptions confirming(GossipOptions options) {
-    return options.withSuspicion(suspicion -> suspicion.withMaxMultiplier(6).withConfirmations(3));
-  }
-
-  private static GossipOptions telling(GossipOptions options) {
-    return options.withRefutation(refutation -> refutation.withBuddy(true));
   }
 }

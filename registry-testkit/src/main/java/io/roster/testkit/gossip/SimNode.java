@@ -194,7 +194,7 @@ public final class SimNode {
   }
 
   private void planWake() {
-    long due = swim.wakeAtNanos();
+    long due = swim.wakeNanos();
     if (due == Long.MAX_VALUE) {
       return;
     }
@@ -214,7 +214,7 @@ public final class SimNode {
     if (!state.wakes()) {
       return;
     }
-    if (swim.wakeAtNanos() > cluster.clockNanos(this)) {
+    if (swim.wakeNanos() > cluster.clockNanos(this)) {
       // The alarm was cancelled meanwhile.
       planWake();
     } else {

@@ -72,7 +72,7 @@ final class SpreadCheck {
                 before != null && before.rumor.equals(rumor) ? before : new Passed(rumor));
     last.times++;
     int most =
-        cluster.options().dissemination().retransmitMultiplier()
+        cluster.options().retransmitMultiplier()
             * Math.max(1, (int) Math.ceil(Math.log10(mostUp + 1.0)));
     Law.I7.require(
         last.times <= most,

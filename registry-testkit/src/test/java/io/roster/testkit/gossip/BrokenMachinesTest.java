@@ -46,8 +46,8 @@ class BrokenMachinesTest {
             cluster.driveBy(
                 (node, input, now) ->
                     node.id().equals(FIRST)
-                        ? retold(node.swim().step(input, now), BrokenMachinesTest::raised)
-                        : node.swim().step(input, now)),
+                        ? retold(node.swim().handle(input, now), BrokenMachinesTest::raised)
+                        : node.swim().handle(input, now)),
         cluster -> {
           publish(cluster);
           cluster.simulation().runFor(SOON);
@@ -64,7 +64,7 @@ class BrokenMachinesTest {
                 (node, input, now) -> {
                   boolean late = node.id().equals(FIRST);
                   return node.swim()
-                      .step(late ? without(input, BrokenMachinesTest::isUpdate) : input, now);
+                      .handle(late ? without(input, BrokenMachinesTest::isUpdate) : input, now);
                 }),
         cluster -> {
           publish(cluster);
@@ -81,7 +81,7 @@ class BrokenMachinesTest {
             cluster.driveBy(
                 (node, input, now) -> {
                   boolean dreams = node.id().equals(FIRST) && input instanceof GossipInput.Wake;
-                  return node.swim().step(dreams ? dream(cluster) : input, now);
+                  return node.swim().handle(dreams ? dream(cluster) : input, now);
                 }),
         cluster -> cluster.simulation().runFor(SOON));
   }
@@ -120,7 +120,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.driveBy(
                 (node, input, now) -> {
-                  var effects = new ArrayList<>(node.swim().step(input, now));
+                  var effects = new ArrayList<>(node.swim().handle(input, now));
                   if (node.id().equals(FIRST) && losesSubject(effects)) {
                     effects.add(new GossipEffect.Announce(new MemberEvent.Up(subject(cluster))));
                   }
@@ -154,7 +154,7 @@ class BrokenMachinesTest {
             cluster.driveBy(
                 (node, input, now) ->
                     changed(
-                        node.swim().step(input, now),
+                        node.swim().handle(input, now),
                         packet ->
                             packet.body() instanceof Packet.Ping
                                 ? new Packet(packet.from(), packet.body(), List.of())
@@ -173,7 +173,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.driveBy(
                 (node, input, now) -> {
-                  var effects = node.swim().step(input, now);
+                  var effects = node.swim().handle(input, now);
                   boolean secret = node.id().equals(SUBJECT) && node.swim().self().version() > 0;
                   return secret ? kept(effects) : effects;
                 }),
@@ -192,7 +192,7 @@ class BrokenMachinesTest {
             cluster.driveBy(
                 (node, input, now) ->
                     changed(
-                        node.swim().step(input, now),
+                        node.swim().handle(input, now),
                         packet ->
                             node.id().equals(FIRST) && now(cluster) > SOON.toNanos()
                                 ? new Packet(
@@ -211,7 +211,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.driveBy(
                 (node, input, now) ->
-                    retold(node.swim().step(input, now), BrokenMachinesTest::doubled)),
+                    retold(node.swim().handle(input, now), BrokenMachinesTest::doubled)),
         cluster -> {
           cluster.pause(cluster.node("n3"), Duration.ofMillis(600));
           cluster.simulation().runFor(LATE);
@@ -228,7 +228,7 @@ class BrokenMachinesTest {
             cluster.driveBy(
                 (node, input, now) ->
                     changed(
-                        node.swim().step(input, now),
+                        node.swim().handle(input, now),
                         packet ->
                             input instanceof GossipInput.Received(var from, _)
                                     && from.equals(stranger)
@@ -252,7 +252,7 @@ class BrokenMachinesTest {
             cluster.driveBy(
                 (node, input, now) -> {
                   boolean deaf = node.id().equals(FIRST) && names(Heard.by(node, input), 7);
-                  return node.swim().step(deaf ? new GossipInput.Wake() : input, now);
+                  return node.swim().handle(deaf ? new GossipInput.Wake() : input, now);
                 }),
         cluster -> {
           cluster.start(id("n1", 7), 9, List.of(GossipSim.address(0)));
@@ -268,7 +268,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.driveBy(
                 (node, input, now) -> {
-                  var effects = new ArrayList<>(node.swim().step(input, now));
+                  var effects = new ArrayList<>(node.swim().handle(input, now));
                   if (node.id().equals(FIRST) && input instanceof GossipInput.Publish) {
                     effects.add(new GossipEffect.Superseded(id("n1", 2)));
                   }
@@ -301,7 +301,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.driveBy(
                 (node, input, now) ->
-                    node.swim().step(input, now).stream()
+                    node.swim().handle(input, now).stream()
                         .map(effect -> momentTold(effect, node))
                         .toList()),
         cluster -> {
@@ -320,7 +320,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.driveBy(
                 (node, input, now) -> {
-                  var effects = new ArrayList<>(node.swim().step(input, now));
+                  var effects = new ArrayList<>(node.swim().handle(input, now));
                   if (node.id().equals(FIRST)) {
                     effects.removeIf(BrokenMachinesTest::losesSubject);
                   }
@@ -372,7 +372,7 @@ class BrokenMachinesTest {
     cluster.driveBy(
         (node, input, now) ->
             node.swim()
-                .step(
+                .handle(
                     node.id().equals(SUBJECT)
                         ? without(input, news -> news.about().equals(SUBJECT))
                         : input,
@@ -382,7 +382,7 @@ class BrokenMachinesTest {
   /** Whoever is asked answers, there or not. */
   private static List<GossipEffect> answered(
       GossipSim cluster, SimNode node, GossipInput input, long now) {
-    var effects = node.swim().step(input, now);
+    var effects = node.swim().handle(input, now);
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Send(var to, Packet packet)
           && packet.body() instanceof Packet.Ping(long sequence, _)

@@ -77,8 +77,7 @@ class ForgettingTest {
 
   private static GossipSim cluster(long seed) {
     var simulation = new Simulation(seed);
-    var options =
-        GossipOptions.lan().withReconnect(reconnect -> reconnect.withForgetAfter(REMEMBERED));
+    var options = GossipOptions.lan().withForgetAfter(REMEMBERED);
     return new GossipSim(
         simulation, new SimNetwork<>(simulation, LinkQuality.lan().losing(0.01)), options);
   }

@@ -125,9 +125,7 @@ class GossipSimTest {
     // So little is told, and so much of it lost, that somebody misses something, which takes a
     // comparison or several; else views are compared once in an hour.
     var options =
-        GossipOptions.lan()
-            .withDissemination(news -> news.withRetransmitMultiplier(1))
-            .withPushPull(compare -> compare.withInterval(Duration.ofHours(1)));
+        GossipOptions.lan().withRetransmitMultiplier(1).withSyncInterval(Duration.ofHours(1));
     var cluster = cluster(seed, 0.2, options);
     cluster.startJoined(40);
     cluster.simulation().runFor(Duration.ofSeconds(1));
@@ -428,9 +426,9 @@ class GossipSimTest {
     var took = LongStream.rangeClosed(1, 20).mapToObj(GossipSimTest::suspectedToDead).sorted();
 
     var options = GossipOptions.lan();
-    var least = options.suspicion().least(30, options.probes().interval());
+    var least = options.suspicionMin(30);
     assertThat(took.skip(10).findFirst().orElseThrow())
-        .isLessThan(least.plus(options.probes().interval()));
+        .isLessThan(least.plus(options.probeInterval()));
   }
 
   private static Duration suspectedToDead(long seed) {

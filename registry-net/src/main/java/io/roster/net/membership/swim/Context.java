@@ -3,6 +3,7 @@ package io.roster.net.membership.swim;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -21,6 +22,10 @@ final class Context {
 
   /** About as many news as one packet takes. */
   private static final int PORTION = 32;
+
+  private static final int PORTIONS_MAX = 12;
+  private static final int NEIGHBOURS = 2;
+  private static final int SLOWDOWN_MAX = 8;
 
   final NodeId self;
   final GossipOptions options;
@@ -53,9 +58,9 @@ final class Context {
     this.options = options;
     this.random = random;
     this.sequence = random.nextLong() >>> 1;
-    this.phaseNanos = sequence % options.dissemination().interval().toNanos();
+    this.phaseNanos = sequence % options.gossipInterval().toNanos();
     this.table = table;
-    this.health = new LocalHealth(options.health().slowdownMax());
+    this.health = new LocalHealth(options.has(Extension.HEALTH) ? SLOWDOWN_MAX : 0);
   }
 
   Member own() {
@@ -126,12 +131,11 @@ final class Context {
   }
 
   private long gossipDue() {
-    long interval = options.dissemination().interval().toNanos();
-    int most = options.dissemination().portions();
-    if (most == 0) {
+    long interval = options.gossipInterval().toNanos();
+    if (!options.has(Extension.PORTIONS)) {
       return nowNanos + interval - Math.floorMod(nowNanos - phaseNanos, interval);
     }
-    int portions = Math.min(most, 1 + rumors.size() / PORTION);
+    int portions = Math.min(PORTIONS_MAX, 1 + rumors.size() / PORTION);
     return Math.max(nowNanos, gossipedAtNanos + interval / portions);
   }
 
@@ -157,7 +161,7 @@ final class Context {
    * sure.
    */
   private List<Member> gossipPeers() {
-    int fanout = options.dissemination().fanout();
+    int fanout = options.fanout();
     var near = fanout > 1 ? nextNeighbour() : Optional.<Member>empty();
     var peers =
         table.pick(
@@ -168,11 +172,10 @@ final class Context {
   }
 
   private Optional<Member> nextNeighbour() {
-    int neighbours = options.dissemination().neighbours();
-    if (neighbours == 0) {
+    if (!options.has(Extension.NEIGHBOURS)) {
       return Optional.empty();
     }
-    neighbour = neighbour % neighbours + 1;
+    neighbour = neighbour % NEIGHBOURS + 1;
     return table.neighbour(neighbour);
   }
 
@@ -211,7 +214,7 @@ final class Context {
 
   /** Sends to an address with the given news first and, after them, as many others as fit. */
   void send(InetSocketAddress to, Packet.Body body, List<Rumor> first) {
-    int room = options.dissemination().packetBytesMax() - ENVELOPE - Sizes.PACKET;
+    int room = GossipOptions.PACKET_BYTES_MAX - ENVELOPE - Sizes.PACKET;
     for (Rumor rumor : first) {
       room -= Sizes.of(rumor);
     }
@@ -236,7 +239,7 @@ final class Context {
 
   /** What is held against {@code name}, if anything and if suspects are told. */
   List<Rumor> about(NodeName name) {
-    return options.refutation().buddy() ? charge(name) : List.of();
+    return options.has(Extension.BUDDY) ? charge(name) : List.of();
   }
 
   /** What is held against {@code name}, if anything: it can refute only what it has heard. */
@@ -254,6 +257,6 @@ final class Context {
 
   private int sendsMax() {
     double digits = Math.ceil(Math.log10(table.upCount() + 1.0));
-    return (int) (options.dissemination().retransmitMultiplier() * Math.max(1, digits));
+    return (int) (options.retransmitMultiplier() * Math.max(1, digits));
   }
 }

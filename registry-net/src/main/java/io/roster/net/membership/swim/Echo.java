@@ -1,5 +1,6 @@
 package io.roster.net.membership.swim;
 
+import io.roster.net.membership.GossipOptions.Extension;
 import java.time.Duration;
 
 /**
@@ -58,7 +59,7 @@ final class Echo {
    * a row is no chance but a buffer that nobody empties.
    */
   void ask() {
-    if (!context.options.health().echo()) {
+    if (!context.options.has(Extension.ECHO)) {
       return;
     }
     if (!pending) {
@@ -67,7 +68,7 @@ final class Echo {
       sequence = context.nextSequence();
       secondSequence = sequence;
       send(sequence);
-    } else if (context.nowNanos - sentAtNanos > context.options.probes().timeout().toNanos()) {
+    } else if (context.nowNanos - sentAtNanos > context.options.probeTimeout().toNanos()) {
       if (secondSequence == sequence) {
         secondSequence = context.nextSequence();
         secondAtNanos = context.nowNanos;
@@ -115,7 +116,7 @@ final class Echo {
     long age = context.nowNanos - askedAtNanos;
     return proven
         && pending
-        && age > context.options.probes().timeout().toNanos()
+        && age > context.options.probeTimeout().toNanos()
         && age <= PATIENCE_NANOS;
   }
 }

@@ -79,7 +79,7 @@ final class LocalMember {
     }
     boolean alone = context.table.upCount() == 1;
     context.after(
-        alone ? Duration.ZERO : context.options.dissemination().interval().multipliedBy(3),
+        alone ? Duration.ZERO : context.options.gossipInterval().multipliedBy(3),
         new Agenda.Alarm.LeaveOver());
   }
 

@@ -2,6 +2,7 @@ package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import java.time.Duration;
@@ -27,6 +28,8 @@ final class Prober {
   private static final int CHECKS_MAX = 16;
   private static final int WAITING_MAX = 4_096;
   private static final int ATTEMPTS = 3;
+  private static final int INDIRECT_PROBES = 3;
+  private static final int LOOK_AROUND = 12;
 
   /** For so many intervals the time of the last answer is good enough. */
   private static final int ANSWERED_INTERVALS = 5;
@@ -137,9 +140,9 @@ final class Prober {
 
   /** The next of the round. */
   void next() {
-    var options = context.options.probes();
+    var options = context.options;
     context.agenda.at(
-        context.nowNanos + scaled(options.interval()) / options.perInterval(),
+        context.nowNanos + scaled(options.probeInterval()) / options.probesPerInterval(),
         new Agenda.Alarm.ProbeNext());
     echo.askFirst();
     context
@@ -148,7 +151,7 @@ final class Prober {
         .filter(target -> !underProbe.containsKey(target.id().name()))
         .filter(target -> !isHeardOf(target.id().name()))
         .ifPresent(target -> begin(target, Check.GLANCE));
-    if (options.lookAround() > 0) {
+    if (options.has(Extension.LOOK_AROUND)) {
       // A suspect whose refutation was lost must not wait for its next turn.
       view.oldestSuspect().ifPresent(name -> check(name, Check.GLANCE));
     }
@@ -161,7 +164,7 @@ final class Prober {
    * node. A node that doubts itself asks everybody: only answers restore its health.
    */
   private boolean isHeardOf(NodeName name) {
-    long interval = context.options.probes().interval().toNanos();
+    long interval = context.options.probeInterval().toNanos();
     return context.health.score() == 0
         && contacts.heardSince(name, context.nowNanos - interval / 2)
         && contacts.answeredSince(name, context.nowNanos - ANSWERED_INTERVALS * interval);
@@ -229,7 +232,7 @@ final class Prober {
     probe.isSpared = view.isSlow(target);
     var helpers =
         context.table.pick(
-            probe.isSpared ? 0 : context.options.probes().indirect(),
+            probe.isSpared ? 0 : INDIRECT_PROBES,
             member ->
                 member.state() == MemberState.ALIVE
                     && !member.id().name().equals(target.id().name()));
@@ -307,7 +310,7 @@ final class Prober {
   }
 
   private void planRepeat(long asked, Probe probe) {
-    int most = context.options.probes().repeats();
+    int most = context.options.probeRepeats();
     if (probe.repeats.size() < most) {
       long gap = (probe.overAtNanos - probe.askedAtNanos) / (most + 1);
       probe.again =
@@ -376,10 +379,10 @@ final class Prober {
     long asked = context.nextSequence();
     underProbe.put(target.id().name(), asked);
     long now = context.nowNanos;
-    var options = context.options.probes();
-    long slowAt = now + scaled(options.timeout());
+    var options = context.options;
+    long slowAt = now + scaled(options.probeTimeout());
     var alarm = context.agenda.at(slowAt, new Agenda.Alarm.ProbeSlow(asked));
-    var probe = new Probe(target, check, now, now + scaled(options.interval()), alarm);
+    var probe = new Probe(target, check, now, now + scaled(options.probeInterval()), alarm);
     probe.slowAtNanos = slowAt;
     probes.put(asked, probe);
     var ping = new Packet.Ping(asked, new Packet.Named(target.id().name()));
@@ -457,7 +460,7 @@ final class Prober {
 
   /** Failures of one moment are one reason to doubt oneself, however many they are. */
   private void doubt(int by) {
-    if (context.nowNanos - doubtedAtNanos >= context.options.probes().interval().toNanos()) {
+    if (context.nowNanos - doubtedAtNanos >= context.options.probeInterval().toNanos()) {
       doubtedAtNanos = context.nowNanos;
       context.health.worse(by);
     }
@@ -468,11 +471,11 @@ final class Prober {
    * each time that a suspect still says nothing: with datagrams lost, there would be no end to it.
    */
   private void lookAround() {
-    long lately = context.nowNanos - context.options.probes().interval().toNanos();
+    long lately = context.nowNanos - context.options.probeInterval().toNanos();
     context
         .table
         .pick(
-            context.options.probes().lookAround(),
+            context.options.has(Extension.LOOK_AROUND) ? LOOK_AROUND : 0,
             member ->
                 member.state() == MemberState.ALIVE
                     && !underProbe.containsKey(member.id().name())

@@ -55,7 +55,7 @@ final class Reconnect {
   }
 
   void tick() {
-    context.afterAbout(context.options.reconnect().interval(), new Agenda.Alarm.ReconnectNow());
+    context.afterAbout(context.options.reconnectInterval(), new Agenda.Alarm.ReconnectNow());
     var dead = context.table.dead();
     int share = (dead.size() + context.table.upCount() - 1) / context.table.upCount();
     for (NodeName name : dead.draw(Math.min(PER_TICK_MAX, share), context.random)) {
@@ -73,7 +73,7 @@ final class Reconnect {
 
   /** Drops what has been down for too long. */
   List<NodeName> forget() {
-    long oldest = context.nowNanos - context.options.reconnect().forgetAfter().toNanos();
+    long oldest = context.nowNanos - context.options.forgetAfter().toNanos();
     var old = new ArrayList<NodeName>();
     context
         .table

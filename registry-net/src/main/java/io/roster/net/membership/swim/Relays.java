@@ -28,17 +28,17 @@ final class Relays {
       return;
     }
     long own = context.nextSequence();
-    var probes = context.options.probes();
+    var options = context.options;
     // Four fifths of the asker's patience, so that it hears from its helpers before it judges.
     var late =
         context.after(
-            probes.timeout().multipliedBy(4).dividedBy(5), new Agenda.Alarm.RelayLate(own));
+            options.probeTimeout().multipliedBy(4).dividedBy(5), new Agenda.Alarm.RelayLate(own));
     open.put(own, new Relay(asker, address, request.sequence(), late));
     context.sendTo(
         request.target(),
         request.address(),
         new Packet.Ping(own, new Packet.Named(request.target())));
-    context.after(probes.interval().multipliedBy(2), new Agenda.Alarm.RelayOver(own));
+    context.after(options.probeInterval().multipliedBy(2), new Agenda.Alarm.RelayOver(own));
   }
 
   /** The one asked has not answered yet: this node at least is there. */

@@ -1,6 +1,7 @@
 package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import java.time.Duration;
@@ -24,10 +25,13 @@ final class Suspicions {
   private static final long PAUSE_KEPT_NANOS = Duration.ofSeconds(4).toNanos();
 
   private static final int PAUSE_FACTOR = 4;
+  private static final int MAX_MULTIPLIER = 6;
+  static final Duration PAUSE = Duration.ofMillis(1_900);
   private static final long ACCEPTED_NANOS = Duration.ofMillis(400).toNanos();
 
   private final Context context;
   private final Echo echo;
+  private final long pauseNanos;
   private final Map<NodeName, Suspicion> running = new LinkedHashMap<>();
   private final Map<NodeName, Pause> pauses = new HashMap<>();
   private int expectedConfirmations;
@@ -38,11 +42,12 @@ final class Suspicions {
   Suspicions(Context context, Echo echo) {
     this.context = context;
     this.echo = echo;
+    this.pauseNanos = context.options.has(Extension.PAUSES) ? PAUSE.toNanos() : 0;
   }
 
   /** A suspicion begins, in place of any of an earlier version. */
   void begin(Member suspect, List<NodeName> accusers) {
-    int accusersMax = 1 + context.options.suspicion().confirmations();
+    int accusersMax = 1 + context.options.confirmations();
     var suspicion = new Suspicion(context.nowNanos, accusersMax, accusers);
     running.put(suspect.id().name(), suspicion);
     pass(suspect, suspicion);
@@ -129,12 +134,12 @@ final class Suspicions {
       plan(name, suspicion);
       return false;
     }
-    var probes = context.options.probes();
-    if (echo.hearsSince(context.nowNanos - probes.interval().toNanos())) {
+    var options = context.options;
+    if (echo.hearsSince(context.nowNanos - options.probeInterval().toNanos())) {
       return true;
     }
     echo.ask();
-    context.after(probes.timeout().dividedBy(4), new Agenda.Alarm.SuspicionOver(name));
+    context.after(options.probeTimeout().dividedBy(4), new Agenda.Alarm.SuspicionOver(name));
     return false;
   }
 
@@ -176,7 +181,7 @@ final class Suspicions {
   }
 
   private long deadline(NodeName name, Suspicion suspicion) {
-    long max = context.options.suspicion().maxMultiplier() * least();
+    long max = (context.options.has(Extension.CONFIRMATIONS) ? MAX_MULTIPLIER : 1) * least();
     return suspicion.deadlineNanos(expectedConfirmations(), minNanos(name, suspicion, max), max);
   }
 
@@ -187,16 +192,12 @@ final class Suspicions {
   private long minNanos(NodeName name, Suspicion suspicion, long max) {
     long paused = suspicion.isAccepted() ? patience(name, suspicion) : 0;
     long shared = suspicion.isAccepted() ? PAUSE_FACTOR * suspicion.accuserStalledNanos() : 0;
-    long late = suspicion.lastAnswerNanos() + context.options.suspicion().pause().toNanos();
+    long late = suspicion.lastAnswerNanos() + pauseNanos;
     return Math.max(least(), Math.min(max, Math.max(paused, late) + shared));
   }
 
   private long least() {
-    var options = context.options;
-    return options
-        .suspicion()
-        .least(context.table.upCount(), options.probes().interval())
-        .toNanos();
+    return context.options.suspicionMin(context.table.upCount()).toNanos();
   }
 
   /**
@@ -204,8 +205,7 @@ final class Suspicions {
    * next one may be several times the last.
    */
   private long patience(NodeName name, Suspicion suspicion) {
-    long pause = context.options.suspicion().pause().toNanos();
-    return pause == 0 ? 0 : Math.max(pause, PAUSE_FACTOR * pauseBefore(name, suspicion));
+    return pauseNanos == 0 ? 0 : Math.max(pauseNanos, PAUSE_FACTOR * pauseBefore(name, suspicion));
   }
 
   private long pauseBefore(NodeName name, Suspicion suspicion) {
@@ -218,6 +218,6 @@ final class Suspicions {
   /** Confirmations are asked only of as many members as can still give one. */
   private int expectedConfirmations() {
     // Whoever is trusted and this node itself could accuse; one of them has.
-    return Math.min(context.options.suspicion().confirmations(), context.table.trustedCount());
+    return Math.min(context.options.confirmations(), context.table.trustedCount());
   }
 }

@@ -2,7 +2,9 @@ package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.machine.Machine;
 import io.roster.net.membership.GossipOptions;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
 import java.net.InetSocketAddress;
@@ -17,14 +19,14 @@ import java.util.random.RandomGenerator;
 /**
  * One node's part of the gossip: SWIM with Lifeguard, decided without clock, thread or socket.
  *
- * <p>Feed it with {@link #step}, perform the effects in their order, and step it with {@link
- * GossipInput.Wake} when {@link #wakeAtNanos} comes. Equal inputs, times and random numbers give
+ * <p>Feed it with {@link #handle}, perform the effects in their order, and step it with {@link
+ * GossipInput.Wake} when {@link #wakeNanos} comes. Equal inputs, times and random numbers give
  * equal effects. Confined to one thread.
  *
  * @see <a href="https://www.cs.cornell.edu/projects/Quicksilver/public_pdfs/SWIM.pdf">SWIM</a>
  * @see <a href="https://arxiv.org/abs/1707.00788">Lifeguard</a>
  */
-public final class Swim {
+public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   private static final Duration FORGET_INTERVAL = Duration.ofMinutes(1);
   private static final int MEETINGS = 3;
@@ -89,7 +91,8 @@ public final class Swim {
    * @param nowNanos the moment, on a monotonic clock; never before that of the last step
    * @return what to do, in order
    */
-  public List<GossipEffect> step(GossipInput input, long nowNanos) {
+  @Override
+  public List<GossipEffect> handle(GossipInput input, long nowNanos) {
     if (context.isSilent()) {
       return List.of();
     }
@@ -101,11 +104,17 @@ public final class Swim {
     return context.drainEffects();
   }
 
+  @Override
+  public List<GossipEffect> tick(long nowNanos) {
+    return handle(new GossipInput.Wake(), nowNanos);
+  }
+
   /**
    * When to step with {@link GossipInput.Wake} if nothing else happens; {@link Long#MAX_VALUE}:
    * never.
    */
-  public long wakeAtNanos() {
+  @Override
+  public long wakeNanos() {
     long next = context.agenda.nextAtNanos();
     return context.isSilent() || next == Agenda.NEVER ? Agenda.NEVER : next + pausedNanos;
   }
@@ -136,7 +145,7 @@ public final class Swim {
 
   /**
    * Tells {@code watcher}, and nobody before it any more, the name of each row that changes or is
-   * forgotten from now on, while {@link #step} runs.
+   * forgotten from now on, while {@link #handle} runs.
    */
   public void watch(Consumer<NodeName> watcher) {
     context.table.watch(watcher);
@@ -203,12 +212,11 @@ public final class Swim {
     echo.ask();
     // A random beginning, so that nodes that start together do not probe together.
     context.agenda.at(
-        context.nowNanos + context.random.nextLong(options.probes().interval().toNanos()),
+        context.nowNanos + context.random.nextLong(options.probeInterval().toNanos()),
         new Agenda.Alarm.ProbeNext());
-    context.afterAbout(
-        options.reconnect().interval().dividedBy(2), new Agenda.Alarm.ReconnectNow());
+    context.afterAbout(options.reconnectInterval().dividedBy(2), new Agenda.Alarm.ReconnectNow());
     context.agenda.at(
-        context.nowNanos + context.random.nextLong(options.pushPull().interval().toNanos()),
+        context.nowNanos + context.random.nextLong(options.syncInterval().toNanos()),
         new Agenda.Alarm.SyncNow());
     context.afterAbout(FORGET_INTERVAL, new Agenda.Alarm.ForgetNow());
   }
@@ -260,7 +268,7 @@ public final class Swim {
       }
     } else if (body instanceof Packet.Ping(long sequence, _)) {
       long late = echo.heard(sequence);
-      if (late > context.options.probes().timeout().toNanos()) {
+      if (late > context.options.probeTimeout().toNanos()) {
         context.health.worse(1);
         suspicions.giveBack(late);
       }
@@ -409,13 +417,16 @@ public final class Swim {
 
   /** A machine that wakes long after its alarm was paused itself: nobody else is to blame. */
   private void noticePause(long nowNanos) {
-    long tolerance = context.options.health().pauseTolerance().toNanos();
-    long due = wakeAtNanos();
+    if (!context.options.has(Extension.PAUSES)) {
+      return;
+    }
+    long tolerance = context.options.pauseTolerance().toNanos();
+    long due = wakeNanos();
     long late = due == Agenda.NEVER ? 0 : nowNanos - due;
-    if (tolerance > 0 && late > context.options.probes().timeout().toNanos()) {
+    if (late > context.options.probeTimeout().toNanos()) {
       suspicions.stalled(late);
     }
-    if (tolerance > 0 && late > tolerance) {
+    if (late > tolerance) {
       pausedNanos += late;
       context.health.worse(1);
       local.paused(late);

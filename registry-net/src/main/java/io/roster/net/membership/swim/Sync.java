@@ -1,6 +1,7 @@
 package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.swim.StreamMessage.Known;
@@ -46,7 +47,7 @@ final class Sync {
   void next() {
     double factor = Math.max(1, Math.ceil(Math.log(context.table.upCount()) / Math.log(2) - 5) + 1);
     context.afterAbout(
-        Duration.ofNanos((long) (context.options.pushPull().interval().toNanos() * factor)),
+        Duration.ofNanos((long) (context.options.syncInterval().toNanos() * factor)),
         new Agenda.Alarm.SyncNow());
     withAny(1);
   }
@@ -59,15 +60,15 @@ final class Sync {
    */
   void afterMeeting() {
     metAtNanos = context.nowNanos;
-    var settling = context.options.pushPull().settling();
-    if (!isSettling && settling.isPositive()) {
+    var settling = context.options.settling();
+    if (!isSettling && context.options.has(Extension.SETTLING)) {
       isSettling = true;
       context.after(settling, new Agenda.Alarm.SyncSettled());
     }
   }
 
   void settled() {
-    long left = metAtNanos + context.options.pushPull().settling().toNanos() - context.nowNanos;
+    long left = metAtNanos + context.options.settling().toNanos() - context.nowNanos;
     if (left > 0) {
       context.after(Duration.ofNanos(left), new Agenda.Alarm.SyncSettled());
     } else {
@@ -138,7 +139,7 @@ final class Sync {
     Map<NodeName, Row> theirs = new HashMap<>(message.rows().size() * 2);
     var wants = new LinkedHashSet<NodeName>();
     // Whoever names more than can be remembered is asked for no more than that.
-    int wantsMax = context.options.reconnect().membersMax();
+    int wantsMax = context.options.membersMax();
     for (Row row : message.rows()) {
       theirs.put(row.id().name(), row);
       var held = context.table.get(row.id().name());

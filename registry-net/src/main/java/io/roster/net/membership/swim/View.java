@@ -2,6 +2,7 @@ package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * object, but for a member whose port is closed.
  */
 final class View {
+  static final int VERIFIERS = 10;
 
   private final Context context;
   private final LocalMember local;
@@ -63,7 +65,7 @@ final class View {
     }
     var known = context.table.get(news.id().name());
     if (known.isEmpty()) {
-      if (context.table.size() < context.options.reconnect().membersMax()
+      if (context.table.size() < context.options.membersMax()
           && (news.isUp() || !isOver(downMillis))) {
         adopt(news, downMillis);
       }
@@ -82,7 +84,7 @@ final class View {
    * whom to forget: who has done so must not hear of it again from those who have not.
    */
   private boolean isOver(long downMillis) {
-    return downMillis >= context.options.reconnect().forgetAfter().toMillis();
+    return downMillis >= context.options.forgetAfter().toMillis();
   }
 
   /**
@@ -98,7 +100,7 @@ final class View {
     }
     var known = context.table.get(name);
     if (known.isEmpty()) {
-      return context.table.size() < context.options.reconnect().membersMax();
+      return context.table.size() < context.options.membersMax();
     }
     var held = known.get();
     if (!held.id().equals(news.about())) {
@@ -366,9 +368,9 @@ final class View {
    * already.
    */
   private void maybeVerify(NodeName name) {
-    int verifiers = context.options.refutation().verifiers();
+
     int trusted = context.table.trustedCount() + 1;
-    if (verifiers > 0 && context.random.nextInt(trusted) < verifiers) {
+    if (context.options.has(Extension.VERIFIERS) && context.random.nextInt(trusted) < VERIFIERS) {
       consequences.check(name, Prober.Check.GLANCE);
     }
   }
@@ -377,7 +379,7 @@ final class View {
   private void heardDead(Member held, Rumor.Accused news, boolean withStream) {
     long version = news.version();
     noteContent(held, version);
-    if (held.isUp() && !context.options.refutation().deathsChecked()) {
+    if (held.isUp() && !context.options.has(Extension.DEATHS)) {
       bury(held.with(held.state(), version));
       return;
     }

@@ -100,7 +100,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     this.datagrams =
         new DatagramPort(
             seals.datagramSealer(),
-            seals.datagramOpener(settings.options().reconnect().membersMax()),
+            seals.datagramOpener(settings.options().membersMax()),
             settings.surroundings().linkFilter(),
             traffic,
             (source, packet) -> step(new GossipInput.Received(source, packet)));
@@ -109,7 +109,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
             loop,
             seals,
             settings.surroundings().linkFilter(),
-            settings.options().pushPull().timeout(),
+            settings.options().streamTimeout(),
             traffic,
             new StreamReceiver());
     this.seedWatch =
@@ -337,7 +337,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
   }
 
   private void decideAndPerform(GossipInput input) {
-    var effects = swim.step(input, settings.surroundings().ticker().nowNanos());
+    var effects = swim.handle(input, settings.surroundings().ticker().nowNanos());
     // Listeners that look must find what they are told.
     view.publish();
     self = swim.self();
@@ -406,7 +406,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
   }
 
   private void planWakeUp() {
-    long at = swim.wakeAtNanos();
+    long at = swim.wakeNanos();
     dueNanos = at;
     var planned = wakeUp;
     if (planned != null && !planned.isDone() && isSoonEnough(at)) {

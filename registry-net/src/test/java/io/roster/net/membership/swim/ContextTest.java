@@ -3,6 +3,7 @@ package io.roster.net.membership.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import java.net.InetSocketAddress;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** When news are passed on. */
 class ContextTest {
 
-  private static final long INTERVAL = GossipOptions.lan().dissemination().interval().toNanos();
+  private static final long INTERVAL = GossipOptions.lan().gossipInterval().toNanos();
 
   private final Context context = context();
 
@@ -47,7 +48,7 @@ class ContextTest {
 
   @Test
   void without_portions_all_waits_for_the_interval_however_much_it_is() {
-    var plain = context(lan -> lan.withDissemination(news -> news.withPortions(0)));
+    var plain = context(lan -> lan.without(Extension.PORTIONS));
     plain.nowNanos = 7 * INTERVAL + 1;
     tell(plain, 1_000);
     long first = plain.agenda.nextAtNanos();
@@ -62,7 +63,7 @@ class ContextTest {
 
   @Test
   void without_neighbours_chance_alone_says_who_is_told() {
-    var plain = context(lan -> lan.withDissemination(news -> news.withNeighbours(0)));
+    var plain = context(lan -> lan.without(Extension.NEIGHBOURS));
     var next = OneMachine.member("t1", 1, 0);
     plain.table.put(next, 0);
     for (int i = 0; i < 1_000; i++) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class EchoTest {
 
   private static final long QUICK = 30_000;
-  private static final long OVERDUE = GossipOptions.lan().probes().timeout().toNanos() + 1;
+  private static final long OVERDUE = GossipOptions.lan().probeTimeout().toNanos() + 1;
 
   private final Context context = context();
   private final Echo echo = new Echo(context);

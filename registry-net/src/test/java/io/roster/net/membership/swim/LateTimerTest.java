@@ -43,7 +43,7 @@ class LateTimerTest extends OneMachine {
   private long probeStreamsWithin(Duration time) {
     var opened = new ArrayList<GossipEffect.Open>();
     for (long end = now + time.toNanos(); now < end; ) {
-      now = Math.max(now, swim.wakeAtNanos());
+      now = Math.max(now, swim.wakeNanos());
       opened.addAll(opens(step(new GossipInput.Wake())));
     }
     return opened.stream().filter(open -> open.first() instanceof StreamMessage.Probe).count();

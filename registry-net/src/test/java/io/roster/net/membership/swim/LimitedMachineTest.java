@@ -3,6 +3,7 @@ package io.roster.net.membership.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
+import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +16,7 @@ class LimitedMachineTest extends OneMachine {
   private static final Member FOURTH = member("fourth", 1, 0);
 
   LimitedMachineTest() {
-    super(
-        GossipOptions.lan()
-            .withReconnect(reconnect -> reconnect.withMembersMax(4))
-            .withProbes(probes -> probes.withLookAround(0)));
+    super(GossipOptions.lan().withMembersMax(4).without(Extension.LOOK_AROUND));
   }
 
   @Test
@@ -37,9 +35,9 @@ class LimitedMachineTest extends OneMachine {
     List.of(PEER, OTHER, THIRD).forEach(this::know);
 
     var effects = new ArrayList<>(step(new GossipInput.Check(PEER.id().name())));
-    long until = now + GossipOptions.lan().probes().interval().toNanos() * 10;
-    while (swim.wakeAtNanos() < until) {
-      now = Math.max(now, swim.wakeAtNanos());
+    long until = now + GossipOptions.lan().probeInterval().toNanos() * 10;
+    while (swim.wakeNanos() < until) {
+      now = Math.max(now, swim.wakeNanos());
       effects.addAll(step(new GossipInput.Wake()));
     }
 

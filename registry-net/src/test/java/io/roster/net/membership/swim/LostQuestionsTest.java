@@ -23,7 +23,7 @@ class LostQuestionsTest extends OneMachine {
     know(OTHER);
 
     var question = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
-    now = swim.wakeAtNanos();
+    now = swim.wakeNanos();
     var again = step(new GossipInput.Wake());
     var answered = questions(OTHER, packet(OTHER, new Packet.Ack(question.sequence(), OTHER.id())));
     var unanswered = questions(PEER, step(new GossipInput.Check(PEER.id().name())));
@@ -34,7 +34,7 @@ class LostQuestionsTest extends OneMachine {
     assertThat(unanswered)
         .extracting(Packet::body)
         .doesNotHaveDuplicates()
-        .hasSize(1 + GossipOptions.lan().probes().repeats());
+        .hasSize(1 + GossipOptions.lan().probeRepeats());
   }
 
   @ParameterizedTest
@@ -43,7 +43,7 @@ class LostQuestionsTest extends OneMachine {
     know(OTHER);
     long askedAt = now;
     var first = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
-    now = swim.wakeAtNanos();
+    now = swim.wakeNanos();
     var again = question(OTHER, step(new GossipInput.Wake()));
     long gap = now - askedAt;
     now += 1_000_000;
@@ -57,16 +57,16 @@ class LostQuestionsTest extends OneMachine {
   @Test
   void an_answer_ends_the_question_and_its_alarms() {
     know(OTHER);
-    long before = swim.wakeAtNanos();
+    long before = swim.wakeNanos();
 
     var question = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     for (int repeat = 1; repeat <= 2; repeat++) {
-      now = swim.wakeAtNanos();
+      now = swim.wakeNanos();
       assertThat(sentTo(step(new GossipInput.Wake()), OTHER)).hasSize(1);
     }
     var answered = packet(OTHER, new Packet.Ack(question.sequence(), OTHER.id()));
 
-    assertThat(swim.wakeAtNanos()).isEqualTo(before);
+    assertThat(swim.wakeNanos()).isEqualTo(before);
     assertThat(questions(OTHER, answered)).isEmpty();
   }
 
@@ -76,7 +76,7 @@ class LostQuestionsTest extends OneMachine {
     step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
 
     for (int wake = 0; wake < 5; wake++) {
-      now = swim.wakeAtNanos();
+      now = swim.wakeNanos();
       step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
     }
 
@@ -86,11 +86,11 @@ class LostQuestionsTest extends OneMachine {
   @Test
   void a_second_stream_goes_beside_one_that_says_nothing_when_the_datagram_is_late() {
     know(PEER);
-    long lateAt = now + GossipOptions.lan().probes().timeout().toNanos() * (swim.localHealth() + 1);
+    long lateAt = now + GossipOptions.lan().probeTimeout().toNanos() * (swim.localHealth() + 1);
     var first = step(new GossipInput.Check(PEER.id().name()));
     var before = new ArrayList<GossipEffect>();
-    while (swim.wakeAtNanos() < lateAt) {
-      now = swim.wakeAtNanos();
+    while (swim.wakeNanos() < lateAt) {
+      now = swim.wakeNanos();
       before.addAll(step(new GossipInput.Wake()));
     }
     assertThat(opens(before)).isEmpty();
@@ -158,7 +158,7 @@ class LostQuestionsTest extends OneMachine {
     packet(OTHER, ping(), two);
 
     packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
-    now = swim.wakeAtNanos();
+    now = swim.wakeNanos();
     var again = bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class);
 
     assertThat(again).extracting(Packet::rumors).containsExactly(List.of(two));
@@ -210,7 +210,7 @@ class LostQuestionsTest extends OneMachine {
     packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
 
     packet(OTHER, ping(), accused(PEER, 3, MemberState.SUSPECT));
-    now = swim.wakeAtNanos();
+    now = swim.wakeNanos();
     var again = step(new GossipInput.Wake());
 
     assertThat(bodies(sentTo(again, PEER), Packet.Ping.class))
@@ -234,7 +234,7 @@ class LostQuestionsTest extends OneMachine {
         told.stream()
             .filter(question -> question.rumors().contains(accused(PEER, 0, MemberState.DEAD)))
             .count();
-    int each = 1 + GossipOptions.lan().probes().repeats();
+    int each = 1 + GossipOptions.lan().probeRepeats();
     assertThat(charged).isBetween(2L * each, 3L * each);
   }
 
@@ -245,9 +245,9 @@ class LostQuestionsTest extends OneMachine {
 
     var questions = questions(PEER, packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT)));
 
-    var probes = GossipOptions.lan().probes();
-    long step = probes.interval().dividedBy(probes.repeats() + 1).toMillis();
-    assertThat(questions).hasSize((int) (probes.timeout().toMillis() / step));
+    var options = GossipOptions.lan();
+    long step = options.probeInterval().dividedBy(options.probeRepeats() + 1).toMillis();
+    assertThat(questions).hasSize((int) (options.probeTimeout().toMillis() / step));
   }
 
   @Test
@@ -268,8 +268,8 @@ class LostQuestionsTest extends OneMachine {
   private List<Packet> questions(Member member, List<GossipEffect> now) {
     var effects = new ArrayList<>(now);
     long until = this.now + 10_000_000_000L;
-    while (swim.wakeAtNanos() < until) {
-      this.now = Math.max(this.now, swim.wakeAtNanos());
+    while (swim.wakeNanos() < until) {
+      this.now = Math.max(this.now, swim.wakeNanos());
       effects.addAll(step(new GossipInput.Wake()));
     }
     return bodies(sentTo(effects, member), Packet.Ping.class);

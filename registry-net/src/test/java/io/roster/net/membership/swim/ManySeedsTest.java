@@ -34,8 +34,8 @@ class ManySeedsTest {
     var threads = ManagementFactory.getThreadMXBean();
 
     long before = threads.getCurrentThreadCpuTime();
-    swim.step(new GossipInput.Seeds(seeds), 1_000_000_000L);
-    var again = swim.step(new GossipInput.Seeds(seeds.reversed()), 1_000_000_000L);
+    swim.handle(new GossipInput.Seeds(seeds), 1_000_000_000L);
+    var again = swim.handle(new GossipInput.Seeds(seeds.reversed()), 1_000_000_000L);
     var taken = Duration.ofNanos(threads.getCurrentThreadCpuTime() - before);
 
     assertThat(again).isEqualTo(List.of());
@@ -59,7 +59,7 @@ class ManySeedsTest {
                     IntStream.range(1, 65)
                         .mapToObj(index -> member(64 * round + index).gossipAddress())
                         .toList())
-            .flatMap(seeds -> swim.step(new GossipInput.Seeds(seeds), 1_000_000_000L).stream())
+            .flatMap(seeds -> swim.handle(new GossipInput.Seeds(seeds), 1_000_000_000L).stream())
             .filter(GossipEffect.Open.class::isInstance);
 
     assertThat(asked).hasSize(4);

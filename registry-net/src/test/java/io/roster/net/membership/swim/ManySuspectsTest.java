@@ -63,7 +63,7 @@ class ManySuspectsTest extends OneMachine {
   void a_failure_has_a_dozen_others_looked_at() {
     var effects = new ArrayList<>(step(new GossipInput.Check(crowd.getFirst().id().name())));
     while (state(crowd.getFirst()) == MemberState.ALIVE) {
-      now = swim.wakeAtNanos();
+      now = swim.wakeNanos();
       effects.clear();
       effects.addAll(step(new GossipInput.Wake()));
     }
@@ -73,7 +73,7 @@ class ManySuspectsTest extends OneMachine {
 
   @Test
   void where_few_are_left_to_verify_each_of_them_does() {
-    int few = GossipOptions.lan().refutation().verifiers();
+    int few = View.VERIFIERS;
     var found = crowd.subList(few, 30);
     found.forEach(member -> accuse(member, List.of(SELF.id().name())));
 
@@ -85,7 +85,7 @@ class ManySuspectsTest extends OneMachine {
   }
 
   private static int confirmed() {
-    return GossipOptions.lan().suspicion().confirmations() + 1;
+    return GossipOptions.lan().confirmations() + 1;
   }
 
   private List<GossipEffect> accuse(Member suspect, List<NodeName> accusers) {
@@ -123,8 +123,8 @@ class ManySuspectsTest extends OneMachine {
 
   private void run(List<GossipEffect> into, long nanos) {
     long until = now + nanos;
-    while (swim.wakeAtNanos() < until) {
-      now = Math.max(now, swim.wakeAtNanos());
+    while (swim.wakeNanos() < until) {
+      now = Math.max(now, swim.wakeNanos());
       into.addAll(step(new GossipInput.Wake()));
     }
     now = until;

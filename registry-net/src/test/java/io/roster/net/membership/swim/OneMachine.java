@@ -36,7 +36,7 @@ abstract class OneMachine {
   }
 
   List<GossipEffect> step(GossipInput input) {
-    return swim.step(input, now);
+    return swim.handle(input, now);
   }
 
   List<GossipEffect> packet(Member from, Packet.Body body, Rumor... rumors) {
@@ -51,7 +51,7 @@ abstract class OneMachine {
     // The gossip about it is sent before anything is looked at.
     now += 10_000_000_000L;
     for (int i = 0; i < 20; i++) {
-      now = Math.min(Math.max(now, swim.wakeAtNanos()), now + 1_000_000_000L);
+      now = Math.min(Math.max(now, swim.wakeNanos()), now + 1_000_000_000L);
       step(new GossipInput.Wake());
     }
   }

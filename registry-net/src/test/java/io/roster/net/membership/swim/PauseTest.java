@@ -49,7 +49,7 @@ class PauseTest extends OneMachine {
 
     pause(Duration.ofSeconds(3));
     for (long end = now + Duration.ofSeconds(6).toNanos(); now < end; ) {
-      now = Math.max(now, swim.wakeAtNanos());
+      now = Math.max(now, swim.wakeNanos());
       step(new GossipInput.Wake());
     }
     assertThat(deaths(MemberState.DEAD)).isEmpty();
@@ -74,7 +74,7 @@ class PauseTest extends OneMachine {
   /** Runs until the node probes its peer. */
   private long ask() {
     while (true) {
-      now = Math.max(now + 1, swim.wakeAtNanos());
+      now = Math.max(now + 1, swim.wakeNanos());
       var probes = bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class);
       if (!probes.isEmpty()) {
         return ((Packet.Ping) probes.getFirst().body()).sequence();
@@ -92,7 +92,7 @@ class PauseTest extends OneMachine {
   }
 
   private List<GossipEffect> pause(Duration time) {
-    now = swim.wakeAtNanos() + time.toNanos();
+    now = swim.wakeNanos() + time.toNanos();
     return step(new GossipInput.Wake());
   }
 
@@ -111,7 +111,7 @@ class PauseTest extends OneMachine {
     var silent = suspicion(false);
     var paused = suspicion(true);
 
-    assertThat(paused).isGreaterThanOrEqualTo(GossipOptions.lan().suspicion().pause());
+    assertThat(paused).isGreaterThanOrEqualTo(Suspicions.PAUSE);
     assertThat(silent).isLessThan(paused);
   }
 
@@ -130,11 +130,11 @@ class PauseTest extends OneMachine {
 
   /** One probe of a peer that accepts connections and answers nothing. */
   private List<GossipEffect> probe() {
-    long end = now + 3 * GossipOptions.lan().probes().interval().toNanos();
+    long end = now + 3 * GossipOptions.lan().probeInterval().toNanos();
     var all = new ArrayList<>(step(new GossipInput.Check(PEER.id().name())));
     opens(all).forEach(open -> step(new GossipInput.StreamAccepted(open.stream())));
-    while (swim.wakeAtNanos() <= end) {
-      now = Math.max(now, swim.wakeAtNanos());
+    while (swim.wakeNanos() <= end) {
+      now = Math.max(now, swim.wakeNanos());
       var effects = step(new GossipInput.Wake());
       for (var request : bodies(sentTo(effects, OTHER), Packet.PingRequest.class)) {
         packet(OTHER, new Packet.Nack(((Packet.PingRequest) request.body()).sequence()));
@@ -147,7 +147,7 @@ class PauseTest extends OneMachine {
   @Test
   void a_node_that_is_starved_itself_waits_longer_for_a_paused_suspect_but_not_for_a_dead_host() {
     var late = Duration.ofMillis(100);
-    var pause = GossipOptions.lan().suspicion().pause();
+    var pause = Suspicions.PAUSE;
 
     assertThat(new SuspicionTime(true).measure(late))
         .isBetween(pause.multipliedBy(3), Duration.ofSeconds(8));
@@ -177,7 +177,7 @@ class PauseTest extends OneMachine {
         if (accepted) {
           opens(effects).forEach(open -> step(new GossipInput.StreamAccepted(open.stream())));
         }
-        now = Math.max(now, swim.wakeAtNanos()) + late.toNanos();
+        now = Math.max(now, swim.wakeNanos()) + late.toNanos();
         effects = step(new GossipInput.Wake());
         since = since == 0 && state(PEER) == MemberState.SUSPECT ? now : since;
       }

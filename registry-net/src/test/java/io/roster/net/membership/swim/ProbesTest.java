@@ -22,7 +22,7 @@ class ProbesTest extends OneMachine {
     var events = new ArrayList<MemberEvent>();
 
     for (int i = 0; i < 200 && state(PEER) != MemberState.DEAD; i++) {
-      now = Math.max(now, swim.wakeAtNanos());
+      now = Math.max(now, swim.wakeNanos());
       events.addAll(events(step(new GossipInput.Wake())));
     }
 
@@ -40,7 +40,7 @@ class ProbesTest extends OneMachine {
     List<GossipEffect> effects = List.of();
 
     while (state(PEER) == MemberState.ALIVE) {
-      now = swim.wakeAtNanos();
+      now = swim.wakeNanos();
       effects = step(new GossipInput.Wake());
     }
 
@@ -55,7 +55,7 @@ class ProbesTest extends OneMachine {
 
     step(new GossipInput.StreamFailed(opened.getFirst().stream(), true));
     assertThat(state(PEER)).isEqualTo(MemberState.ALIVE);
-    now += GossipOptions.lan().probes().timeout().toNanos() * (swim.localHealth() + 1);
+    now += GossipOptions.lan().probeTimeout().toNanos() * (swim.localHealth() + 1);
     step(new GossipInput.Wake());
 
     assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
@@ -76,17 +76,17 @@ class ProbesTest extends OneMachine {
   void it_probes_soon_whom_others_have_given_up_if_it_answers_nobody() {
     know(PEER);
     know(OTHER);
-    var probes = GossipOptions.lan().probes();
-    var least = GossipOptions.lan().suspicion().least(3, probes.interval());
-    var check = probes.interval().multipliedBy(swim.localHealth() + 1);
-    long until = now + check.plus(least).plus(probes.interval()).toNanos();
+    var options = GossipOptions.lan();
+    var least = GossipOptions.lan().suspicionMin(3);
+    var check = options.probeInterval().multipliedBy(swim.localHealth() + 1);
+    long until = now + check.plus(least).plus(options.probeInterval()).toNanos();
     var effects = packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
 
-    while (swim.wakeAtNanos() < until) {
+    while (swim.wakeNanos() < until) {
       for (Packet asked : bodies(sentTo(effects, OTHER), Packet.Ping.class)) {
         packet(OTHER, new Packet.Ack(((Packet.Ping) asked.body()).sequence(), OTHER.id()));
       }
-      now = Math.max(now, swim.wakeAtNanos());
+      now = Math.max(now, swim.wakeNanos());
       effects = step(new GossipInput.Wake());
     }
 
@@ -102,7 +102,7 @@ class ProbesTest extends OneMachine {
     echo(echoes.getLast());
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
-    for (long until = now + 20_000_000_000L; now < until; now = swim.wakeAtNanos()) {
+    for (long until = now + 20_000_000_000L; now < until; now = swim.wakeNanos()) {
       step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
     }
 
@@ -122,7 +122,7 @@ class ProbesTest extends OneMachine {
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     var sentAt = new ArrayList<Long>();
-    for (long until = now + 20_000_000_000L; now < until; now = swim.wakeAtNanos()) {
+    for (long until = now + 20_000_000_000L; now < until; now = swim.wakeNanos()) {
       int before = echoes.size();
       step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
       echoes.subList(before, echoes.size()).forEach(_ -> sentAt.add(now));
@@ -133,13 +133,13 @@ class ProbesTest extends OneMachine {
     assertThat(echoes.subList(2, echoes.size())).containsOnly(echoes.getFirst());
     for (int i = 1; i < sentAt.size(); i++) {
       assertThat(sentAt.get(i) - sentAt.get(i - 1))
-          .isGreaterThan(GossipOptions.lan().probes().timeout().toNanos());
+          .isGreaterThan(GossipOptions.lan().probeTimeout().toNanos());
     }
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
     echo(echoes.getLast());
     for (long until = now + 60_000_000_000L;
         now < until && state(PEER) != MemberState.DEAD;
-        now = swim.wakeAtNanos()) {
+        now = swim.wakeNanos()) {
       echoes.clear();
       step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
       echoes.forEach(this::echo);
@@ -176,11 +176,11 @@ class ProbesTest extends OneMachine {
   void it_seldom_probes_whom_it_hears_anyway() {
     know(PEER);
     step(new GossipInput.Start(List.of()));
-    var probes = GossipOptions.lan().probes();
-    long step = probes.interval().toNanos() / 4;
+    var options = GossipOptions.lan();
+    long step = options.probeInterval().toNanos() / 4;
     int asked = 0;
 
-    for (long until = now + 20 * probes.interval().toNanos(); now < until; now += step) {
+    for (long until = now + 20 * options.probeInterval().toNanos(); now < until; now += step) {
       for (Packet question :
           bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class)) {
         asked++;

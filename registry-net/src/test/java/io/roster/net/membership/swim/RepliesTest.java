@@ -102,7 +102,7 @@ class RepliesTest extends OneMachine {
   private List<Packet> relayed(Member asker, Member target) {
     var request = new Packet.PingRequest(7, target.id().name(), target.gossipAddress());
     var sent = bodies(sentTo(packet(asker, request, fresh(asker, 1)), target), Packet.Ping.class);
-    now += GossipOptions.lan().probes().timeout().toNanos();
+    now += GossipOptions.lan().probeTimeout().toNanos();
     var late = packet(OTHER, new Packet.News(), fresh(asker, 2));
     long sequence = ((Packet.Ping) sent.getFirst().body()).sequence();
     var ack = packet(target, new Packet.Ack(sequence, target.id()), fresh(asker, 3));

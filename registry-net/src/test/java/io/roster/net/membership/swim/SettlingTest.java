@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SettlingTest extends OneMachine {
 
   private static final Member THIRD = member("third", 1, 0);
-  private static final Duration SETTLING = GossipOptions.lan().pushPull().settling();
+  private static final Duration SETTLING = GossipOptions.lan().settling();
 
   private final List<Duration> comparedAfter = new ArrayList<>();
   private long begunNanos;
@@ -63,8 +63,8 @@ class SettlingTest extends OneMachine {
 
   private void run(Duration time) {
     long until = now + time.toNanos();
-    while (swim.wakeAtNanos() <= until) {
-      now = Math.max(now, swim.wakeAtNanos());
+    while (swim.wakeNanos() <= until) {
+      now = Math.max(now, swim.wakeNanos());
       for (var open : opens(step(new GossipInput.Wake()))) {
         if (open.first() instanceof StreamMessage.Compare) {
           comparedAfter.add(Duration.ofNanos(now - begunNanos));

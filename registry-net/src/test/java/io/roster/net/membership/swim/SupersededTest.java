@@ -19,7 +19,7 @@ class SupersededTest extends OneMachine {
 
     assertThat(effects).contains(new GossipEffect.Superseded(new NodeId(new NodeName("self"), 6)));
     assertThat(packet(PEER, ping())).isEmpty();
-    assertThat(swim.wakeAtNanos()).isEqualTo(Long.MAX_VALUE);
+    assertThat(swim.wakeNanos()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

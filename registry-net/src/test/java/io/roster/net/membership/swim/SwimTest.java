@@ -21,7 +21,7 @@ class SwimTest extends OneMachine {
             new GossipInput.Received(
                 PEER.gossipAddress(), new Packet(PEER.id(), ping(), List.of())),
             new GossipInput.Wake())) {
-      assertThat(twin.step(input, now)).isEqualTo(swim.step(input, now));
+      assertThat(twin.handle(input, now)).isEqualTo(swim.handle(input, now));
       now += 1_000_000_000L;
     }
   }

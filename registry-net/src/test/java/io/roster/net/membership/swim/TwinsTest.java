@@ -116,7 +116,7 @@ class TwinsTest extends OneMachine {
   private void die(Member member) {
     step(new GossipInput.Check(member.id().name()));
     for (int i = 0; i < 1_000 && state(member) != MemberState.DEAD; i++) {
-      now = Math.max(now, swim.wakeAtNanos());
+      now = Math.max(now, swim.wakeNanos());
       step(new GossipInput.Wake());
     }
     assertThat(state(member)).isEqualTo(MemberState.DEAD);

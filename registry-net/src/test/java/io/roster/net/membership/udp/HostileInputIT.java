@@ -210,7 +210,7 @@ class HostileInputIT {
       throws IOException {
     try (var stranger = new WaitingStranger(target)) {
       stranger.open(STREAMS_MAX, target.getAddress());
-      stranger.trickle(GossipOptions.loopback().pushPull().timeout().dividedBy(4));
+      stranger.trickle(GossipOptions.loopback().streamTimeout().dividedBy(4));
 
       awaitAnswer(target);
       stranger.awaitEnd(STREAMS_MAX);
@@ -245,9 +245,7 @@ class HostileInputIT {
 
   /** A node that gives strangers more time than a test takes. */
   private InetSocketAddress startPatient() throws IOException {
-    var options =
-        GossipOptions.loopback()
-            .withPushPull(pushPull -> pushPull.withTimeout(GossipNodes.PATIENCE.multipliedBy(4)));
+    var options = GossipOptions.loopback().withStreamTimeout(GossipNodes.PATIENCE.multipliedBy(4));
     return nodes
         .start("patient", 1, 0, settings -> settings.withOptions(options))
         .self()

@@ -73,9 +73,7 @@ class HostileMemberIT {
     // Much is prepared and sealed while the node waits for it; and to read the largest frame takes
     // a
     // JVM that has compiled nothing yet seconds, in which the node does not answer.
-    var patient =
-        withTimeout(GossipNodes.PATIENCE)
-            .withSuspicion(suspicion -> suspicion.withMultiplier(SUSPICION));
+    var patient = withTimeout(GossipNodes.PATIENCE).withSuspicionMultiplier(SUSPICION);
     nodes.start("a", 1, 0, settings -> settings.withOptions(patient));
     var seed = nodes.node("a").self().gossipAddress();
     nodes.start(
@@ -328,7 +326,7 @@ class HostileMemberIT {
     for (int i = 0; i < Insider.MESSAGE_MAX / size - 10; i++) {
       versions.addRows(row.setName("n%07d".formatted(i)).build());
     }
-    int max = GossipOptions.loopback().reconnect().membersMax();
+    int max = GossipOptions.loopback().membersMax();
     try (var insider = compared()) {
       insider.say(RawGossip.message(versions));
 
@@ -342,8 +340,7 @@ class HostileMemberIT {
   @Test
   void a_node_remembers_no_more_members_than_it_may() throws IOException {
     int max = 50;
-    var options =
-        withTimeout(GossipNodes.PATIENCE).withReconnect(reconnect -> reconnect.withMembersMax(max));
+    var options = withTimeout(GossipNodes.PATIENCE).withMembersMax(max);
     nodes.start("small", 1, 0, settings -> settings.withOptions(options));
     var small = nodes.node("small");
     var rows = RawGossip.rows();
@@ -459,7 +456,7 @@ class HostileMemberIT {
   }
 
   private static GossipOptions withTimeout(Duration timeout) {
-    return GossipOptions.loopback().withPushPull(pushPull -> pushPull.withTimeout(timeout));
+    return GossipOptions.loopback().withStreamTimeout(timeout);
   }
 
   private static Member newcomer(MemberState state) {

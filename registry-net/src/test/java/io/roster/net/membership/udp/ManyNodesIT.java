@@ -32,8 +32,7 @@ class ManyNodesIT {
    * ask each other as seldom and are as patient as over a wide area: with less patience they do lose
    * each other on a busy machine. What is tested is who is lost, not how soon.
    */
-  private final GossipNodes nodes =
-      new GossipNodes(GossipOptions.wan().withSuspicion(suspicion -> suspicion.withGrowth(0.15)));
+  private final GossipNodes nodes = new GossipNodes(GossipOptions.wan().withSuspicionGrowth(0.15));
 
   @AfterEach
   void end() {

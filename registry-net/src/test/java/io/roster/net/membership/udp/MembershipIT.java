@@ -54,9 +54,7 @@ class MembershipIT {
   @Test
   void views_are_compared_however_large_they_are() throws IOException {
     // Nobody gossips of who is gone: others hear of them when views are compared.
-    var often =
-        GossipOptions.loopback()
-            .withPushPull(pushPull -> pushPull.withInterval(Duration.ofMillis(200)));
+    var often = GossipOptions.loopback().withSyncInterval(Duration.ofMillis(200));
     var a = nodes.start("a", 1, 0, settings -> settings.withOptions(often));
     var seed = a.self().gossipAddress();
     nodes.start("b", 1, 0, settings -> settings.withOptions(often).withSeeds(() -> List.of(seed)));

@@ -25,8 +25,7 @@ class PublishedViewTest {
   private final Swim swim =
       new Swim(
           member("a", 1),
-          GossipOptions.lan()
-              .withReconnect(reconnect -> reconnect.withForgetAfter(Duration.ofMinutes(1))),
+          GossipOptions.lan().withForgetAfter(Duration.ofMinutes(1)),
           RandomGeneratorFactory.of("L64X128MixRandom").create(1));
   private final PublishedView view = new PublishedView(swim);
   private long now = 1_000_000_000L;
@@ -67,16 +66,16 @@ class PublishedViewTest {
   }
 
   private void wake() {
-    now = Math.max(now, swim.wakeAtNanos());
+    now = Math.max(now, swim.wakeNanos());
     step(new GossipInput.Wake());
   }
 
   private void step(GossipInput input) {
-    for (var effect : swim.step(input, now)) {
+    for (var effect : swim.handle(input, now)) {
       if (effect instanceof GossipEffect.Echo(long sequence)) {
         // Whoever does not hear itself accuses nobody.
         var own = new Packet.Ping(sequence, new Packet.Named(swim.self().id().name()));
-        swim.step(
+        swim.handle(
             new GossipInput.Received(
                 swim.self().gossipAddress(), new Packet(swim.self().id(), own, List.of())),
             now);

@@ -31,7 +31,7 @@ public final class GossipNodeMain {
   static final String READY = "ready";
 
   /** The shortest stall that is reported. */
-  static final Duration STALL = GossipOptions.lan().probes().interval().dividedBy(2);
+  static final Duration STALL = GossipOptions.lan().probeInterval().dividedBy(2);
 
   private static final Duration STALL_POLL = Duration.ofMillis(20);
   private static final String CLUSTER = "drill";

@@ -1,0 +1,54 @@
+package io.roster.net.internal;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.roster.core.machine.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A {@link Scheduler} on a Netty event loop. Logs what tasks throw and drops tasks after shutdown.
+ */
+public final class EventLoopScheduler implements Scheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(EventLoopScheduler.class);
+
+  private final EventExecutor loop;
+
+  public EventLoopScheduler(EventExecutor loop) {
+    this.loop = loop;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    try {
+      loop.execute(() -> run(task));
+    } catch (RejectedExecutionException _) {
+      // The loop has shut down.
+    }
+  }
+
+  @Override
+  public Scheduled after(Duration delay, Runnable task) {
+    try {
+      var timer = loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      return () -> timer.cancel(false);
+    } catch (RejectedExecutionException _) {
+      return () -> false;
+    }
+  }
+
+  @Override
+  public long nowNanos() {
+    return System.nanoTime();
+  }
+
+  private static void run(Runnable task) {
+    try {
+      task.run();
+    } catch (Throwable e) { // an Error too: Netty would hide it in the timer's future
+      LOG.error("a task failed on {}", Thread.currentThread().getName(), e);
+    }
+  }
+}
