@@ -1,5 +1,6 @@
 package io.roster.demo;
 
+import io.roster.core.server.CallResult;
 import io.roster.demo.chat.Lobby;
 import io.roster.demo.input.ChatInput;
 import io.roster.demo.replay.Audit;
@@ -7,7 +8,6 @@ import io.roster.demo.replay.ClientRooms;
 import io.roster.demo.replay.Pace;
 import io.roster.demo.replay.Replay;
 import io.roster.demo.replay.ReplayResult;
-import io.roster.net.client.ClientResult;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import java.time.Duration;
@@ -78,7 +78,7 @@ final class Demo {
 
   private void open(RosterClient client) throws InterruptedException {
     progress.step("opening %d rooms".formatted(input.rooms().size()));
-    ClientResult<Lobby.Opened> opened =
+    CallResult<Lobby.Opened> opened =
         client.call(
             ClientTarget.onNode(Lobby.NAME, OBSERVER),
             replyTo -> new Lobby.Open(new ArrayList<>(input.rooms().keySet()), replyTo),

@@ -1,8 +1,8 @@
 package io.roster.demo;
 
+import io.roster.core.server.CallResult;
 import io.roster.demo.chat.ChatTypes;
 import io.roster.demo.chat.Lobby;
-import io.roster.net.client.ClientResult;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
@@ -138,9 +138,9 @@ final class DemoCluster implements AutoCloseable {
 
   /** How a node sees the cluster, if it answers. */
   Optional<Lobby.Status> status(RosterClient client, String observer) {
-    ClientResult<Lobby.Status> result =
+    CallResult<Lobby.Status> result =
         client.call(ClientTarget.onNode(Lobby.NAME, observer), Lobby.Ask::new, ASK_WITHIN);
-    return result instanceof ClientResult.Answered<Lobby.Status>(Lobby.Status status)
+    return result instanceof CallResult.Replied<Lobby.Status>(Lobby.Status status)
         ? Optional.of(status)
         : Optional.empty();
   }

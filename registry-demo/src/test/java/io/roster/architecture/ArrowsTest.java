@@ -96,8 +96,7 @@ class ArrowsTest {
           .resideInAPackage("io.roster.net.client..")
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("io.roster.net.membership..")
-          .allowEmptyShould(true);
+          .resideInAnyPackage("io.roster.net.membership..", "io.roster.net.entry..");
 
   @ArchTest
   static final ArchRule packages_have_no_cycles =

@@ -2,7 +2,7 @@ package io.roster.node;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
-import io.roster.net.client.ClientAcceptor;
+import io.roster.net.entry.ClientAcceptor;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;

@@ -2,7 +2,7 @@ package io.roster.node;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
-import io.roster.net.client.ClientAcceptor;
+import io.roster.net.entry.ClientAcceptor;
 import io.roster.net.membership.udp.GossipMembership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.transport.netty.NettyTransport;

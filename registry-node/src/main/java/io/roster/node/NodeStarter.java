@@ -4,7 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.HybridClock;
 import io.roster.core.time.Ticker;
-import io.roster.net.client.ClientAcceptor;
+import io.roster.net.entry.ClientAcceptor;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;

@@ -2,7 +2,7 @@ package io.roster.node;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.net.client.NameResolver;
+import io.roster.net.entry.NameResolver;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.names.GlobalNames;
 import java.time.Duration;

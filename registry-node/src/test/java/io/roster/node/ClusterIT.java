@@ -16,7 +16,6 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.client.ClientResult;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
@@ -170,7 +169,7 @@ class ClusterIT {
             .types(MessageTypes.builder().register("counter", CounterModule.Message.class).build())
             .open()) {
       assertThat(client.awaitConnected(PATIENCE)).isTrue();
-      assertThat(clientAdds(client, 1)).isEqualTo(new ClientResult.Answered<>(2L));
+      assertThat(clientAdds(client, 1)).isEqualTo(new CallResult.Replied<>(2L));
       await()
           .atMost(PATIENCE)
           .untilAsserted(
@@ -184,8 +183,8 @@ class ClusterIT {
 
       await()
           .atMost(PATIENCE)
-          .until(() -> clientAdds(client, 0) instanceof ClientResult.Answered<Long>);
-      assertThat(clientAdds(client, 1)).isEqualTo(new ClientResult.Answered<>(3L));
+          .until(() -> clientAdds(client, 0) instanceof CallResult.Replied<Long>);
+      assertThat(clientAdds(client, 1)).isEqualTo(new CallResult.Replied<>(3L));
     }
   }
 
@@ -320,7 +319,7 @@ class ClusterIT {
         .call(replyTo -> new CounterModule.Add(amount, replyTo), PATIENCE);
   }
 
-  private static ClientResult<Long> clientAdds(RosterClient client, long amount) {
+  private static CallResult<Long> clientAdds(RosterClient client, long amount) {
     return client.call(
         ClientTarget.global("counter"),
         (ReplyTo<Long> replyTo) -> new CounterModule.Add(amount, replyTo),

@@ -4,81 +4,79 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
-/** Why a call has no reply. Immutable. */
+/** Why a call has no reply. {@link #certainlyNotRun} tells whether a retry is safe. */
 public sealed interface CallFailure {
-
-  /**
-   * Nobody has the name.
-   *
-   * @param name the name
-   */
+  /** No process is registered under the name. */
   record NoSuchName(ProcessName name) implements CallFailure {}
 
   /**
-   * The server ended before it answered, or never was.
+   * The server exited before it replied, or did not exist.
    *
-   * @param server who was asked
-   * @param reason why it ended
+   * @param server null in a client outside the cluster
+   * @param reason a client gets {@code NoProcess}, {@code StateUnreachable}, or any other reason as
+   *     the text of a {@code Crashed}
    */
-  record ServerDown(Destination server, ExitReason reason) implements CallFailure {}
+  record ServerDown(@Nullable Destination server, ExitReason reason) implements CallFailure {}
 
-  /**
-   * There is no connection to the server's node, or it broke while the answer was awaited.
-   *
-   * @param node the node
-   */
+  /** There is no connection to the server's node, or it broke during the call. */
   record ConnectionLost(NodeName node) implements CallFailure {}
 
-  /**
-   * No answer came in time. A late one is dropped.
-   *
-   * @param waited how long
-   */
+  /** No reply arrived in time. A late reply is dropped. */
   record TimedOut(Duration waited) implements CallFailure {}
 
   /**
-   * The server's mailbox, or the link to its node, is full.
+   * The server's mailbox, or a buffer on the way to it, is full.
    *
-   * @param server who was asked
-   * @param queued what waits there already
+   * @param server null in a client outside the cluster
+   * @param queued messages in the mailbox, or bytes in the buffer
    */
-  record Overloaded(Destination server, long queued) implements CallFailure {}
+  record Overloaded(@Nullable Destination server, long queued) implements CallFailure {}
 
-  /**
-   * The request is larger than messages may be.
-   *
-   * @param bytes its size
-   * @param bytesMax the limit
-   */
+  /** The request exceeds the maximum message size. */
   record TooLarge(long bytes, long bytesMax) implements CallFailure {}
 
-  /**
-   * The request cannot cross the wire.
-   *
-   * @param detail what was expected and what came
-   */
+  /** The sender cannot encode the request, or the receiving node does not accept its type. */
   record NotEncodable(String detail) implements CallFailure {}
 
-  /**
-   * A server called itself, which it could never answer.
-   *
-   * @param self the server
-   */
+  /** A server called itself, which would deadlock. */
   record CallingSelf(Pid self) implements CallFailure {}
 
-  /** The call was given up before it was answered. */
+  /** The caller cancelled the call. */
   record Cancelled() implements CallFailure {}
 
-  /** Whether the request certainly did not run. When false it may have run, or may still run. */
+  /** A client reached no node, or its entry node has no link to the server's node. */
+  record NotSent(String detail) implements CallFailure {}
+
+  /**
+   * A client sent the request, but then timed out, lost a connection or could not read the reply.
+   */
+  record Unknown(String detail) implements CallFailure {}
+
+  /** Whether the request certainly did not run. If false, it may have run or may still run. */
   default boolean certainlyNotRun() {
     return switch (this) {
-      case NoSuchName _, Overloaded _, TooLarge _, NotEncodable _, CallingSelf _ -> true;
-      case ServerDown(Destination _, ExitReason reason) ->
+      case NoSuchName _, Overloaded _, TooLarge _, NotEncodable _, CallingSelf _, NotSent _ -> true;
+      case ServerDown(var _, ExitReason reason) ->
           reason instanceof ExitReason.NoProcess || reason instanceof ExitReason.StateUnreachable;
-      case ConnectionLost _, TimedOut _, Cancelled _ -> false;
+      case ConnectionLost _, TimedOut _, Cancelled _, Unknown _ -> false;
+    };
+  }
+
+  /** The failure of a call whose request was refused. */
+  static CallFailure of(SendResult refusal) {
+    return switch (refusal) {
+      case SendResult.NoSuchProcess(var to) -> new ServerDown(to, ExitReason.noProcess());
+      case SendResult.ConnectionLost(var node) -> new ConnectionLost(node);
+      case SendResult.Overloaded(var to, long queued) -> new Overloaded(to, queued);
+      case SendResult.TooLarge(long bytes, long bytesMax) -> new TooLarge(bytes, bytesMax);
+      case SendResult.NotEncodable(String detail) -> new NotEncodable(detail);
+      case SendResult.Delivered() ->
+          throw new IllegalArgumentException("expected a refusal, got: " + refusal);
     };
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.demo.replay;
 
+import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.demo.chat.ChatEntry;
 import io.roster.demo.chat.ChatRoom.Message;
@@ -9,7 +10,6 @@ import io.roster.demo.chat.ChatRoom.RoomSummary;
 import io.roster.demo.chat.ChatRoom.Summarize;
 import io.roster.demo.input.ChatInput;
 import io.roster.demo.input.ChatPost;
-import io.roster.net.client.ClientResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +122,7 @@ public final class Audit {
   private <R> Optional<R> ask(String room, Function<ReplyTo<R>, Message> request) {
     long deadline = System.nanoTime() + ANSWER_WITHIN.toNanos();
     while (true) {
-      if (rooms.ask(room, request) instanceof ClientResult.Answered<R>(R answer)) {
+      if (rooms.ask(room, request) instanceof CallResult.Replied<R>(R answer)) {
         return Optional.of(answer);
       }
       if (System.nanoTime() - deadline > 0) {

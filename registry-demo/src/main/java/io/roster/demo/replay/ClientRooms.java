@@ -1,11 +1,11 @@
 package io.roster.demo.replay;
 
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.demo.chat.ChatEntry;
 import io.roster.demo.chat.ChatRoom;
 import io.roster.demo.chat.PostOutcome;
-import io.roster.net.client.ClientFailure;
-import io.roster.net.client.ClientResult;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import java.time.Duration;
@@ -29,18 +29,18 @@ public final class ClientRooms implements Rooms {
 
   @Override
   public Attempt post(String room, ChatEntry entry) {
-    ClientResult<PostOutcome> result =
+    CallResult<PostOutcome> result =
         ask(
             room,
             replyTo -> new ChatRoom.Post(entry.sequence(), entry.user(), entry.text(), replyTo));
     return switch (result) {
-      case ClientResult.Answered<PostOutcome>(PostOutcome outcome) -> attempt(outcome);
-      case ClientResult.Failed<PostOutcome>(ClientFailure failure) -> attempt(failure);
+      case CallResult.Replied<PostOutcome>(PostOutcome outcome) -> attempt(outcome);
+      case CallResult.Failed<PostOutcome>(CallFailure failure) -> attempt(failure);
     };
   }
 
   /** Asks a room something. */
-  public <R> ClientResult<R> ask(String room, Function<ReplyTo<R>, ChatRoom.Message> request) {
+  public <R> CallResult<R> ask(String room, Function<ReplyTo<R>, ChatRoom.Message> request) {
     return client.call(ClientTarget.global(room), request, timeout);
   }
 
@@ -54,18 +54,12 @@ public final class ClientRooms implements Rooms {
     };
   }
 
-  static Attempt attempt(ClientFailure failure) {
-    return switch (failure) {
-      case ClientFailure.TooLarge _, ClientFailure.Refused _ ->
-          new Attempt.Refused(failure.toString());
-      case ClientFailure.NoSuchName _,
-          ClientFailure.NoSuchProcess _,
-          ClientFailure.ConnectionLost _,
-          ClientFailure.Overloaded _,
-          ClientFailure.StateUnreachable _ ->
-          new Attempt.NotYet(failure.toString());
-      case ClientFailure.ServerDown _, ClientFailure.Unknown _ ->
-          new Attempt.Unknown(failure.toString());
-    };
+  static Attempt attempt(CallFailure failure) {
+    if (failure instanceof CallFailure.TooLarge || failure instanceof CallFailure.NotEncodable) {
+      return new Attempt.Refused(failure.toString());
+    }
+    return failure.certainlyNotRun()
+        ? new Attempt.NotYet(failure.toString())
+        : new Attempt.Unknown(failure.toString());
   }
 }

@@ -2,7 +2,9 @@ package io.roster.demo.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.net.client.ClientFailure;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.core.signal.ExitReason;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -12,20 +14,21 @@ class ClientRoomsTest {
 
   static Stream<Arguments> failures() {
     return Stream.of(
-        Arguments.of(new ClientFailure.NoSuchName("r"), Attempt.NotYet.class),
-        Arguments.of(new ClientFailure.NoSuchProcess("p"), Attempt.NotYet.class),
-        Arguments.of(new ClientFailure.ConnectionLost("none"), Attempt.NotYet.class),
-        Arguments.of(new ClientFailure.Overloaded(7), Attempt.NotYet.class),
-        Arguments.of(new ClientFailure.ServerDown("killed"), Attempt.Unknown.class),
-        Arguments.of(new ClientFailure.Unknown("timed out"), Attempt.Unknown.class),
-        Arguments.of(new ClientFailure.TooLarge(2, 1), Attempt.Refused.class),
-        Arguments.of(new ClientFailure.Refused("unknown type"), Attempt.Refused.class));
+        Arguments.of(new CallFailure.NoSuchName(new ProcessName("r")), Attempt.NotYet.class),
+        Arguments.of(
+            new CallFailure.ServerDown(null, ExitReason.noProcess()), Attempt.NotYet.class),
+        Arguments.of(new CallFailure.NotSent("none"), Attempt.NotYet.class),
+        Arguments.of(new CallFailure.Overloaded(null, 7), Attempt.NotYet.class),
+        Arguments.of(new CallFailure.ServerDown(null, ExitReason.killed()), Attempt.Unknown.class),
+        Arguments.of(new CallFailure.Unknown("timed out"), Attempt.Unknown.class),
+        Arguments.of(new CallFailure.TooLarge(2, 1), Attempt.Refused.class),
+        Arguments.of(new CallFailure.NotEncodable("unknown type"), Attempt.Refused.class));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("failures")
   void what_may_have_run_is_unknown_and_what_cannot_ever_run_is_refused(
-      ClientFailure failure, Class<?> attempt) {
+      CallFailure failure, Class<?> attempt) {
     assertThat(ClientRooms.attempt(failure)).isInstanceOf(attempt);
   }
 }

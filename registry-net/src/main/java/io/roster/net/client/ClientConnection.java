@@ -2,23 +2,24 @@ package io.roster.net.client;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.transport.Backoff;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.ClientDialer.NodeLine;
 import io.roster.net.transport.Offered;
 import io.roster.net.transport.netty.LinkOptions;
-import io.roster.net.wire.ClientMessage.Asked;
-import io.roster.net.wire.ClientMessage.FailureKind;
+import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Request;
 import io.roster.net.wire.ClientMessage.Response;
-import io.roster.net.wire.ClientMessage.Said;
+import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
 import io.roster.net.wire.WireException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,31 +37,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/*
- * A question is waiting (no connection yet), or sent, or over. Only waiting ones move to a new
- * connection; those that were sent over a connection that is lost end as Unknown.
+/**
+ * A client's connection, which moves to another node when it is lost. Thread-safe.
  *
- * A node that is about to stop says so: then nothing more is sent to it, what it was sent is still
- * answered, and the client changes over when that is done, so that no later message overtakes an
- * earlier one on another way.
+ * <p>Only unsent requests move to a new connection. Sent requests fail with {@code Unknown}. When a
+ * node announces that it is leaving, the client stops sending and waits for the pending replies
+ * before it reconnects, so that no later message overtakes an earlier one.
  *
- * Everything below is guarded by the lock. Questions are completed outside of it, as their
- * completion runs callers' code.
+ * <p>All mutable state is guarded by the lock.
  */
-/** A client's one connection, whichever node it leads to. Thread-safe. */
 final class ClientConnection implements AutoCloseable {
-
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-  private static final int QUESTIONS_MAX = 65_536;
+  private static final int PENDING_MAX = 65_536;
   private static final int ADDRESSES_MAX = 1024;
 
-  /**
-   * After this time without an answer, the next address is tried as well: the least of RFC 8305.
-   */
-  private static final Duration HEAD_START = Duration.ofMillis(100);
+  /** The delay before the next address is dialed in parallel: the minimum of RFC 8305. */
+  private static final Duration DIAL_DELAY = Duration.ofMillis(100);
 
-  /** How long a node that is about to stop may take to answer what it has. */
-  private static final Duration FAREWELL = Duration.ofSeconds(2);
+  /** How long a leaving node may take to send its pending replies. */
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   private final String label;
   private final List<InetSocketAddress> seeds;
@@ -69,33 +64,40 @@ final class ClientConnection implements AutoCloseable {
   private final LinkOptions options;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition connected = lock.newCondition();
-  private final Map<Long, Question> waiting = new LinkedHashMap<>();
-  private final Map<Long, Question> sent = new HashMap<>();
-  private List<InetSocketAddress> members = List.of();
-  private List<InetSocketAddress> untried = new ArrayList<>();
+  private final Map<Long, Pending> unsent = new LinkedHashMap<>();
+  private final Map<Long, Pending> sent = new HashMap<>();
 
-  /** Dials that nobody has answered yet. */
-  private final Set<Attempt> dials = new HashSet<>();
+  /** Completing a request runs the caller's code, so it is deferred until the lock is released. */
+  private final List<Runnable> completions = new ArrayList<>();
 
-  /** The one that made {@link #line}. */
-  private @Nullable Attempt attempt;
+  private final Set<Dial> dialing = new HashSet<>();
+  private final List<InetSocketAddress> untried = new ArrayList<>();
+  private volatile List<InetSocketAddress> members = List.of();
+  private volatile @Nullable NodeLine line;
 
-  private @Nullable NodeLine line;
-  private @Nullable InetSocketAddress avoided;
-  private boolean leaving;
-  private boolean closed;
+  /** The dial that opened {@link #line}. */
+  private @Nullable Dial current;
 
-  /** What the last node of the present round of addresses said when it refused this client. */
+  /** The latest refusal in the current round over all addresses. */
   private @Nullable String refusedInRound;
 
-  /** The same of the last whole round; until it changes, questions fail at once. */
-  private @Nullable String refusal;
+  /** The refusal of the last complete round. While it is set, requests fail immediately. */
+  private volatile @Nullable String refusal;
 
-  /** Why the last attempt failed; null once there is a connection. */
+  private @Nullable InetSocketAddress lastAddress;
   private @Nullable String lastFailure;
-
-  private int failures;
+  private boolean leaving;
+  private boolean closed;
+  private int failedRounds;
   private long nextId = 1;
+
+  private record Pending(
+      long id,
+      Operation operation,
+      String traceparent,
+      long deadlineNanos,
+      Timers.Scheduled expiry,
+      CompletableFuture<Result> future) {}
 
   ClientConnection(
       String label,
@@ -108,7 +110,26 @@ final class ClientConnection implements AutoCloseable {
     this.dialer = dialer;
     this.timers = timers;
     this.options = options;
-    dialNext();
+    locked(this::dialNext);
+  }
+
+  private void locked(Runnable action) {
+    List<Runnable> due = List.of();
+    lock.lock();
+    try {
+      action.run();
+    } finally {
+      if (!completions.isEmpty() && lock.getHoldCount() == 1) {
+        due = List.copyOf(completions);
+        completions.clear();
+      }
+      lock.unlock();
+      due.forEach(Runnable::run);
+    }
+  }
+
+  private Timers.Scheduled after(Duration delay, Runnable action) {
+    return timers.after(delay, () -> locked(action));
   }
 
   boolean awaitConnected(Duration timeout) {
@@ -131,421 +152,254 @@ final class ClientConnection implements AutoCloseable {
   }
 
   Optional<NodeId> node() {
-    lock.lock();
-    try {
-      return Optional.ofNullable(line).map(NodeLine::node);
-    } finally {
-      lock.unlock();
-    }
+    return Optional.ofNullable(line).map(NodeLine::node);
   }
 
-  /** Why no node accepts this client; empty if one did or may. */
   Optional<String> refusal() {
-    lock.lock();
-    try {
-      return Optional.ofNullable(refusal);
-    } finally {
-      lock.unlock();
-    }
+    return Optional.ofNullable(refusal);
   }
 
   Set<InetSocketAddress> addresses() {
-    lock.lock();
-    try {
-      var all = new LinkedHashSet<>(members);
-      all.addAll(seeds);
-      return all;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Asks; the future ends with an answer or a failure and never fails itself. */
-  CompletableFuture<Said> ask(Asked asked, Duration timeout, String traceparent) {
-    var question = new Question(asked, traceparent, System.nanoTime() + timeout.toNanos());
-    Said failure = null;
-    lock.lock();
-    try {
-      question.id = nextId++;
-      if (closed) {
-        failure = Failures.of(FailureKind.NO_CONNECTION, "the client is closed");
-      } else if (refusal != null) {
-        failure = Failures.of(FailureKind.NO_CONNECTION, refusal);
-      } else if (waiting.size() + sent.size() >= QUESTIONS_MAX) {
-        failure = new Said.Failure(FailureKind.OVERLOADED, "", waiting.size() + sent.size(), 0);
-      } else {
-        question.expiry = timers.after(timeout, () -> expire(question));
-        failure = sendOrWait(question);
-      }
-    } finally {
-      lock.unlock();
-    }
-    if (failure != null) {
-      question.end(failure);
-    }
-    return question.said;
-  }
-
-  /** Sends over the connection if there is one; what is returned ends the question. */
-  private @Nullable Said sendOrWait(Question question) {
-    if (line == null || leaving || !waiting.isEmpty()) {
-      waiting.put(question.id, question);
-      return null;
-    }
-    return transmit(line, question);
-  }
-
-  private @Nullable Said transmit(NodeLine over, Question question) {
-    long budgetMillis =
-        Math.max(1, TimeUnit.NANOSECONDS.toMillis(question.deadlineNanos - System.nanoTime()));
-    ByteString frame =
-        ClientWire.encode(
-            new Request(question.id, question.asked, budgetMillis, question.traceparent));
-    return switch (over.send(frame)) {
-      case Offered.Taken() -> {
-        sent.put(question.id, question);
-        yield null;
-      }
-      // The news of its end is on the way; what was not taken waits for the next connection.
-      case Offered.Closed() -> {
-        waiting.put(question.id, question);
-        yield null;
-      }
-      case Offered.Full(long buffered) -> new Said.Failure(FailureKind.OVERLOADED, "", buffered, 0);
-      case Offered.TooLarge(long bytes, long bytesMax) ->
-          new Said.Failure(FailureKind.TOO_LARGE, "", bytes, bytesMax);
-    };
-  }
-
-  private void expire(Question question) {
-    Said failure;
-    lock.lock();
-    try {
-      if (waiting.remove(question.id) != null) {
-        failure =
-            Failures.of(
-                FailureKind.NO_CONNECTION,
-                "no connection to any node in time"
-                    + (lastFailure == null ? "" : " (" + lastFailure + ")"));
-      } else if (sent.remove(question.id) != null) {
-        failure = Failures.of(FailureKind.UNKNOWN, "no answer in time");
-        if (line != null) {
-          line.send(ClientWire.encode(new Request(question.id, new Asked.Cancel(), 1, "")));
-        }
-        changeOverIfDone();
-      } else {
-        return;
-      }
-    } finally {
-      lock.unlock();
-    }
-    question.end(failure);
-  }
-
-  // Dialling
-
-  /** Tries the next address. Its name is looked up each time: what it stands for may move. */
-  private void dialNext() {
-    lock.lock();
-    try {
-      if (closed || line != null || (untried.isEmpty() && !dials.isEmpty())) {
-        return;
-      }
-      if (untried.isEmpty()) {
-        untried = shuffled();
-        refusedInRound = null;
-      }
-      var address = untried.removeFirst();
-      var next = new Attempt(address);
-      dials.add(next);
-      timers.after(HEAD_START, () -> dialBeside(next));
-      dialer.dial(address, next);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Nodes that are cut off do not even refuse: one after the other would take too long. */
-  private void dialBeside(Attempt slow) {
-    lock.lock();
-    try {
-      if (dials.contains(slow)) {
-        dialNext();
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Every address once, in random order, the one to be avoided last. */
-  private List<InetSocketAddress> shuffled() {
-    var all = new ArrayList<>(addresses());
-    java.util.Collections.shuffle(all, ThreadLocalRandom.current());
-    if (avoided != null && all.remove(avoided)) {
-      all.addLast(avoided);
-    }
+    var all = new LinkedHashSet<>(members);
+    all.addAll(seeds);
     return all;
   }
 
-  private void dialLater() {
-    if (untried.isEmpty() && !dials.isEmpty()) {
+  /** The future never completes exceptionally. */
+  CompletableFuture<Result> request(Operation operation, Duration timeout, String traceparent) {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    var future = new CompletableFuture<Result>();
+    locked(
+        () -> {
+          CallFailure rejection = rejection();
+          if (rejection != null) {
+            future.complete(new Result.Failure(rejection));
+            return;
+          }
+          long id = nextId++;
+          var expiry = after(timeout, () -> expire(id));
+          send(new Pending(id, operation, traceparent, deadlineNanos, expiry, future));
+        });
+    return future;
+  }
+
+  private @Nullable CallFailure rejection() {
+    String reason = closed ? "the client is closed" : refusal;
+    if (reason != null) {
+      return new CallFailure.NotSent(reason);
+    }
+    int pending = unsent.size() + sent.size();
+    return pending >= PENDING_MAX ? new CallFailure.Overloaded(null, pending) : null;
+  }
+
+  private void send(Pending pending) {
+    if (line == null || leaving || !unsent.isEmpty()) {
+      unsent.put(pending.id, pending);
       return;
     }
-    var times = options.times();
-    boolean roundOver = untried.isEmpty();
-    Duration pause =
-        roundOver
-            ? Backoff.pause(
-                times.redialMin(),
-                times.redialMax(),
-                failures++,
-                ThreadLocalRandom.current().nextDouble())
-            : Duration.ofMillis(1);
-    timers.after(pause, this::dialNext);
-  }
-
-  private void onOpen(Attempt opened, NodeLine over) {
-    var refused = new ArrayList<Runnable>();
-    lock.lock();
-    try {
-      if (closed || !dials.contains(opened)) {
-        over.close();
-        return;
-      }
-      dials.clear();
-      attempt = opened;
-      line = over;
-      leaving = false;
-      failures = 0;
-      refusal = null;
-      lastFailure = null;
-      untried.clear();
-      var queued = new ArrayList<>(waiting.values());
-      waiting.clear();
-      for (Question question : queued) {
-        Said refusal = transmit(over, question);
-        if (refusal != null) {
-          refused.add(() -> question.end(refusal));
-        }
-      }
-      connected.signalAll();
-      LOG.debug("{}: connected to {}", label, over.node());
-    } finally {
-      lock.unlock();
+    long millis =
+        Math.max(1, TimeUnit.NANOSECONDS.toMillis(pending.deadlineNanos - System.nanoTime()));
+    var request = new Request(pending.id, pending.operation, millis, pending.traceparent);
+    switch (line.send(ClientWire.encode(request))) {
+      case Offered.Taken() -> sent.put(pending.id, pending);
+      // onClosed follows. The request waits for the next connection.
+      case Offered.Closed() -> unsent.put(pending.id, pending);
+      case Offered.Full(long buffered) -> fail(pending, new CallFailure.Overloaded(null, buffered));
+      case Offered.TooLarge(long bytes, long bytesMax) ->
+          fail(pending, new CallFailure.TooLarge(bytes, bytesMax));
     }
-    refused.forEach(Runnable::run);
   }
 
-  private void onFailed(Attempt failed, boolean refused, String reason) {
-    String why;
-    List<Question> unsent;
-    lock.lock();
-    try {
-      if (!dials.remove(failed)) {
-        return;
+  private void expire(long id) {
+    var waiting = unsent.remove(id);
+    var pending = sent.remove(id);
+    if (waiting != null) {
+      String cause = lastFailure == null ? "" : " (" + lastFailure + ")";
+      fail(waiting, new CallFailure.NotSent("no connection to any node in time" + cause));
+    } else if (pending != null) {
+      fail(pending, new CallFailure.Unknown("no reply in time"));
+      if (line != null) {
+        line.send(ClientWire.encode(new Request(id, new Operation.Cancel(), 1, "")));
       }
-      LOG.debug("{}: no connection to {}: {}", label, failed.address, reason);
-      var node = failed.address.getHostString() + ":" + failed.address.getPort();
-      lastFailure = node + ": " + reason;
-      if (refused) {
-        refusedInRound = "the node at " + node + " refuses this client: " + reason;
-      }
-      if (untried.isEmpty() && dials.isEmpty()) {
-        // The others did not answer, and waiting for them would hide the reason.
-        refusal = refusedInRound;
-      }
-      why = String.valueOf(refusal);
-      unsent = refusal == null ? List.of() : takeWaiting();
-      dialLater();
-    } finally {
-      lock.unlock();
+      leaveIfDrained();
     }
-    unsent.forEach(question -> question.end(Failures.of(FailureKind.NO_CONNECTION, why)));
   }
 
-  private List<Question> takeWaiting() {
-    var unsent = List.copyOf(waiting.values());
-    waiting.clear();
+  private void complete(Pending pending, Result result) {
+    completions.add(
+        () -> {
+          pending.expiry.cancel();
+          pending.future.complete(result);
+        });
+  }
+
+  private void fail(Pending pending, CallFailure failure) {
+    complete(pending, new Result.Failure(failure));
+  }
+
+  private void failUnsent(String reason) {
+    unsent.values().forEach(pending -> fail(pending, new CallFailure.NotSent(reason)));
+    unsent.clear();
     connected.signalAll();
-    return unsent;
   }
 
-  private void onClosed(Attempt ended, String reason) {
-    List<Question> lost;
-    lock.lock();
-    try {
-      if (attempt != ended) {
-        return;
-      }
-      LOG.debug("{}: connection to {} lost: {}", label, ended.address, reason);
-      lost = dropLine(ended.address);
-      if (!closed) {
-        dialNext();
-      }
-    } finally {
-      lock.unlock();
-    }
-    lost.forEach(
-        question -> question.end(Failures.of(FailureKind.UNKNOWN, "connection lost: " + reason)));
-  }
-
-  private List<Question> dropLine(InetSocketAddress address) {
-    var lost = new ArrayList<>(sent.values());
+  private void failSent(String reason) {
+    sent.values().forEach(pending -> fail(pending, new CallFailure.Unknown(reason)));
     sent.clear();
-    line = null;
-    attempt = null;
-    leaving = false;
-    avoided = address;
-    return lost;
   }
 
-  // What the node says
-
-  private void onResponse(Attempt from, Response response) {
-    if (response.id() == 0) {
-      onPush(from, response.said());
+  /** Each round dials every address once, in random order, and the previous node last. */
+  private void dialNext() {
+    if (closed || line != null || (untried.isEmpty() && !dialing.isEmpty())) {
       return;
     }
-    Question question;
-    lock.lock();
-    try {
-      question = sent.remove(response.id());
-      changeOverIfDone();
-    } finally {
-      lock.unlock();
+    if (untried.isEmpty()) {
+      untried.addAll(addresses());
+      Collections.shuffle(untried);
+      if (lastAddress != null && untried.remove(lastAddress)) {
+        untried.addLast(lastAddress);
+      }
+      refusedInRound = null;
     }
-    if (question != null) {
-      question.end(response.said());
+    var dial = new Dial(untried.removeFirst());
+    dialing.add(dial);
+    // A partitioned node does not respond at all, so dialing in sequence would take too long.
+    after(
+        DIAL_DELAY,
+        () -> {
+          if (dialing.contains(dial)) {
+            dialNext();
+          }
+        });
+    dialer.dial(dial.address, dial);
+  }
+
+  private void opened(Dial dial, NodeLine opened) {
+    if (closed || !dialing.contains(dial)) {
+      opened.close();
+      return;
+    }
+    dialing.clear();
+    untried.clear();
+    refusal = null;
+    lastFailure = null;
+    failedRounds = 0;
+    leaving = false;
+    current = dial;
+    line = opened;
+    var queued = List.copyOf(unsent.values());
+    unsent.clear();
+    queued.forEach(this::send);
+    connected.signalAll();
+    LOG.debug("{}: connected to {}", label, opened.node());
+  }
+
+  private void dialFailed(Dial dial, boolean refused, String reason) {
+    if (!dialing.remove(dial)) {
+      return;
+    }
+    LOG.debug("{}: cannot connect to {}: {}", label, dial.address, reason);
+    var node = dial.address.getHostString() + ":" + dial.address.getPort();
+    lastFailure = node + ": " + reason;
+    if (refused) {
+      refusedInRound = "the node at " + node + " refuses this client: " + reason;
+    }
+    if (!untried.isEmpty()) {
+      after(Duration.ofMillis(1), this::dialNext);
+    } else if (dialing.isEmpty()) {
+      // Report a refusal even if other nodes were unreachable. A timeout would hide the cause.
+      refusal = refusedInRound;
+      if (refusedInRound != null) {
+        failUnsent(refusedInRound);
+      }
+      var times = options.times();
+      double random = ThreadLocalRandom.current().nextDouble();
+      after(
+          Backoff.pause(times.redialMin(), times.redialMax(), failedRounds++, random),
+          this::dialNext);
     }
   }
 
-  private void onPush(Attempt from, Said said) {
-    lock.lock();
-    try {
-      if (attempt != from) {
-        return;
-      }
-      switch (said) {
-        case Said.Members(var addresses) ->
-            members = addresses.stream().limit(ADDRESSES_MAX).toList();
-        case Said.Leaving() -> {
-          leaving = true;
-          timers.after(FAREWELL, () -> changeOver(from));
-          changeOverIfDone();
-        }
-        case Said.Delivered _, Said.Reply _, Said.Whereabouts _, Said.Failure _ ->
-            LOG.debug("{}: {} answers nothing that was asked", label, said);
-      }
-    } finally {
-      lock.unlock();
+  private void receive(Dial from, Response response) {
+    var pending = sent.remove(response.id());
+    if (pending != null) {
+      complete(pending, response.result());
+    } else if (from == current && response.result() instanceof Result.Members(var addresses)) {
+      members = addresses.stream().limit(ADDRESSES_MAX).toList();
+    } else if (from == current && response.result() instanceof Result.Leaving) {
+      leaving = true;
+      after(DRAIN_TIMEOUT, () -> reconnect(from, "the node stopped before it replied"));
+    }
+    leaveIfDrained();
+  }
+
+  private void leaveIfDrained() {
+    if (leaving && sent.isEmpty() && current != null) {
+      reconnect(current, "the node is leaving");
     }
   }
 
-  private void changeOverIfDone() {
-    var present = attempt;
-    if (leaving && sent.isEmpty() && present != null) {
-      changeOver(present);
+  private void reconnect(Dial from, String reason) {
+    var old = line;
+    if (from != current || old == null) {
+      return;
     }
-  }
-
-  private void changeOver(Attempt from) {
-    List<Question> lost;
-    lock.lock();
-    try {
-      var over = line;
-      if (attempt != from || over == null) {
-        return;
-      }
-      lost = dropLine(from.address);
-      over.close();
-      if (!closed) {
-        dialNext();
-      }
-    } finally {
-      lock.unlock();
+    LOG.debug("{}: disconnected from {}: {}", label, from.address, reason);
+    failSent(reason);
+    line = null;
+    current = null;
+    leaving = false;
+    lastAddress = from.address;
+    if (!closed) {
+      old.close();
+      dialNext();
     }
-    lost.forEach(
-        question ->
-            question.end(Failures.of(FailureKind.UNKNOWN, "the node stopped before it answered")));
   }
 
   @Override
   public void close() {
-    List<Question> unsent;
-    List<Question> unanswered;
-    lock.lock();
-    try {
-      closed = true;
-      unsent = takeWaiting();
-      unanswered = new ArrayList<>(sent.values());
-      sent.clear();
-      if (line != null) {
-        line.close();
-      }
-    } finally {
-      lock.unlock();
-    }
-    unsent.forEach(
-        question -> question.end(Failures.of(FailureKind.NO_CONNECTION, "the client is closed")));
-    unanswered.forEach(
-        question -> question.end(Failures.of(FailureKind.UNKNOWN, "the client was closed")));
+    locked(
+        () -> {
+          closed = true;
+          failUnsent("the client is closed");
+          failSent("the client was closed");
+          if (line != null) {
+            line.close();
+          }
+        });
   }
 
-  /** One dial and, if it succeeds, the connection that it made. */
-  private final class Attempt implements ClientDialer.Listener {
-
+  /** One connection attempt and, if it succeeds, the listener of that connection. */
+  private final class Dial implements ClientDialer.Listener {
     private final InetSocketAddress address;
 
-    Attempt(InetSocketAddress address) {
+    Dial(InetSocketAddress address) {
       this.address = address;
     }
 
     @Override
-    public void onOpen(NodeLine over) {
-      ClientConnection.this.onOpen(this, over);
+    public void onOpen(NodeLine opened) {
+      locked(() -> opened(this, opened));
     }
 
     @Override
     public void onFrame(ByteString payload) {
       try {
-        onResponse(this, ClientWire.decodeResponse(payload));
+        var response = ClientWire.decodeResponse(payload);
+        locked(() -> receive(this, response));
       } catch (WireException e) {
-        LOG.warn("{}: {} said nonsense: {}", label, address, e.getMessage());
+        LOG.warn("{}: invalid response from {}: {}", label, address, e.getMessage());
       }
     }
 
     @Override
     public void onClosed(String reason) {
-      ClientConnection.this.onClosed(this, reason);
+      locked(() -> reconnect(this, "connection lost: " + reason));
     }
 
     @Override
     public void onFailed(boolean refused, String reason) {
-      ClientConnection.this.onFailed(this, refused, reason);
-    }
-  }
-
-  private static final class Question {
-
-    private final Asked asked;
-    private final String traceparent;
-    private final long deadlineNanos;
-    private final CompletableFuture<Said> said = new CompletableFuture<>();
-    private long id;
-    private volatile Timers.@Nullable Scheduled expiry;
-
-    Question(Asked asked, String traceparent, long deadlineNanos) {
-      this.asked = asked;
-      this.traceparent = traceparent;
-      this.deadlineNanos = deadlineNanos;
-    }
-
-    void end(Said outcome) {
-      var scheduled = expiry;
-      if (scheduled != null) {
-        scheduled.cancel();
-      }
-      said.complete(outcome);
+      locked(() -> dialFailed(this, refused, reason));
     }
   }
 }

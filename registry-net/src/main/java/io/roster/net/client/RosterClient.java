@@ -6,7 +6,10 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
 import io.roster.core.process.Tracing;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
@@ -14,15 +17,14 @@ import io.roster.net.tracing.Tracings;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyClientDialer;
-import io.roster.net.wire.ClientMessage.Asked;
-import io.roster.net.wire.ClientMessage.Said;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Result;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,15 +32,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A program's way to the processes of a cluster that it is no member of. Thread-safe; made for many
- * virtual threads at once.
+ * Calls the processes of a cluster from a program that is not a member. Thread-safe: share one
+ * client between threads.
  *
- * <p>It keeps one connection to any node, learns of the others from it, and goes to another when
- * that is lost, for as long as it is open. While there is no connection, questions wait for one as
- * long as their time allows. What was sent is never sent again: if the connection is lost
- * meanwhile, the outcome is {@link ClientFailure.Unknown}.
+ * <p>The client keeps one connection to any node, learns the other addresses from it, and
+ * reconnects until it is closed. Without a connection, a request waits until its timeout and then
+ * fails with {@link CallFailure.NotSent}. A request is never sent twice. If it times out or loses
+ * its connection after it was sent, it fails with {@link CallFailure.Unknown}.
  *
- * <p>Messages of one thread to one process keep their order while the connection lasts.
+ * <p>Messages from one thread to one process keep their order while the connection lasts.
  */
 public final class RosterClient implements AutoCloseable {
 
@@ -54,7 +56,7 @@ public final class RosterClient implements AutoCloseable {
   private RosterClient(Builder builder) {
     this.types = builder.types;
     this.traceparent = builder.traceparent;
-    // Reply handles need a home; no process ever runs in it.
+    // A ReplyTo needs a process system. No process runs in this one.
     this.handles = ProcessSystem.builder(new NodeId(new NodeName(builder.label), 1)).build();
     this.dialer = new NettyClientDialer(builder.label, builder.options);
     this.connection =
@@ -63,20 +65,17 @@ public final class RosterClient implements AutoCloseable {
   }
 
   /**
-   * Begins a client.
+   * Starts building a client.
    *
-   * @param options the cluster's name and either the client's certificates or the cookie for
-   *     clients
+   * @param options the cluster name, and either the client's certificates or the client cookie
    */
   public static Builder builder(LinkOptions options) {
     return new Builder(options);
   }
 
   /**
-   * Waits until there is a connection.
-   *
-   * @return false if there is none within {@code timeout}, and at once if the nodes refuse this
-   *     client; {@link #refusal} says why
+   * Waits for a connection. Returns false after the timeout, or immediately if the nodes refuse
+   * this client (see {@link #refusal}).
    */
   public boolean awaitConnected(Duration timeout) {
     return connection.awaitConnected(timeout);
@@ -98,115 +97,101 @@ public final class RosterClient implements AutoCloseable {
   }
 
   /**
-   * Asks a process and waits for its answer.
+   * Calls a process and waits for the reply.
    *
-   * @param request makes the message of the handle that the answer comes by, as {@code Get::new}
-   * @param timeout how long to wait; afterwards the outcome is unknown
-   * @param <R> the answer
+   * @param request creates the message from the reply handle, for example {@code Get::new}
    */
-  public <R> ClientResult<R> call(
+  public <R> CallResult<R> call(
       ClientTarget to, Function<ReplyTo<R>, ?> request, Duration timeout) {
-    return await(callAsync(to, request, timeout), ClientResult::failed);
+    return await(callAsync(to, request, timeout));
   }
 
-  /** The same, without waiting. The future never fails. */
-  @SuppressWarnings("unchecked") // the answer's type was fixed by the handle that it came through
-  public <R> CompletableFuture<ClientResult<R>> callAsync(
+  /** Like {@link #call}, but does not wait. The future never completes exceptionally. */
+  public <R> CompletableFuture<CallResult<R>> callAsync(
       ClientTarget to, Function<ReplyTo<R>, ?> request, Duration timeout) {
     ReplyTo<R> replyTo =
         ReplyTo.of(handles, new Alias(handles.node(), nextAlias.incrementAndGet()));
     return deliver(to, request.apply(replyTo), timeout, true)
-        .thenApply(
-            said ->
-                switch (said) {
-                  case Said.Reply(String type, var value) -> {
-                    try {
-                      yield new ClientResult.Answered<>(
-                          (R) types.decode(type, value, alias -> ReplyTo.of(handles, alias)));
-                    } catch (CodecException e) {
-                      yield ClientResult.<R>failed(
-                          new ClientFailure.Unknown(
-                              "it ran, but its answer is not understood: " + e.getMessage()));
-                    }
-                  }
-                  case Said other -> ClientResult.<R>failed(failure(other));
-                });
+        .thenApply(result -> result instanceof Result.Reply reply ? decode(reply) : failed(result));
   }
 
-  /**
-   * Sends a message that awaits no answer, and waits until a node has taken it.
-   *
-   * @param timeout how long to wait; afterwards the outcome is unknown
-   */
-  public SendOutcome send(ClientTarget to, Object message, Duration timeout) {
-    return await(sendAsync(to, message, timeout), SendOutcome.NotDelivered::new);
-  }
-
-  /** The same, without waiting. The future never fails. */
-  public CompletableFuture<SendOutcome> sendAsync(
-      ClientTarget to, Object message, Duration timeout) {
-    return deliver(to, message, timeout, false)
-        .thenApply(
-            said ->
-                said instanceof Said.Delivered
-                    ? new SendOutcome.Delivered()
-                    : new SendOutcome.NotDelivered(failure(said)));
-  }
-
-  /** Who has {@code name} in the cluster; an answer that is empty if nobody has. */
-  public ClientResult<Optional<Pid>> whereis(ProcessName name, Duration timeout) {
-    return await(
-        connection
-            .ask(new Asked.Whereis(name), timeout, traceparent.get())
-            .thenApply(
-                said ->
-                    said instanceof Said.Whereabouts(var pid)
-                        ? new ClientResult.Answered<>(pid)
-                        : ClientResult.<Optional<Pid>>failed(failure(said))),
-        ClientResult::failed);
-  }
-
-  private CompletableFuture<Said> deliver(
-      ClientTarget to, Object message, Duration timeout, boolean awaitsAnswer) {
+  @SuppressWarnings("unchecked") // the ReplyTo fixed the type of the reply
+  private <R> CallResult<R> decode(Result.Reply reply) {
     try {
-      var encoded = types.encode(message);
-      var span =
-          TRACING.sending((awaitsAnswer ? "call " : "send ") + encoded.type(), traceparent.get());
-      return connection
-          .ask(
-              new Asked.Deliver(
-                  ClientTarget.toWire(to), encoded.type(), encoded.value(), awaitsAnswer),
-              timeout,
-              span.traceparent())
-          .thenApply(said -> Failures.close(span, said));
+      return new CallResult.Replied<>(
+          (R) types.decode(reply.type(), reply.value(), alias -> ReplyTo.of(handles, alias)));
     } catch (CodecException e) {
-      return CompletableFuture.completedFuture(
-          Failures.of(
-              io.roster.net.wire.ClientMessage.FailureKind.REFUSED,
-              String.valueOf(e.getMessage())));
+      return CallResult.failed(
+          new CallFailure.Unknown(
+              "the call ran, but its reply cannot be decoded: " + e.getMessage()));
     }
   }
 
-  private static ClientFailure failure(Said said) {
-    return said instanceof Said.Failure failure
-        ? Failures.toClient(failure)
-        : new ClientFailure.Unknown("expected an answer, got: " + said);
+  /**
+   * Sends a one-way message and waits until the entry node has put it in a mailbox or on a link.
+   */
+  public CallResult<SendResult.Delivered> send(ClientTarget to, Object message, Duration timeout) {
+    return await(sendAsync(to, message, timeout));
   }
 
-  /** Interruption gives the wait up, not the question: its outcome is unknown. */
-  private static <T> T await(
-      CompletableFuture<T> future, Function<? super ClientFailure, T> failed) {
+  /** Like {@link #send}, but does not wait. The future never completes exceptionally. */
+  public CompletableFuture<CallResult<SendResult.Delivered>> sendAsync(
+      ClientTarget to, Object message, Duration timeout) {
+    return deliver(to, message, timeout, false)
+        .thenApply(
+            result ->
+                result instanceof Result.Delivered
+                    ? new CallResult.Replied<>(new SendResult.Delivered())
+                    : failed(result));
+  }
+
+  /** Looks up a global name. The reply is empty if the name is not registered. */
+  public CallResult<Optional<Pid>> whereis(ProcessName name, Duration timeout) {
+    return await(
+        connection
+            .request(new Operation.Whereis(name), timeout, traceparent.get())
+            .thenApply(
+                result ->
+                    result instanceof Result.Owner(var pid)
+                        ? new CallResult.Replied<>(pid)
+                        : failed(result)));
+  }
+
+  private CompletableFuture<Result> deliver(
+      ClientTarget to, Object message, Duration timeout, boolean isCall) {
+    try {
+      var encoded = types.encode(message);
+      var span = TRACING.sending((isCall ? "call " : "send ") + encoded.type(), traceparent.get());
+      var deliver = new Operation.Deliver(to.recipient(), encoded.type(), encoded.value(), isCall);
+      return connection
+          .request(deliver, timeout, span.traceparent())
+          .whenComplete((result, _) -> result.endSpan(span));
+    } catch (CodecException e) {
+      return CompletableFuture.completedFuture(
+          new Result.Failure(new CallFailure.NotEncodable(String.valueOf(e.getMessage()))));
+    }
+  }
+
+  private static <R> CallResult<R> failed(Result result) {
+    return CallResult.failed(
+        result instanceof Result.Failure(var failure)
+            ? failure
+            : new CallFailure.Unknown("unexpected response: " + result));
+  }
+
+  /** An interrupt ends the wait but does not cancel the request. */
+  private static <R> CallResult<R> await(CompletableFuture<CallResult<R>> future) {
     try {
       return future.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return failed.apply(new ClientFailure.Unknown("interrupted"));
-    } catch (ExecutionException | CancellationException e) {
-      throw new IllegalStateException("invariant: questions end with an outcome", e);
+      return CallResult.failed(new CallFailure.Unknown("interrupted"));
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("invariant: every request has a result", e);
     }
   }
 
-  /** Closes the connection; whoever waits is told {@code Unknown} or {@code ConnectionLost}. */
+  /** Closes the connection. Pending requests fail with {@code Unknown} or {@code NotSent}. */
   @Override
   public void close() {
     connection.close();
@@ -214,7 +199,7 @@ public final class RosterClient implements AutoCloseable {
     handles.close();
   }
 
-  /** How a client is set up. Confined to one thread. */
+  /** Configures a client. Not thread-safe. */
   public static final class Builder {
 
     private final LinkOptions options;
@@ -227,14 +212,13 @@ public final class RosterClient implements AutoCloseable {
       this.options = options;
     }
 
-    /** Adds the link port of a node to begin with. One is needed; more help when it is down. */
+    /** Adds the link address of a node. At least one is required. */
     public Builder address(String host, int port) {
       return address(InetSocketAddress.createUnresolved(host, port));
     }
 
-    /** Adds the link port of a node to begin with. */
     public Builder address(InetSocketAddress address) {
-      // In one form, so that an address that members are told by is known for the same.
+      // Nodes announce unresolved addresses. Use the same form, so that duplicates are equal.
       addresses.add(
           address.isUnresolved()
               ? address
@@ -243,15 +227,15 @@ public final class RosterClient implements AutoCloseable {
       return this;
     }
 
-    /** The messages that the client sends and gets; those of the standard by default. */
+    /** The types of messages and replies. Default: {@link MessageTypes#standard}. */
     public Builder types(MessageTypes types) {
       this.types = types;
       return this;
     }
 
     /**
-     * What the client calls itself in the nodes' logs, in the form of a node's name; {@code client}
-     * by default.
+     * The client's name in the logs of nodes, with the syntax of a node name. Default: {@code
+     * client}.
      */
     public Builder label(String label) {
       this.label = new NodeName(label).value();
@@ -259,8 +243,8 @@ public final class RosterClient implements AutoCloseable {
     }
 
     /**
-     * Where the W3C trace context of the calling thread comes from; empty text for none. By default
-     * from OpenTelemetry, if it is on the class path.
+     * Supplies the W3C trace context of the calling thread, or an empty string. Default:
+     * OpenTelemetry, if it is on the class path.
      */
     public Builder traceparent(Supplier<String> traceparent) {
       this.traceparent = traceparent;

@@ -9,6 +9,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException.Kind;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -97,6 +99,16 @@ public final class MessageTypes {
   public Object decode(String type, ByteString value, ReplyAddresses replies)
       throws CodecException {
     return TypeCodec.read(type, entryOf(type).body(), new WireReader(value, limits, replies));
+  }
+
+  /**
+   * Decodes a client's message. A client could forge the reply address of another caller, so every
+   * reply handle is replaced with {@link Encoded#replyTo}, which the entry node has set.
+   */
+  public Object decodeFromClient(Encoded message, ProcessSystem system) throws CodecException {
+    // Alias ids start at one, so a reply to zero is dropped.
+    Alias replyTo = message.replyTo().orElseGet(() -> new Alias(system.node(), 0));
+    return decode(message.type(), message.value(), _ -> ReplyTo.of(system, replyTo));
   }
 
   /**

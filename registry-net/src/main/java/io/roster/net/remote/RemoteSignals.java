@@ -1,6 +1,5 @@
 package io.roster.net.remote;
 
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeId;
@@ -133,7 +132,7 @@ public final class RemoteSignals implements RemoteRouter {
     try {
       Object content = message.body();
       if (content instanceof Encoded bytes && transport.protocol(to.nodeName()) < FORWARDS_BYTES) {
-        content = decodeOfClient(bytes.type(), bytes.value(), bytes.replyTo());
+        content = types.decodeFromClient(bytes, system);
       }
       var encoded = content instanceof Encoded bytes ? bytes : types.encode(content);
       body =
@@ -271,19 +270,12 @@ public final class RemoteSignals implements RemoteRouter {
 
   private Object decode(Destination to, Content.Body body) throws CodecException {
     if (body.isFromClient()) {
-      return decodeOfClient(body.type(), body.value(), body.replyTo());
+      return types.decodeFromClient(new Encoded(body.type(), body.value(), body.replyTo()), system);
     }
     if (to instanceof Alias alias && system.question(alias).orElse(null) instanceof Encoded) {
       return new Encoded(body.type(), body.value(), body.replyTo());
     }
     return types.decode(body.type(), body.value(), replies);
-  }
-
-  /** The addresses in the message are the client's claim, and may be those of other callers. */
-  private Object decodeOfClient(String type, ByteString value, Optional<Alias> replyTo)
-      throws CodecException {
-    return types.decode(
-        type, value, _ -> replies.replyTo(replyTo.orElseGet(() -> new Alias(system.node(), 0))));
   }
 
   private void takeMessage(Pid from, Destination to, Content.Body body, String traceparent) {

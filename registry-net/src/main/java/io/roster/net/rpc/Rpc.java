@@ -205,13 +205,15 @@ public final class Rpc {
     return switch (failure) {
       case CallFailure.TimedOut(Duration waited) -> new RpcResult.TimedOut<>(waited);
       case CallFailure.ServerDown(var _, ExitReason.Crashed lost) -> new RpcResult.Exited<>(lost);
-      case CallFailure.ConnectionLost _, CallFailure.ServerDown _ -> new RpcResult.NodeDown<>(node);
+      case CallFailure.ConnectionLost _, CallFailure.Unknown _, CallFailure.ServerDown _ ->
+          new RpcResult.NodeDown<>(node);
       case CallFailure.NoSuchName _ ->
           new RpcResult.Refused<>("node " + node + " has no functions or process types");
       case CallFailure.Overloaded _,
           CallFailure.TooLarge _,
           CallFailure.NotEncodable _,
           CallFailure.CallingSelf _,
+          CallFailure.NotSent _,
           CallFailure.Cancelled _ ->
           new RpcResult.Refused<>(failure.toString());
     };

@@ -4,135 +4,55 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.process.Tracing;
+import io.roster.core.server.CallFailure;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** What passes between a client and its node. Immutable. */
+/** The messages between a client and its entry node. {@code client.proto} describes the fields. */
 public sealed interface ClientMessage {
-
-  /**
-   * What a client asks.
-   *
-   * @param id chosen by the client; the response has the same
-   * @param asked what it asks
-   * @param budgetMillis how long it will wait
-   * @param traceparent W3C trace context, or empty text
-   */
-  record Request(long id, Asked asked, long budgetMillis, String traceparent)
+  record Request(long id, Operation operation, long budgetMillis, String traceparent)
       implements ClientMessage {}
 
-  /**
-   * What a node answers, or pushes.
-   *
-   * @param id the question's; zero for what is pushed
-   * @param said what it says
-   */
-  record Response(long id, Said said) implements ClientMessage {}
+  /** Has the id of its request, or zero if it is an announcement. */
+  record Response(long id, Result result) implements ClientMessage {}
 
-  /** What a client can ask. */
-  sealed interface Asked {
+  sealed interface Operation {
+    record Deliver(Recipient to, String type, ByteString value, boolean isCall)
+        implements Operation {}
 
-    /**
-     * Deliver a message.
-     *
-     * @param to for whom it is
-     * @param type the alias of its type
-     * @param value its bytes
-     * @param awaitsAnswer whether its answer is wanted, or only what became of it
-     */
-    record Deliver(Whom to, String type, ByteString value, boolean awaitsAnswer) implements Asked {}
+    record Whereis(ProcessName name) implements Operation {}
 
-    /**
-     * Say who has a global name.
-     *
-     * @param name the name
-     */
-    record Whereis(ProcessName name) implements Asked {}
-
-    /** The answer is not wanted any more. */
-    record Cancel() implements Asked {}
+    record Cancel() implements Operation {}
   }
 
-  /** For whom a message is. */
-  sealed interface Whom {
+  sealed interface Recipient {
+    record Global(ProcessName name) implements Recipient {}
 
-    /**
-     * Whoever has a name of the whole cluster.
-     *
-     * @param name the name
-     */
-    record Global(ProcessName name) implements Whom {}
-
-    /**
-     * A process, or a name on a node.
-     *
-     * @param destination which
-     */
-    record At(Destination destination) implements Whom {}
+    /** A pid, or a local name on a node. */
+    record At(Destination destination) implements Recipient {}
   }
 
-  /** What a node can say. */
-  sealed interface Said {
+  sealed interface Result {
+    record Delivered() implements Result {}
 
-    /** The message is in a mailbox or on its way. */
-    record Delivered() implements Said {}
+    record Reply(String type, ByteString value) implements Result {}
 
-    /**
-     * The answer.
-     *
-     * @param type the alias of its type
-     * @param value its bytes
-     */
-    record Reply(String type, ByteString value) implements Said {}
+    record Owner(Optional<Pid> pid) implements Result {}
 
-    /**
-     * Who has the name.
-     *
-     * @param pid empty if nobody has
-     */
-    record Whereabouts(Optional<Pid> pid) implements Said {}
+    record Failure(CallFailure failure) implements Result {}
 
-    /**
-     * There is no answer.
-     *
-     * @param kind why
-     * @param detail why, for people; a name or a process where the kind speaks of one
-     * @param amount how much there is, where the kind speaks of a limit
-     * @param limit the limit
-     */
-    record Failure(FailureKind kind, String detail, long amount, long limit) implements Said {}
+    record Members(List<InetSocketAddress> addresses) implements Result {}
 
-    /**
-     * Where clients can connect.
-     *
-     * @param addresses link ports of the members that are up
-     */
-    record Members(List<InetSocketAddress> addresses) implements Said {}
+    record Leaving() implements Result {}
 
-    /** The node is about to stop. */
-    record Leaving() implements Said {}
-  }
-
-  /** Why there is no answer. */
-  enum FailureKind {
-    /** Nobody has the name. */
-    NO_SUCH_NAME,
-    /** The process had ended before the message came. */
-    NO_SUCH_PROCESS,
-    /** It ended before it answered. */
-    SERVER_DOWN,
-    /** No way to the process's node; nothing was sent. */
-    NO_CONNECTION,
-    /** A mailbox or a connection is full. */
-    OVERLOADED,
-    /** More bytes than a message may have. */
-    TOO_LARGE,
-    /** The message was not understood. */
-    REFUSED,
-    /** It may have run, or not. */
-    UNKNOWN,
-    /** The state of the worker cannot be reached; nothing ran. */
-    STATE_UNREACHABLE
+    /** Closes the span of the request that has this result. */
+    default void endSpan(Tracing.Span span) {
+      if (this instanceof Failure(var failure)) {
+        span.fail(failure.toString());
+      }
+      span.close();
+    }
   }
 }

@@ -5,12 +5,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
-import io.roster.net.wire.ClientMessage.Asked;
-import io.roster.net.wire.ClientMessage.FailureKind;
+import io.roster.core.server.CallFailure;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Request;
 import io.roster.net.wire.ClientMessage.Response;
-import io.roster.net.wire.ClientMessage.Said;
-import io.roster.net.wire.ClientMessage.Whom;
+import io.roster.net.wire.ClientMessage.Result;
 import io.roster.proto.client.Address;
 import io.roster.proto.client.Cancel;
 import io.roster.proto.client.ClientRequest;
@@ -28,56 +29,54 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Optional;
 
-/** Messages between clients and nodes to bytes and back. Stateless. */
+/** Encodes and decodes {@link ClientMessage}s as defined in {@code client.proto}. */
 public final class ClientWire {
 
   private static final int PORT_MAX = 65_535;
 
   private ClientWire() {}
 
-  /** {@code request} as a frame. */
   public static ByteString encode(Request request) {
     var proto =
         ClientRequest.newBuilder()
             .setId(request.id())
             .setBudgetMillis(request.budgetMillis())
             .setTraceparent(request.traceparent());
-    switch (request.asked()) {
-      case Asked.Deliver deliver when deliver.awaitsAnswer() -> proto.setCall(encode(deliver));
-      case Asked.Deliver deliver -> proto.setSend(encode(deliver));
-      case Asked.Whereis(var name) -> proto.setWhereis(name.value());
-      case Asked.Cancel() -> proto.setCancel(Cancel.getDefaultInstance());
+    switch (request.operation()) {
+      case Operation.Deliver deliver when deliver.isCall() -> proto.setCall(encode(deliver));
+      case Operation.Deliver deliver -> proto.setSend(encode(deliver));
+      case Operation.Whereis(var name) -> proto.setWhereis(name.value());
+      case Operation.Cancel() -> proto.setCancel(Cancel.getDefaultInstance());
     }
     return proto.build().toByteString();
   }
 
-  private static Deliver encode(Asked.Deliver deliver) {
+  private static Deliver encode(Operation.Deliver deliver) {
     var proto = Deliver.newBuilder().setType(deliver.type()).setValue(deliver.value());
     switch (deliver.to()) {
-      case Whom.Global(var name) -> proto.setGlobal(name.value());
-      case Whom.At(Pid pid) -> proto.setPid(IdentityWire.toProto(pid));
-      case Whom.At(Named(var name, var node)) ->
+      case Recipient.Global(var name) -> proto.setGlobal(name.value());
+      case Recipient.At(Pid pid) -> proto.setPid(IdentityWire.toProto(pid));
+      case Recipient.At(Named(var name, var node)) ->
           proto.setNamed(NameOnNode.newBuilder().setName(name.value()).setNode(node.value()));
-      case Whom.At(Alias alias) ->
+      case Recipient.At(Alias alias) ->
           throw new IllegalArgumentException("expected a pid or a name, got: " + alias);
     }
     return proto.build();
   }
 
-  /** {@code response} as a frame. */
   public static ByteString encode(Response response) {
     var proto = ClientResponse.newBuilder().setId(response.id());
-    switch (response.said()) {
-      case Said.Delivered() -> proto.setDelivered(Delivered.getDefaultInstance());
-      case Said.Reply(String type, ByteString value) ->
+    switch (response.result()) {
+      case Result.Delivered() -> proto.setDelivered(Delivered.getDefaultInstance());
+      case Result.Reply(String type, ByteString value) ->
           proto.setReply(Reply.newBuilder().setType(type).setValue(value));
-      case Said.Whereabouts(var pid) -> {
+      case Result.Owner(var pid) -> {
         var whereabouts = Whereabouts.newBuilder();
         pid.ifPresent(found -> whereabouts.setPid(IdentityWire.toProto(found)));
         proto.setWhereabouts(whereabouts);
       }
-      case Said.Failure failure -> proto.setFailure(encode(failure));
-      case Said.Members(var addresses) -> {
+      case Result.Failure(var failure) -> proto.setFailure(encode(failure));
+      case Result.Members(var addresses) -> {
         var members = Members.newBuilder();
         for (InetSocketAddress address : addresses) {
           members.addAddresses(
@@ -85,7 +84,7 @@ public final class ClientWire {
         }
         proto.setMembers(members);
       }
-      case Said.Leaving() -> proto.setLeaving(Leaving.getDefaultInstance());
+      case Result.Leaving() -> proto.setLeaving(Leaving.getDefaultInstance());
     }
     return proto.build().toByteString();
   }
@@ -94,96 +93,89 @@ public final class ClientWire {
     return address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
   }
 
-  private static Failure encode(Said.Failure failure) {
+  private static Failure.Builder encode(CallFailure failure) {
     var proto = Failure.newBuilder();
-    switch (failure.kind()) {
-      case NO_SUCH_NAME -> proto.setNoSuchName(failure.detail());
-      case NO_SUCH_PROCESS -> proto.setNoSuchProcess(failure.detail());
-      case SERVER_DOWN -> proto.setServerDown(failure.detail());
-      case NO_CONNECTION -> proto.setNoConnection(failure.detail());
-      case OVERLOADED -> proto.setOverloaded(failure.amount());
-      case TOO_LARGE ->
-          proto.setTooLarge(
-              TooLargeForClient.newBuilder()
-                  .setBytes(failure.amount())
-                  .setBytesMax(failure.limit()));
-      case REFUSED -> proto.setRefused(failure.detail());
-      case UNKNOWN -> proto.setUnknown(failure.detail());
-      case STATE_UNREACHABLE -> proto.setStateUnreachable(failure.detail());
-    }
-    return proto.build();
+    return switch (failure) {
+      case CallFailure.NoSuchName(var name) -> proto.setNoSuchName(name.value());
+      case CallFailure.ServerDown(var server, ExitReason.NoProcess()) ->
+          proto.setNoSuchProcess(String.valueOf(server));
+      case CallFailure.ServerDown(var _, ExitReason.StateUnreachable(var worker)) ->
+          proto.setStateUnreachable(worker.value());
+      case CallFailure.ServerDown(var server, ExitReason.Crashed crash) when server == null ->
+          proto.setServerDown(crash.summary());
+      case CallFailure.ServerDown(var server, var reason) ->
+          proto.setServerDown(server + ": " + reason);
+      case CallFailure.NotSent(String detail) -> proto.setNoConnection(detail);
+      case CallFailure.Overloaded(var _, long queued) -> proto.setOverloaded(queued);
+      case CallFailure.TooLarge(long bytes, long bytesMax) ->
+          proto.setTooLarge(TooLargeForClient.newBuilder().setBytes(bytes).setBytesMax(bytesMax));
+      case CallFailure.NotEncodable(String detail) -> proto.setRefused(detail);
+      case CallFailure.CallingSelf _ -> proto.setRefused(failure.toString());
+      case CallFailure.ConnectionLost(var node) ->
+          proto.setUnknown("the link to node " + node + " was lost");
+      case CallFailure.TimedOut _, CallFailure.Cancelled _ -> proto.setUnknown("no reply in time");
+      case CallFailure.Unknown(String detail) -> proto.setUnknown(detail);
+    };
   }
 
-  /**
-   * The request in {@code frame}.
-   *
-   * @throws WireException if it is none
-   */
   public static Request decodeRequest(ByteString frame) throws WireException {
     ClientRequest proto;
     try {
       proto = ClientRequest.parseFrom(frame);
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a client's request, got bytes that are none", e);
+      throw new WireException("malformed client request", e);
     }
-    Asked asked =
+    Operation operation =
         switch (proto.getKindCase()) {
           case SEND -> decode(proto.getSend(), false);
           case CALL -> decode(proto.getCall(), true);
-          case WHEREIS -> new Asked.Whereis(IdentityWire.processName(proto.getWhereis()));
-          case CANCEL -> new Asked.Cancel();
-          case KIND_NOT_SET ->
-              throw new WireException("expected a client's request, got an unknown one");
+          case WHEREIS -> new Operation.Whereis(IdentityWire.processName(proto.getWhereis()));
+          case CANCEL -> new Operation.Cancel();
+          case KIND_NOT_SET -> throw new WireException("unknown kind of client request");
         };
-    return new Request(proto.getId(), asked, proto.getBudgetMillis(), proto.getTraceparent());
+    return new Request(proto.getId(), operation, proto.getBudgetMillis(), proto.getTraceparent());
   }
 
-  private static Asked decode(Deliver deliver, boolean awaitsAnswer) throws WireException {
-    Whom to =
+  private static Operation decode(Deliver deliver, boolean isCall) throws WireException {
+    Recipient to =
         switch (deliver.getToCase()) {
-          case GLOBAL -> new Whom.Global(IdentityWire.processName(deliver.getGlobal()));
-          case PID -> new Whom.At(IdentityWire.fromProto(deliver.getPid()));
+          case GLOBAL -> new Recipient.Global(IdentityWire.processName(deliver.getGlobal()));
+          case PID -> new Recipient.At(IdentityWire.fromProto(deliver.getPid()));
           case NAMED ->
-              new Whom.At(
+              new Recipient.At(
                   new Named(
                       IdentityWire.processName(deliver.getNamed().getName()),
                       IdentityWire.nodeName(deliver.getNamed().getNode())));
-          case TO_NOT_SET -> throw new WireException("expected for whom it is, got nobody");
+          case TO_NOT_SET -> throw new WireException("client request without a recipient");
         };
-    return new Asked.Deliver(to, deliver.getType(), deliver.getValue(), awaitsAnswer);
+    return new Operation.Deliver(to, deliver.getType(), deliver.getValue(), isCall);
   }
 
-  /**
-   * The response in {@code frame}.
-   *
-   * @throws WireException if it is none
-   */
   public static Response decodeResponse(ByteString frame) throws WireException {
     ClientResponse proto;
     try {
       proto = ClientResponse.parseFrom(frame);
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a node's response, got bytes that are none", e);
+      throw new WireException("malformed response", e);
     }
-    Said said =
+    Result result =
         switch (proto.getKindCase()) {
-          case DELIVERED -> new Said.Delivered();
-          case REPLY -> new Said.Reply(proto.getReply().getType(), proto.getReply().getValue());
+          case DELIVERED -> new Result.Delivered();
+          case REPLY -> new Result.Reply(proto.getReply().getType(), proto.getReply().getValue());
           case WHEREABOUTS ->
-              new Said.Whereabouts(
+              new Result.Owner(
                   proto.getWhereabouts().hasPid()
                       ? Optional.of(IdentityWire.fromProto(proto.getWhereabouts().getPid()))
                       : Optional.empty());
-          case FAILURE -> decode(proto.getFailure());
+          case FAILURE -> new Result.Failure(decode(proto.getFailure()));
           case MEMBERS -> decode(proto.getMembers());
-          case LEAVING -> new Said.Leaving();
-          case KIND_NOT_SET ->
-              throw new WireException("expected a node's response, got an unknown one");
+          case LEAVING -> new Result.Leaving();
+          case KIND_NOT_SET -> throw new WireException("unknown kind of response");
         };
-    return new Response(proto.getId(), said);
+    return new Response(proto.getId(), result);
   }
 
-  private static Said.Members decode(Members members) throws WireException {
+  private static Result.Members decode(Members members) throws WireException {
     var addresses = new ArrayList<InetSocketAddress>();
     for (Address address : members.getAddressesList()) {
       if (address.getPort() <= 0 || address.getPort() > PORT_MAX) {
@@ -191,32 +183,28 @@ public final class ClientWire {
       }
       addresses.add(InetSocketAddress.createUnresolved(address.getHost(), address.getPort()));
     }
-    return new Said.Members(addresses);
+    return new Result.Members(addresses);
   }
 
-  private static Said.Failure decode(Failure failure) throws WireException {
+  private static CallFailure decode(Failure failure) throws WireException {
     return switch (failure.getKindCase()) {
-      case NO_SUCH_NAME -> failure(FailureKind.NO_SUCH_NAME, failure.getNoSuchName());
-      case NO_SUCH_PROCESS -> failure(FailureKind.NO_SUCH_PROCESS, failure.getNoSuchProcess());
-      case SERVER_DOWN -> failure(FailureKind.SERVER_DOWN, failure.getServerDown());
-      case NO_CONNECTION -> failure(FailureKind.NO_CONNECTION, failure.getNoConnection());
-      case OVERLOADED -> new Said.Failure(FailureKind.OVERLOADED, "", failure.getOverloaded(), 0);
+      case NO_SUCH_NAME ->
+          new CallFailure.NoSuchName(IdentityWire.processName(failure.getNoSuchName()));
+      case NO_SUCH_PROCESS -> new CallFailure.ServerDown(null, ExitReason.noProcess());
+      case SERVER_DOWN ->
+          new CallFailure.ServerDown(null, new ExitReason.Crashed(failure.getServerDown()));
+      case STATE_UNREACHABLE -> {
+        var worker = IdentityWire.processName(failure.getStateUnreachable());
+        yield new CallFailure.ServerDown(null, new ExitReason.StateUnreachable(worker));
+      }
+      case NO_CONNECTION -> new CallFailure.NotSent(failure.getNoConnection());
+      case OVERLOADED -> new CallFailure.Overloaded(null, failure.getOverloaded());
       case TOO_LARGE ->
-          new Said.Failure(
-              FailureKind.TOO_LARGE,
-              "",
-              failure.getTooLarge().getBytes(),
-              failure.getTooLarge().getBytesMax());
-      case REFUSED -> failure(FailureKind.REFUSED, failure.getRefused());
-      case UNKNOWN -> failure(FailureKind.UNKNOWN, failure.getUnknown());
-      case STATE_UNREACHABLE ->
-          failure(FailureKind.STATE_UNREACHABLE, failure.getStateUnreachable());
-      case KIND_NOT_SET ->
-          failure(FailureKind.UNKNOWN, "a failure that this version does not know");
+          new CallFailure.TooLarge(
+              failure.getTooLarge().getBytes(), failure.getTooLarge().getBytesMax());
+      case REFUSED -> new CallFailure.NotEncodable(failure.getRefused());
+      case UNKNOWN -> new CallFailure.Unknown(failure.getUnknown());
+      case KIND_NOT_SET -> new CallFailure.Unknown("unknown kind of failure");
     };
-  }
-
-  private static Said.Failure failure(FailureKind kind, String detail) {
-    return new Said.Failure(kind, detail, 0, 0);
   }
 }

@@ -26,7 +26,7 @@ class ClientConnectionTest {
   private final List<NodeId> closed = new ArrayList<>();
 
   @Test
-  void a_node_that_does_not_answer_delays_no_other() {
+  void an_unresponsive_node_does_not_delay_the_next_dial() {
     try (var connection = connection(3)) {
       assertThat(dials).hasSize(1);
 
@@ -46,7 +46,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void no_address_is_tried_again_while_another_try_is_under_way() {
+  void a_new_round_starts_only_after_all_dials_have_failed() {
     try (var _ = connection(2)) {
       timers.removeFirst().run();
       timers.removeFirst().run();

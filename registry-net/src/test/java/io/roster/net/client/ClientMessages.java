@@ -9,10 +9,9 @@ import io.roster.net.codec.MessageTypes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A server that keeps what it is told, and its messages. */
+/** The messages of the test server {@link Log}. */
 sealed interface ClientMessages {
 
-  /** What every node and client of the tests knows. */
   MessageTypes TYPES = MessageTypes.builder().register("log", ClientMessages.class).build();
 
   record Append(int number) implements ClientMessages {}
@@ -27,7 +26,7 @@ sealed interface ClientMessages {
 
   record Crash(ReplyTo<String> replyTo) implements ClientMessages {}
 
-  /** Keeps numbers in the order in which they came. */
+  /** Stores numbers in the order of arrival. */
   final class Log implements GenServer<List<Integer>, ClientMessages> {
 
     @Override

@@ -8,6 +8,8 @@ import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.entry.ClientAcceptor;
+import io.roster.net.entry.NameResolver;
 import io.roster.net.remote.RemoteSignals;
 import io.roster.net.transport.netty.Cookie;
 import io.roster.net.transport.netty.LinkOptions;
@@ -20,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A node as far as clients see it: processes, links, and names that all nodes of a test share. */
+/** A minimal node that serves clients. All nodes of a test share one name registry. */
 final class ClientNode implements AutoCloseable {
 
   static final LinkOptions OPTIONS =
@@ -63,7 +65,6 @@ final class ClientNode implements AutoCloseable {
     system.close();
   }
 
-  /** Names that live in a map. */
   static final class SharedNames implements NameRegistry {
 
     private final Map<ProcessName, Pid> owners = new ConcurrentHashMap<>();

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.roster.net.client.ClientNode.SharedNames;
+import io.roster.net.entry.NameResolver;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Response;
-import io.roster.net.wire.ClientMessage.Said;
+import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkWire;
@@ -29,11 +30,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** After a short failure of the network, one direction works again before the other. */
+/** After a short network failure, one direction may recover before the other. */
 @Timeout(60)
 class DeafNodeIT {
 
-  private static final LinkOptions IMPATIENT =
+  private static final LinkOptions SHORT_TIMEOUT =
       ClientNode.OPTIONS.withTimes(
           new LinkOptions.Times(
               Duration.ofMillis(200),
@@ -42,31 +43,31 @@ class DeafNodeIT {
               Duration.ofMillis(20),
               Duration.ofMillis(200)));
 
-  /** A client makes four beats in 200 ms. */
+  /** A client sends four heartbeats in 200 ms. */
   private static final int THREE_BEATS_MILLIS = 150;
 
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
   @Test
-  void a_node_that_sends_now_and_then_but_answers_no_beat_is_given_up() throws Exception {
+  void the_client_disconnects_from_a_node_that_sends_but_ignores_heartbeats() throws Exception {
     try (var node = new ClientNode("a", 1, NameResolver.of(new SharedNames()));
-        var dialer = new NettyClientDialer("client", IMPATIENT);
+        var dialer = new NettyClientDialer("client", SHORT_TIMEOUT);
         var relay = new Relay(node.address())) {
-      dialer.dial(relay.address(), new Noting());
+      dialer.dial(relay.address(), new RecordingListener());
       assertThat(events.poll(20, TimeUnit.SECONDS)).isEqualTo("open");
 
-      relay.deafen();
+      relay.dropTrafficToNode();
 
       var event = events.poll(THREE_BEATS_MILLIS, TimeUnit.MILLISECONDS);
       for (int i = 0; event == null && i < 50; i++) {
-        relay.sayToClient();
+        relay.sendToClient();
         event = events.poll(THREE_BEATS_MILLIS, TimeUnit.MILLISECONDS);
       }
       assertThat(event).startsWith("closed: no answer to");
     }
   }
 
-  private final class Noting implements ClientDialer.Listener {
+  private final class RecordingListener implements ClientDialer.Listener {
 
     @Override
     public void onOpen(ClientDialer.NodeLine line) {
@@ -87,13 +88,13 @@ class DeafNodeIT {
     }
   }
 
-  /** Passes on what a client and a node say, until the node is to hear nothing more. */
+  /** A TCP proxy that can drop all traffic to the node. */
   private static final class Relay implements AutoCloseable {
 
     private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     private final Socket node = new Socket();
     private final BlockingQueue<Socket> client = new LinkedBlockingQueue<>();
-    private volatile boolean isDeaf;
+    private volatile boolean isDropping;
 
     Relay(InetSocketAddress address) throws IOException {
       node.connect(address);
@@ -104,8 +105,8 @@ class DeafNodeIT {
       return new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
     }
 
-    void deafen() {
-      isDeaf = true;
+    void dropTrafficToNode() {
+      isDropping = true;
     }
 
     private void run() {
@@ -119,24 +120,24 @@ class DeafNodeIT {
       }
     }
 
-    private void pass(Socket from, Socket to, boolean mayBeDeaf) {
+    private void pass(Socket from, Socket to, boolean toNode) {
       var buffer = new byte[8192];
       try {
         InputStream in = from.getInputStream();
         OutputStream out = to.getOutputStream();
         for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-          if (!mayBeDeaf || !isDeaf) {
+          if (!toNode || !isDropping) {
             out.write(buffer, 0, n);
           }
         }
       } catch (IOException e) {
-        // One of them has closed.
+        // One side has closed.
       }
     }
 
-    /** Sends the client an answer that it does not wait for. */
-    void sayToClient() throws IOException {
-      var payload = ClientWire.encode(new Response(999, new Said.Delivered()));
+    /** Sends the client a response to no request. */
+    void sendToClient() throws IOException {
+      var payload = ClientWire.encode(new Response(999, new Result.Delivered()));
       var frame = LinkWire.encode(new LinkMessage.Data(Feature.CLIENT.number(), payload));
       try {
         var out = new DataOutputStream(client.element().getOutputStream());

@@ -8,12 +8,13 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.Request;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.client.ClientNode.SharedNames;
+import io.roster.net.entry.NameResolver;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.netty.NettyClientDialer;
-import io.roster.net.wire.ClientMessage.Asked;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Response;
-import io.roster.net.wire.ClientMessage.Said;
-import io.roster.net.wire.ClientMessage.Whom;
+import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client that speaks the protocol by itself tries to answer a call of somebody else. */
+/** A malicious client tries to forge the reply to another caller's request. */
 @Timeout(60)
 class ForgedReplyIT {
 
@@ -37,14 +38,14 @@ class ForgedReplyIT {
   private Alias waiting;
 
   @BeforeEach
-  void waitForAnAnswer() throws Exception {
+  void startPendingRequest() throws Exception {
     node = new ClientNode("a", 1, NameResolver.of(names));
     names.register(
         new ProcessName("log"), node.system.start(new ClientMessages.Log()).pid().orElseThrow());
     var request = node.system.request();
     request.whenDone(outcomes::add);
     waiting = request.alias();
-    dialer.dial(node.address(), new Noting());
+    dialer.dial(node.address(), new RecordingListener());
   }
 
   @AfterEach
@@ -56,12 +57,12 @@ class ForgedReplyIT {
 
   @Test
   void a_server_does_not_answer_to_an_address_that_a_client_made_up() throws Exception {
-    var to = new Whom.Global(new ProcessName("log"));
+    var to = new Recipient.Global(new ProcessName("log"));
     var forged = new ClientMessages.Echo("forged", ReplyTo.of(node.system, waiting));
 
-    assertThat(ask(to, forged)).isEqualTo(new Said.Delivered());
+    assertThat(ask(to, forged)).isEqualTo(new Result.Delivered());
 
-    // The server has handled the message before this one.
+    // The reply to a second call proves that the server has handled the forged message.
     var after = node.system.request();
     var _ = after.send(names.whereis(to.name()).orElseThrow(), echo(after));
     assertThat(after.await(java.time.Duration.ofSeconds(20)))
@@ -72,24 +73,25 @@ class ForgedReplyIT {
     return new ClientMessages.Echo("after", ReplyTo.of(node.system, request.alias()));
   }
 
-  private Said ask(Whom to, ClientMessages message) throws Exception {
+  private Result ask(Recipient to, ClientMessages message) throws Exception {
     var encoded = ClientMessages.TYPES.encode(message);
     var line = lines.poll(20, TimeUnit.SECONDS);
     assertThat(line).isNotNull();
-    var asked = new Asked.Deliver(to, encoded.type(), encoded.value(), false);
+    var operation = new Operation.Deliver(to, encoded.type(), encoded.value(), false);
     var _ =
         line.send(
-            ClientWire.encode(new io.roster.net.wire.ClientMessage.Request(7, asked, 20_000, "")));
+            ClientWire.encode(
+                new io.roster.net.wire.ClientMessage.Request(7, operation, 20_000, "")));
     while (true) {
       var response = responses.poll(20, TimeUnit.SECONDS);
       assertThat(response).isNotNull();
       if (response.id() == 7) {
-        return response.said();
+        return response.result();
       }
     }
   }
 
-  private final class Noting implements ClientDialer.Listener {
+  private final class RecordingListener implements ClientDialer.Listener {
 
     @Override
     public void onOpen(ClientDialer.NodeLine line) {

@@ -5,8 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.process.SendResult;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientNode.SharedNames;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.entry.NameResolver;
 import io.roster.net.transport.netty.Cookie;
 import io.roster.net.transport.netty.LinkOptions;
 import java.time.Duration;
@@ -29,7 +34,9 @@ class RosterClientIT {
   /** Longer than a test may take. */
   private static final Duration FOREVER = Duration.ofHours(1);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final CallResult<SendResult.Delivered> DELIVERED =
+      new CallResult.Replied<>(new SendResult.Delivered());
   private static final ClientTarget LOG = ClientTarget.global("log");
 
   private final SharedNames names = new SharedNames();
@@ -78,9 +85,9 @@ class RosterClientIT {
     var a = node("a", 1);
     log(a);
 
-    var result = client(a).<String>call(LOG, to -> new ClientMessages.Echo("hi", to), PATIENCE);
+    var result = client(a).<String>call(LOG, to -> new ClientMessages.Echo("hi", to), TIMEOUT);
 
-    assertThat(result).isEqualTo(new ClientResult.Answered<>("hi"));
+    assertThat(result).isEqualTo(new CallResult.Replied<>("hi"));
   }
 
   @Test
@@ -92,11 +99,11 @@ class RosterClientIT {
     var client = client(a);
 
     for (var target : List.of(LOG, ClientTarget.at(pid))) {
-      assertThat(client.<String>call(target, to -> new ClientMessages.Echo("far", to), PATIENCE))
-          .isEqualTo(new ClientResult.Answered<>("far"));
+      assertThat(client.<String>call(target, to -> new ClientMessages.Echo("far", to), TIMEOUT))
+          .isEqualTo(new CallResult.Replied<>("far"));
     }
-    assertThat(client.whereis(new ProcessName("log"), PATIENCE))
-        .isEqualTo(new ClientResult.Answered<>(Optional.of(pid)));
+    assertThat(client.whereis(new ProcessName("log"), TIMEOUT))
+        .isEqualTo(new CallResult.Replied<>(Optional.of(pid)));
   }
 
   @Test
@@ -107,8 +114,8 @@ class RosterClientIT {
     link(entry, owner);
     log(owner);
 
-    assertThat(client(entry).<String>call(LOG, to -> new ClientMessages.Echo("far", to), PATIENCE))
-        .isEqualTo(new ClientResult.Answered<>("far"));
+    assertThat(client(entry).<String>call(LOG, to -> new ClientMessages.Echo("far", to), TIMEOUT))
+        .isEqualTo(new CallResult.Replied<>("far"));
   }
 
   @Test
@@ -120,8 +127,8 @@ class RosterClientIT {
 
     try (var client =
         RosterClient.builder(ClientNode.OPTIONS).types(types).address(node.address()).open()) {
-      assertThat(client.call(LOG, ClientMessages.Count::new, PATIENCE).toString())
-          .contains("Refused", "only nodes");
+      assertThat(client.call(LOG, ClientMessages.Count::new, TIMEOUT).toString())
+          .contains("NotEncodable", "only nodes");
     }
   }
 
@@ -138,9 +145,9 @@ class RosterClientIT {
             .<String>call(
                 ClientTarget.onNode("only-there", "b"),
                 to -> new ClientMessages.Echo("here", to),
-                PATIENCE);
+                TIMEOUT);
 
-    assertThat(found).isEqualTo(new ClientResult.Answered<>("here"));
+    assertThat(found).isEqualTo(new CallResult.Replied<>("here"));
   }
 
   @Test
@@ -151,29 +158,25 @@ class RosterClientIT {
 
     assertThat(
             client.<String>call(
-                ClientTarget.global("nobody"), to -> new ClientMessages.Echo("", to), PATIENCE))
-        .isEqualTo(ClientResult.failed(new ClientFailure.NoSuchName("nobody")));
-    assertThat(client.send(ClientTarget.global("nobody"), new ClientMessages.Append(1), PATIENCE))
-        .isEqualTo(new SendOutcome.NotDelivered(new ClientFailure.NoSuchName("nobody")));
+                ClientTarget.global("nobody"), to -> new ClientMessages.Echo("", to), TIMEOUT))
+        .isEqualTo(CallResult.failed(new CallFailure.NoSuchName(new ProcessName("nobody"))));
+    assertThat(client.send(ClientTarget.global("nobody"), new ClientMessages.Append(1), TIMEOUT))
+        .isEqualTo(CallResult.failed(new CallFailure.NoSuchName(new ProcessName("nobody"))));
     assertThat(client.<String>call(LOG, ClientMessages.Never::new, Duration.ofMillis(100)))
-        .isEqualTo(ClientResult.failed(new ClientFailure.Unknown("no answer in time")));
-    assertThat(client.send(LOG, Duration.ofDays(1), PATIENCE))
-        .isEqualTo(new SendOutcome.Delivered());
-    assertThat(client.<String>call(LOG, ClientMessages.Crash::new, PATIENCE).toString())
+        .isEqualTo(CallResult.failed(new CallFailure.Unknown("no reply in time")));
+    assertThat(client.send(LOG, Duration.ofDays(1), TIMEOUT)).isEqualTo(DELIVERED);
+    assertThat(client.<String>call(LOG, ClientMessages.Crash::new, TIMEOUT).toString())
         .contains("ServerDown")
         .contains("as asked");
     assertThat(
             client.<String>call(
-                ClientTarget.at(pid), to -> new ClientMessages.Echo("", to), PATIENCE))
-        .isEqualTo(ClientResult.failed(new ClientFailure.NoSuchProcess(pid.toString())));
-    assertThat(client.send(LOG, new Object(), PATIENCE).toString()).contains("Refused");
+                ClientTarget.at(pid), to -> new ClientMessages.Echo("", to), TIMEOUT))
+        .isEqualTo(CallResult.failed(new CallFailure.ServerDown(null, ExitReason.noProcess())));
+    assertThat(client.send(LOG, new Object(), TIMEOUT).toString()).contains("NotEncodable");
     assertThat(
-            client.send(
-                ClientTarget.onNode("x", "nowhere"), new ClientMessages.Append(1), PATIENCE))
-        .isEqualTo(
-            new SendOutcome.NotDelivered(
-                new ClientFailure.ConnectionLost("no link to node nowhere")));
-    assertThat(client.send(LOG, new byte[17 << 20], PATIENCE).toString()).contains("TooLarge");
+            client.send(ClientTarget.onNode("x", "nowhere"), new ClientMessages.Append(1), TIMEOUT))
+        .isEqualTo(CallResult.failed(new CallFailure.NotSent("no link to node nowhere")));
+    assertThat(client.send(LOG, new byte[17 << 20], TIMEOUT).toString()).contains("TooLarge");
   }
 
   @Test
@@ -192,11 +195,11 @@ class RosterClientIT {
             .open();
     opened.add(client);
 
-    assertThat(client.send(LOG, new Foreign(1), PATIENCE).toString())
-        .contains("Refused")
+    assertThat(client.send(LOG, new Foreign(1), TIMEOUT).toString())
+        .contains("NotEncodable")
         .contains("foreign");
-    assertThat(client.<Integer>call(LOG, ClientMessages.Count::new, PATIENCE))
-        .isEqualTo(new ClientResult.Answered<>(0));
+    assertThat(client.<Integer>call(LOG, ClientMessages.Count::new, TIMEOUT))
+        .isEqualTo(new CallResult.Replied<>(0));
     assertThat(a.acceptor.clients()).isEqualTo(1);
   }
 
@@ -207,15 +210,15 @@ class RosterClientIT {
     link(a, b);
     log(b);
     var client = client(a);
-    client.awaitConnected(PATIENCE);
+    client.awaitConnected(TIMEOUT);
 
     var outcomes =
         IntStream.range(0, 5000)
-            .mapToObj(n -> client.sendAsync(LOG, new ClientMessages.Append(n), PATIENCE))
+            .mapToObj(n -> client.sendAsync(LOG, new ClientMessages.Append(n), TIMEOUT))
             .toList();
 
-    outcomes.forEach(outcome -> assertThat(outcome.join()).isEqualTo(new SendOutcome.Delivered()));
-    assertThat(client.<List<Integer>>call(LOG, ClientMessages.All::new, PATIENCE).orElseThrow())
+    outcomes.forEach(outcome -> assertThat(outcome.join()).isEqualTo(DELIVERED));
+    assertThat(client.<List<Integer>>call(LOG, ClientMessages.All::new, TIMEOUT).orElseThrow())
         .isEqualTo(IntStream.range(0, 5000).boxed().toList());
   }
 
@@ -236,7 +239,7 @@ class RosterClientIT {
                 var result =
                     client.<String>call(
                         LOG, to -> new ClientMessages.Echo(text, to), Duration.ofSeconds(60));
-                if (result.equals(new ClientResult.Answered<>(text))) {
+                if (result.equals(new CallResult.Replied<>(text))) {
                   answered.incrementAndGet();
                 }
                 done.countDown();
@@ -254,23 +257,23 @@ class RosterClientIT {
     log(b);
     a.acceptor.members(List.of(a.address(), b.address()));
     var client = client(a);
-    client.awaitConnected(PATIENCE);
+    client.awaitConnected(TIMEOUT);
     await().until(() -> client.addresses().size() == 2);
 
     a.close();
     // Until the client has noticed, a call may still be sent to a, and its outcome is unknown.
     await().until(() -> client.node().filter(b.system.node()::equals).isPresent());
 
-    assertThat(client.<String>call(LOG, to -> new ClientMessages.Echo("still here", to), PATIENCE))
-        .isEqualTo(new ClientResult.Answered<>("still here"));
+    assertThat(client.<String>call(LOG, to -> new ClientMessages.Echo("still here", to), TIMEOUT))
+        .isEqualTo(new CallResult.Replied<>("still here"));
   }
 
   @Test
-  void a_question_under_way_when_the_node_dies_is_unknown() throws Exception {
+  void a_pending_request_fails_as_unknown_when_the_node_dies() throws Exception {
     var a = node("a", 1);
     Pid pid = log(a);
     var client = client(a);
-    var result = client.<String>callAsync(LOG, ClientMessages.Never::new, PATIENCE);
+    var result = client.<String>callAsync(LOG, ClientMessages.Never::new, TIMEOUT);
     await().until(() -> a.system.info(pid).orElseThrow().handled() > 0);
 
     a.links.close();
@@ -282,7 +285,7 @@ class RosterClientIT {
   void a_client_outlives_all_nodes_and_finds_them_on_new_ports() throws Exception {
     var a = node("a", 1);
     var client = client(a);
-    client.awaitConnected(PATIENCE);
+    client.awaitConnected(TIMEOUT);
     var next = node("b", 1);
     log(next);
     a.acceptor.members(List.of(next.address()));
@@ -290,12 +293,12 @@ class RosterClientIT {
     a.close();
     await().until(() -> client.node().equals(Optional.of(next.system.node())));
 
-    assertThat(client.<Integer>call(LOG, ClientMessages.Count::new, PATIENCE))
-        .isEqualTo(new ClientResult.Answered<>(0));
+    assertThat(client.<Integer>call(LOG, ClientMessages.Count::new, TIMEOUT))
+        .isEqualTo(new CallResult.Replied<>(0));
   }
 
   @Test
-  void without_any_node_a_question_ends_as_not_sent() throws Exception {
+  void a_request_fails_as_not_sent_without_any_node() throws Exception {
     var a = node("a", 1);
     var address = a.address();
     a.close();
@@ -310,7 +313,7 @@ class RosterClientIT {
 
     assertThat(outcome)
         .isInstanceOfSatisfying(
-            SendOutcome.NotDelivered.class,
+            CallResult.Failed.class,
             failed ->
                 assertThat(failed.failure().toString())
                     .contains("no connection to any node in time (" + address.getHostString() + ":")
@@ -318,7 +321,7 @@ class RosterClientIT {
   }
 
   @Test
-  void a_refused_client_hears_the_reason_at_once_though_another_node_is_down() throws Exception {
+  void a_refusal_is_reported_immediately_even_if_another_node_is_down() throws Exception {
     var a = node("a", 1);
     var down = node("b", 1);
     var address = down.address();
@@ -336,9 +339,9 @@ class RosterClientIT {
   }
 
   @Test
-  void a_name_whose_process_has_moved_costs_a_delay_and_no_error() throws Exception {
+  void a_call_waits_for_a_name_whose_process_has_moved() throws Exception {
     var moved = new CompletableFuture<Optional<Pid>>();
-    var asked = new CompletableFuture<Pid>();
+    var retried = new CompletableFuture<Pid>();
     var plain = NameResolver.of(names);
     var a =
         node(
@@ -353,42 +356,42 @@ class RosterClientIT {
               @Override
               public CompletionStage<Optional<Pid>> resolveAnew(
                   ProcessName name, Pid gone, Duration budget) {
-                asked.complete(gone);
+                retried.complete(gone);
                 return moved;
               }
             });
     var b = node("b", 1);
     link(a, b);
     Pid old = log(b);
-    b.system.stop(old, io.roster.core.signal.ExitReason.shutdown(), PATIENCE);
+    b.system.stop(old, ExitReason.shutdown(), TIMEOUT);
     var client = client(a);
 
-    var call = client.<Integer>callAsync(LOG, ClientMessages.Count::new, PATIENCE);
-    assertThat(asked.get(20, TimeUnit.SECONDS)).isEqualTo(old);
+    var call = client.<Integer>callAsync(LOG, ClientMessages.Count::new, TIMEOUT);
+    assertThat(retried.get(20, TimeUnit.SECONDS)).isEqualTo(old);
     moved.complete(Optional.of(b.system.start(new ClientMessages.Log()).pid().orElseThrow()));
 
-    assertThat(call.join()).isEqualTo(new ClientResult.Answered<>(0));
+    assertThat(call.join()).isEqualTo(new CallResult.Replied<>(0));
   }
 
   @Test
-  void a_node_that_leaves_sends_its_clients_elsewhere_without_an_error() throws Exception {
+  void a_client_switches_from_a_leaving_node_without_an_error() throws Exception {
     var a = node("a", 1);
     var b = node("b", 1);
     link(a, b);
     log(b);
     var client = client(a);
-    client.awaitConnected(PATIENCE);
+    client.awaitConnected(TIMEOUT);
     a.acceptor.members(List.of(b.address()));
     await().until(() -> client.addresses().size() > 1);
 
     a.acceptor.leave();
     int count = 0;
     while (!client.node().equals(Optional.of(b.system.node()))) {
-      assertThat(client.send(LOG, new ClientMessages.Append(count++), PATIENCE))
-          .isEqualTo(new SendOutcome.Delivered());
+      assertThat(client.send(LOG, new ClientMessages.Append(count++), TIMEOUT))
+          .isEqualTo(DELIVERED);
     }
 
-    assertThat(client.<List<Integer>>call(LOG, ClientMessages.All::new, PATIENCE).orElseThrow())
+    assertThat(client.<List<Integer>>call(LOG, ClientMessages.All::new, TIMEOUT).orElseThrow())
         .isEqualTo(IntStream.range(0, count).boxed().toList());
   }
 
@@ -411,7 +414,7 @@ class RosterClientIT {
 
         assertThat(answer)
             .isInstanceOfSatisfying(
-                ClientResult.Failed.class,
+                CallResult.Failed.class,
                 failed ->
                     assertThat(failed.failure().toString())
                         .contains("refuses this client: expected"));
@@ -420,7 +423,26 @@ class RosterClientIT {
       }
     }
 
-    assertThat(good.<String>call(LOG, to -> new ClientMessages.Echo("fine", to), PATIENCE))
-        .isEqualTo(new ClientResult.Answered<>("fine"));
+    assertThat(good.<String>call(LOG, to -> new ClientMessages.Echo("fine", to), TIMEOUT))
+        .isEqualTo(new CallResult.Replied<>("fine"));
+  }
+
+  @Test
+  void a_lost_link_is_unknown_for_a_forwarded_call_and_not_sent_for_the_next() throws Exception {
+    var a = node("a", 1);
+    var b = node("b", 1);
+    link(a, b);
+    Pid pid = log(b);
+    var client = client(a);
+    var forwarded = client.<String>callAsync(LOG, ClientMessages.Never::new, TIMEOUT);
+    await().until(() -> b.system.info(pid).orElseThrow().handled() > 0);
+
+    b.links.close();
+
+    assertThat(forwarded.join())
+        .isEqualTo(CallResult.failed(new CallFailure.Unknown("the link to node b was lost")));
+    await().until(() -> a.links.peers().isEmpty());
+    assertThat(client.call(LOG, ClientMessages.Count::new, TIMEOUT))
+        .isEqualTo(CallResult.failed(new CallFailure.NotSent("no link to node b")));
   }
 }

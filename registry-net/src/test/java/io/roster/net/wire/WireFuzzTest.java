@@ -13,12 +13,11 @@ import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.fuzz.Fuzz;
-import io.roster.net.wire.ClientMessage.Asked;
-import io.roster.net.wire.ClientMessage.FailureKind;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Request;
 import io.roster.net.wire.ClientMessage.Response;
-import io.roster.net.wire.ClientMessage.Said;
-import io.roster.net.wire.ClientMessage.Whom;
+import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.SignalEnvelope.CallMonitor;
@@ -126,12 +125,13 @@ class WireFuzzTest {
   void requests_of_a_client() {
     var samples =
         Stream.of(
-                new Asked.Deliver(new Whom.Global(NAME), "string", BYTES, true),
-                new Asked.Deliver(new Whom.At(PID), "string", BYTES, false),
-                new Asked.Deliver(new Whom.At(new Named(NAME, NODE.name())), "string", BYTES, true),
-                new Asked.Whereis(NAME),
-                new Asked.Cancel())
-            .map(asked -> new Request(1, asked, 5_000, "00-ab-cd-01"));
+                new Operation.Deliver(new Recipient.Global(NAME), "string", BYTES, true),
+                new Operation.Deliver(new Recipient.At(PID), "string", BYTES, false),
+                new Operation.Deliver(
+                    new Recipient.At(new Named(NAME, NODE.name())), "string", BYTES, true),
+                new Operation.Whereis(NAME),
+                new Operation.Cancel())
+            .map(operation -> new Request(1, operation, 5_000, "00-ab-cd-01"));
 
     Fuzz.codec(
         bytes(samples.map(ClientWire::encode)),
@@ -144,14 +144,13 @@ class WireFuzzTest {
   void responses_to_a_client() {
     var answers =
         Stream.of(
-            new Said.Delivered(),
-            new Said.Reply("string", BYTES),
-            new Said.Whereabouts(Optional.of(PID)),
-            new Said.Whereabouts(Optional.empty()),
-            new Said.Members(List.of(InetSocketAddress.createUnresolved("10.0.0.1", 7_001))),
-            new Said.Leaving());
-    var failures =
-        Stream.of(FailureKind.values()).map(kind -> new Said.Failure(kind, "detail", 9, 8));
+            new Result.Delivered(),
+            new Result.Reply("string", BYTES),
+            new Result.Owner(Optional.of(PID)),
+            new Result.Owner(Optional.empty()),
+            new Result.Members(List.of(InetSocketAddress.createUnresolved("10.0.0.1", 7_001))),
+            new Result.Leaving());
+    var failures = ClientWireTest.failures().map(Result.Failure::new);
 
     Fuzz.codec(
         bytes(Stream.concat(answers, failures).map(it -> ClientWire.encode(new Response(1, it)))),

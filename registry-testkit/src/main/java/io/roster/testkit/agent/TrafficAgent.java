@@ -6,8 +6,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.client.ClientResult;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
@@ -108,12 +108,12 @@ public final class TrafficAgent {
 
   private void call(RosterClient client, String target) {
     long begun = System.nanoTime();
-    ClientResult<Long> result =
+    CallResult<Long> result =
         client.call(
             ClientTarget.global(Echo.nameOn(target)),
             reply -> new Echo.Ask(begun, reply),
             PATIENCE);
-    if (result instanceof ClientResult.Answered<Long>(Long answer)) {
+    if (result instanceof CallResult.Replied<Long>(Long answer)) {
       report(answer == begun ? "called" : "wrong", target);
     } else {
       report("failed", target);

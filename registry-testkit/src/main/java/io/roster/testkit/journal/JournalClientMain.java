@@ -1,7 +1,8 @@
 package io.roster.testkit.journal;
 
-import io.roster.net.client.ClientFailure;
-import io.roster.net.client.ClientResult;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
@@ -124,22 +125,23 @@ public final class JournalClientMain {
     long began = System.nanoTime();
     var why = "";
     while (true) {
-      ClientResult<Long> result =
+      CallResult<Long> result =
           client.call(
               ClientTarget.global(journal),
               replyTo -> new Journal.Write(writer, number, replyTo),
               ATTEMPT);
       switch (result) {
-        case ClientResult.Answered<Long>(Long missing) -> {
+        case CallResult.Replied<Long>(Long missing) -> {
           tell(journal, number, began, OptionalLong.of(missing), why);
           return;
         }
-        case ClientResult.Failed<Long>(ClientFailure.StateUnreachable unreachable) -> {
+        case CallResult.Failed<Long>(
+                CallFailure.ServerDown(var _, ExitReason.StateUnreachable unreachable)) -> {
           // An answer: on this side of a split there is no other until the network heals.
           began = System.nanoTime();
           why = unreachable.toString();
         }
-        case ClientResult.Failed<Long>(var failure) -> why = failure.toString();
+        case CallResult.Failed<Long>(var failure) -> why = failure.toString();
       }
       if (isFinishing && System.nanoTime() - finishNanos > 0) {
         tell(journal, number, began, OptionalLong.empty(), why);
@@ -157,9 +159,9 @@ public final class JournalClientMain {
   private void read(String journal) {
     long deadline = System.nanoTime() + FINISH_WITHIN.toNanos();
     do {
-      ClientResult<Journal.Contents> result =
+      CallResult<Journal.Contents> result =
           client.call(ClientTarget.global(journal), Journal.Read::new, ATTEMPT);
-      if (result instanceof ClientResult.Answered<Journal.Contents>(var contents)) {
+      if (result instanceof CallResult.Replied<Journal.Contents>(var contents)) {
         contents
             .byWriter()
             .forEach(

@@ -1,6 +1,6 @@
 package io.roster.testkit.drill.intruder;
 
-import io.roster.net.client.ClientResult;
+import io.roster.core.server.CallResult;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.testkit.agent.Echo;
@@ -41,7 +41,7 @@ final class Callers implements AutoCloseable {
       long sent = number;
       var answer = client.<Long>call(to, replyTo -> new Echo.Ask(sent, replyTo), TIMEOUT);
       made.incrementAndGet();
-      if (!answer.equals(new ClientResult.Answered<>(sent))) {
+      if (!answer.equals(new CallResult.Replied<>(sent))) {
         failed.incrementAndGet();
       }
       LockSupport.parkNanos(PAUSE.toNanos());

@@ -1,4 +1,4 @@
-package io.roster.net.client;
+package io.roster.net.entry;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -9,27 +9,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * How a node finds the process that a client's name stands for. Thread-safe; nothing here blocks,
- * but an answer may come later, for instance while the process is being moved.
+ * Resolves the global names in client requests. Thread-safe and non-blocking. A lookup may complete
+ * later, for example while a worker moves. The {@code budget} is the client's remaining timeout.
  */
 public interface NameResolver {
 
-  /**
-   * Who has {@code name}.
-   *
-   * @param budget how long the client will wait; an answer after that is of no use
-   */
   CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget);
 
-  /**
-   * Who has {@code name} instead of {@code gone}, which turned out to have ended. The answer may
-   * wait for the name to be taken again; it must not be {@code gone}.
-   *
-   * @param budget how long the client will wait
-   */
+  /** Looks the name up again because {@code gone} has exited. Never returns {@code gone}. */
   CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget);
 
-  /** Looks names up in {@code registry} and waits for nothing. */
+  /** A resolver that reads {@code registry} and never waits. */
   static NameResolver of(NameRegistry registry) {
     return new NameResolver() {
       @Override
