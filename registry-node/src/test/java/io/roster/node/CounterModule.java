@@ -6,6 +6,7 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.fleet.WorkerType;
+import java.util.concurrent.Semaphore;
 
 /** Counters, as a user's module would bring them. */
 final class CounterModule implements RosterModule {
@@ -43,6 +44,17 @@ final class CounterModule implements RosterModule {
     }
   }
 
+  private final Semaphore starts;
+
+  CounterModule() {
+    this(new Semaphore(1));
+  }
+
+  /** Counters start only while {@code starts} has a permit. */
+  CounterModule(Semaphore starts) {
+    this.starts = starts;
+  }
+
   @Override
   public String name() {
     return "counters";
@@ -52,6 +64,13 @@ final class CounterModule implements RosterModule {
   public void install(ModuleContext context) {
     context.worker(
         WorkerType.of(
-            WORKER, Counter.class, Count.class, (_, begin) -> new Counter(begin.value())));
+            WORKER,
+            Counter.class,
+            Count.class,
+            (_, begin) -> {
+              starts.acquire();
+              starts.release();
+              return new Counter(begin.value());
+            }));
   }
 }

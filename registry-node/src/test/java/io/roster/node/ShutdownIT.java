@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Via;
 import io.roster.core.process.ProcessContext;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,7 +64,9 @@ class ShutdownIT {
 
   @Test
   void workers_that_did_not_move_in_time_are_reported_as_stopped() throws Exception {
-    try (var a = start("a")) {
+    var starts = new Semaphore(1);
+    var blockable = new CounterModule(starts);
+    try (var a = RosterNode.builder(NodeOptions.loopback("a")).module(blockable).start()) {
       var own = LocalOptions.DEFAULT;
       var noTime = new StopOptions(Duration.ZERO, StopOptions.DEFAULT.rest());
       var options =
@@ -77,10 +81,14 @@ class ShutdownIT {
                       own.limits()));
       var b = RosterNode.builder(options).module(new CounterModule()).start();
       startWorkers(a);
-      await().atMost(PATIENCE).until(() -> nodesOfWorkers(a).size() == 2);
+      await()
+          .atMost(PATIENCE)
+          .until(() -> nodesOfWorkers(a).size() == 2 && isSettled(a) && isSettled(b));
       int here = b.fleet().stats().running();
+      starts.acquire(); // no move to a can finish
 
       var report = b.leave();
+      starts.release();
 
       assertThat(report.workersMoved()).isZero();
       assertThat(report.workersStopped()).isEqualTo(here).isPositive();
@@ -212,6 +220,13 @@ class ShutdownIT {
       assertThat(add(node, name, 1)).isEqualTo(replied(8));
     }
     return names;
+  }
+
+  private static boolean isSettled(RosterNode node) {
+    var workers = node.fleet().workers();
+    return workers.size() == WORKERS
+        && workers.stream().allMatch(w -> w.pid().map(Pid::nodeName).equals(w.belongsOn()))
+        && node.fleet().stats().movesRunning() == 0;
   }
 
   private static List<String> nodesOfWorkers(RosterNode node) {

@@ -37,6 +37,9 @@ final class Hosted {
   final Pid pid;
   Phase phase;
 
+  /** Whether it has run here and has not moved away. */
+  boolean isResident;
+
   /** The other node of its move; this one if it does not move. */
   NodeName other;
 

@@ -255,9 +255,11 @@ final class LocalWorkers {
       case Event.Replaced() -> {
         byName.remove(worker.name(), worker);
         close(worker, false);
+        countIfLeftBehind(worker);
         moves.over(worker, "replaced", false, parts.now());
       }
       case Event.Moved _ -> {
+        worker.isResident = false;
         worker.phase = Phase.STOPPING;
         parts.backOff().succeeded(worker.name());
         moves.over(worker, "moved", true, parts.now());
@@ -275,6 +277,7 @@ final class LocalWorkers {
   }
 
   private void running(Hosted worker) {
+    worker.isResident = true;
     if (worker.phase == Phase.STARTING || worker.phase == Phase.UNREACHABLE) {
       started++;
     }
@@ -342,6 +345,8 @@ final class LocalWorkers {
     if (reason instanceof ExitReason.NodeLeaving) {
       leftBehind++;
       parts.view().leave(parts.now());
+    } else {
+      countIfLeftBehind(worker);
     }
     moves.over(worker, reason.toString(), false, parts.now());
     switch (worker.phase) {
@@ -388,6 +393,12 @@ final class LocalWorkers {
       var _ = mark(worker, Status.STOPPED);
     } else if (!reason.isRelinquished()) {
       backOff(worker);
+    }
+  }
+
+  private void countIfLeftBehind(Hosted worker) {
+    if (worker.isResident && parts.view().isLeaving()) {
+      leftBehind++;
     }
   }
 
