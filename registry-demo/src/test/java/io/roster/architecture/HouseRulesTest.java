@@ -65,12 +65,10 @@ class HouseRulesTest {
           .resideInAnyPackage(
               "io.roster.net.membership",
               "io.roster.net.membership.swim",
-              "io.roster.node.fleet.desired",
-              "io.roster.node.fleet.record",
-              "io.roster.node.fleet.worker",
+              "io.roster.node.fleet.internal.protocol",
+              "io.roster.node.fleet.internal.record",
               "io.roster.node.names.claim",
-              "io.roster.node.names.protocol",
-              "io.roster.node.placement")
+              "io.roster.node.names.protocol")
           .should()
           .callMethod(System.class, "nanoTime")
           .orShould()

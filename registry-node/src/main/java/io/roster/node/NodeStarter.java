@@ -28,10 +28,11 @@ import io.roster.node.config.ClusterOptions;
 import io.roster.node.config.GossipKeyFile;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.Fleet;
-import io.roster.node.fleet.FleetOptions;
-import io.roster.node.fleet.FleetPorts;
-import io.roster.node.fleet.KeptStates;
-import io.roster.node.fleet.MessageCodec;
+import io.roster.node.fleet.internal.FleetNode;
+import io.roster.node.fleet.internal.FleetOptions;
+import io.roster.node.fleet.internal.FleetPorts;
+import io.roster.node.fleet.internal.KeptStates;
+import io.roster.node.fleet.internal.MessageCodec;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.hazelcast.HazelcastArbiter;
@@ -267,7 +268,7 @@ final class NodeStarter {
       HazelcastArbiter arbiter,
       GlobalNames names,
       MessageCodec messages) {
-    return Fleet.start(
+    return FleetNode.start(
         new FleetPorts(
             system,
             network.transport(),

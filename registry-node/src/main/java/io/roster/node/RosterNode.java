@@ -14,7 +14,7 @@ import io.roster.node.admin.NodeView;
 import io.roster.node.admin.StandardRoutes;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.Fleet;
-import io.roster.node.fleet.KeptStates;
+import io.roster.node.fleet.internal.KeptStates;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.locks.Locks;

@@ -29,7 +29,7 @@ final class WorkerResolver implements NameResolver {
   @Override
   public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget) {
     var present = names.whereis(name);
-    return present.isPresent() || !fleet.isWanted(name)
+    return present.isPresent() || !fleet.isDesired(name)
         ? CompletableFuture.completedFuture(present)
         : await(name, Optional.empty(), budget);
   }
@@ -37,7 +37,7 @@ final class WorkerResolver implements NameResolver {
   @Override
   public CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget) {
     var present = names.whereis(name).filter(pid -> !pid.equals(gone));
-    return present.isPresent() || !fleet.isWanted(name)
+    return present.isPresent() || !fleet.isDesired(name)
         ? CompletableFuture.completedFuture(present)
         : await(name, Optional.of(gone), budget);
   }

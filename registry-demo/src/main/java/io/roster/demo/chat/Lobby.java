@@ -110,7 +110,7 @@ public final class Lobby implements GenServer<Fleet, Lobby.Message> {
     try {
       var outcome = start.get(Math.max(0, waitNanos), TimeUnit.NANOSECONDS);
       return switch (outcome) {
-        case WorkerStart.Started _, WorkerStart.AlreadyWanted _ -> "";
+        case WorkerStart.Started _, WorkerStart.AlreadyDesired _ -> "";
         case WorkerStart.Ignored _,
             WorkerStart.Failed _,
             WorkerStart.UnknownType _,

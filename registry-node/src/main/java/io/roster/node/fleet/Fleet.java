@@ -20,11 +20,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface Fleet extends AutoCloseable {
 
-  /** Starts a node's part of the fleet: from now on it takes the frames of its feature. */
-  static Fleet start(FleetPorts ports, FleetOptions options) {
-    return FleetNode.start(ports, options);
-  }
-
   /**
    * Makes a type known on this node, which may run its workers from now on.
    *
@@ -56,7 +51,7 @@ public interface Fleet extends AutoCloseable {
   boolean stop(ProcessName name);
 
   /** Whether a worker is wished for. */
-  boolean isWanted(ProcessName name);
+  boolean isDesired(ProcessName name);
 
   /** All workers that are wished for and where they run, as this node knows, sorted by name. */
   List<WorkerView> workers();

@@ -20,7 +20,7 @@ public sealed interface WorkerStart {
    * @param workerType of the earlier wish
    * @param pid its process; empty while it does not run
    */
-  record AlreadyWanted(String workerType, Optional<Pid> pid) implements WorkerStart {}
+  record AlreadyDesired(String workerType, Optional<Pid> pid) implements WorkerStart {}
 
   /** Its {@code init} chose not to run; it is no longer wished for. */
   record Ignored() implements WorkerStart {}
@@ -62,7 +62,7 @@ public sealed interface WorkerStart {
   default Pid orElseThrow() {
     return switch (this) {
       case Started(Pid pid) -> pid;
-      case AlreadyWanted _, Ignored _, Failed _, UnknownType _, BadArguments _, Pending _ ->
+      case AlreadyDesired _, Ignored _, Failed _, UnknownType _, BadArguments _, Pending _ ->
           throw new IllegalStateException("worker does not run: " + this);
     };
   }

@@ -11,7 +11,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.node.fleet.record.RecordStore;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.hazelcast.port.MemberPort;
 import io.roster.node.names.store.NameStore;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.query.Predicate;
-import io.roster.node.fleet.record.WorkerRecord;
+import io.roster.node.fleet.internal.record.WorkerRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

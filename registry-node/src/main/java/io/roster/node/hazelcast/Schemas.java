@@ -1,10 +1,10 @@
 package io.roster.node.hazelcast;
 
-import io.roster.node.fleet.record.RecordAnswer;
-import io.roster.node.fleet.record.RecordOperation;
-import io.roster.node.fleet.record.WorkerRecord;
-import io.roster.node.fleet.record.WorkerRecord.Status;
-import io.roster.node.fleet.record.wire.RecordCodec;
+import io.roster.node.fleet.internal.record.RecordAnswer;
+import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.node.fleet.internal.record.WorkerRecord.Status;
+import io.roster.node.fleet.internal.wire.StoreWire;
 import io.roster.node.hazelcast.Schema.Change;
 import io.roster.node.hazelcast.Schema.Codec;
 import io.roster.node.names.store.StoreAnswer;
@@ -35,9 +35,9 @@ final class Schemas {
   static final Schema<WorkerRecord, RecordOperation, RecordAnswer> RECORDS =
       new Schema<>(
           Serializables.RECORD_BATCH,
-          new Codec<>(RecordCodec::encode, RecordCodec::decodeRecord),
-          new Codec<>(RecordCodec::encode, RecordCodec::decodeOperation),
-          new Codec<>(RecordCodec::encode, RecordCodec::decodeAnswer),
+          new Codec<>(StoreWire::encode, StoreWire::decodeRecord),
+          new Codec<>(StoreWire::encode, StoreWire::decodeOperation),
+          new Codec<>(StoreWire::encode, StoreWire::decodeAnswer),
           RecordOperation::name,
           Schemas::size,
           (operation, present) -> {

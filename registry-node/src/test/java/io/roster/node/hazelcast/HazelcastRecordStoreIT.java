@@ -1,7 +1,7 @@
 package io.roster.node.hazelcast;
 
-import static io.roster.node.fleet.record.Records.epoch;
-import static io.roster.node.fleet.record.Records.state;
+import static io.roster.node.fleet.internal.record.Records.epoch;
+import static io.roster.node.fleet.internal.record.Records.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,13 +9,13 @@ import com.google.protobuf.ByteString;
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.partition.Partition;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.record.RecordAnswer;
-import io.roster.node.fleet.record.RecordOperation;
-import io.roster.node.fleet.record.RecordOperation.Confirm;
-import io.roster.node.fleet.record.RecordOperation.Open;
-import io.roster.node.fleet.record.RecordOperation.Write;
-import io.roster.node.fleet.record.StateChange;
-import io.roster.node.fleet.record.WorkerRecord;
+import io.roster.node.fleet.internal.record.RecordAnswer;
+import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.record.RecordOperation.Confirm;
+import io.roster.node.fleet.internal.record.RecordOperation.Open;
+import io.roster.node.fleet.internal.record.RecordOperation.Write;
+import io.roster.node.fleet.internal.record.StateChange;
+import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import java.io.IOException;

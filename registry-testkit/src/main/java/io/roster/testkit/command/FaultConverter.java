@@ -1,17 +1,17 @@
 package io.roster.testkit.command;
 
-import io.roster.testkit.drill.workers.Fault;
+import io.roster.testkit.drill.workers.WorkerFault;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads a fault of nodes that run workers, such as {@code drain-kill}. */
-final class FaultConverter implements ITypeConverter<Fault> {
+final class FaultConverter implements ITypeConverter<WorkerFault> {
 
   @Override
-  public Fault convert(String text) {
-    return Arrays.stream(Fault.values())
+  public WorkerFault convert(String text) {
+    return Arrays.stream(WorkerFault.values())
         .filter(fault -> fault.toString().equals(text))
         .findFirst()
         .orElseThrow(
@@ -19,8 +19,8 @@ final class FaultConverter implements ITypeConverter<Fault> {
                 new TypeConversionException(
                     "expected one of %s, got: %s"
                         .formatted(
-                            Arrays.stream(Fault.values())
-                                .map(Fault::toString)
+                            Arrays.stream(WorkerFault.values())
+                                .map(WorkerFault::toString)
                                 .collect(Collectors.joining(", ")),
                             text)));
   }

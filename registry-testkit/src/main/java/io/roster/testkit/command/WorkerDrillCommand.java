@@ -2,9 +2,9 @@ package io.roster.testkit.command;
 
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
-import io.roster.testkit.drill.workers.Fault;
 import io.roster.testkit.drill.workers.WorkerDrill;
 import io.roster.testkit.drill.workers.WorkerDrillOptions;
+import io.roster.testkit.drill.workers.WorkerFault;
 import io.roster.testkit.drill.workers.WorkerVerdict;
 import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
@@ -52,7 +52,7 @@ public final class WorkerDrillCommand implements RosterCommand {
               + " drain-kill: a node leaves, and another is killed meanwhile; join: a node joins;"
               + " split: nothing passes between two sides; link: nothing passes between two nodes."
               + " Default: all.")
-  private List<Fault> faults;
+  private List<WorkerFault> faults;
 
   @Option(
       names = "--seconds",

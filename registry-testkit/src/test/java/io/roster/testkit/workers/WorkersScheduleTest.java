@@ -1,8 +1,8 @@
 package io.roster.testkit.workers;
 
-import io.roster.node.fleet.worker.Durability;
+import io.roster.node.fleet.Durability;
 import io.roster.testkit.sim.SeedRange;
-import io.roster.testkit.workers.Fault.Kind;
+import io.roster.testkit.workers.SimFault.Kind;
 import io.roster.testkit.workers.WorkersSim.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ class WorkersScheduleTest {
   /** The plan without the faults that the failure does not need. */
   private static Plan shortened(long seed, Plan plan) {
     Plan shortest = plan;
-    for (Fault fault : plan.faults()) {
+    for (SimFault fault : plan.faults()) {
       var fewer = new ArrayList<>(shortest.faults());
       fewer.remove(fault);
       var shorter =
@@ -70,17 +70,18 @@ class WorkersScheduleTest {
 
   private static Plan plan(long seed) {
     var random = new SplittableRandom(seed);
-    var faults = new ArrayList<Fault>();
+    var faults = new ArrayList<SimFault>();
     boolean isCalm = seed % 10 == 0;
     for (int at = random.nextInt(3_000); at < LAST_MILLIS && !isCalm; ) {
-      Fault fault = heavy(random, at);
+      SimFault fault = heavy(random, at);
       faults.add(fault);
       at += fault.forMillis() + 4_000 + random.nextInt(3_000);
     }
     for (int at = random.nextInt(3_000); at < LAST_MILLIS; at += random.nextInt(6_000)) {
       Kind kind = isCalm ? Kind.MOVE : LIGHT.get(random.nextInt(LIGHT.size()));
       faults.add(
-          new Fault(kind, at, 1 + random.nextInt(1_500), random.nextInt(60), random.nextInt(60)));
+          new SimFault(
+              kind, at, 1 + random.nextInt(1_500), random.nextInt(60), random.nextInt(60)));
     }
     Durability durability =
         switch ((int) (seed % 7)) {
@@ -95,7 +96,7 @@ class WorkersScheduleTest {
         3 + random.nextInt(3), 1 + random.nextInt(2), durability, random.nextBoolean(), faults);
   }
 
-  private static Fault heavy(SplittableRandom random, int atMillis) {
+  private static SimFault heavy(SplittableRandom random, int atMillis) {
     Kind kind = HEAVY.get(random.nextInt(HEAVY.size()));
     int forMillis =
         switch (kind) {
@@ -103,6 +104,6 @@ class WorkersScheduleTest {
           case CRASH, LEAVE, SPLIT, CUT -> 500 + random.nextInt(10_000);
           case MOVE, RESTART, KILL, TROUBLE, REVERT, LOSE, FORGET -> 0;
         };
-    return new Fault(kind, atMillis, forMillis, random.nextInt(60), random.nextInt(60));
+    return new SimFault(kind, atMillis, forMillis, random.nextInt(60), random.nextInt(60));
   }
 }

@@ -60,7 +60,7 @@ final class Nemesis {
   }
 
   /** Makes a fault, and returns when the cluster has recovered from it. */
-  void make(Fault fault) throws InterruptedException {
+  void make(WorkerFault fault) throws InterruptedException {
     var nodes = new ArrayList<>(cluster.running());
     Collections.shuffle(nodes, random);
     int victim = nodes.getFirst();

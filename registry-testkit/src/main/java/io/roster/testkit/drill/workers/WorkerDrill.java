@@ -103,7 +103,7 @@ public final class WorkerDrill {
   /** All faults in random order, then all of them again in another one, until the time is over. */
   private void makeFaults(Nemesis nemesis) throws InterruptedException {
     long began = System.nanoTime();
-    var order = new ArrayList<Fault>();
+    var order = new ArrayList<WorkerFault>();
     while (faults < options.faults().size()
         || System.nanoTime() - began < options.time().toNanos()) {
       if (order.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.List;
  * @param time for how long new faults begin; each of them happens once at least
  * @param seed decides their order, whom they hit and how long they last
  */
-public record WorkerDrillOptions(int nodes, List<Fault> faults, Duration time, long seed) {
+public record WorkerDrillOptions(int nodes, List<WorkerFault> faults, Duration time, long seed) {
 
   private static final int NODES_MIN = 3;
 
@@ -29,6 +29,6 @@ public record WorkerDrillOptions(int nodes, List<Fault> faults, Duration time, l
 
   /** Whether some fault needs a network that can be cut. */
   public boolean needsNetwork() {
-    return faults.stream().anyMatch(Fault::needsNetwork);
+    return faults.stream().anyMatch(WorkerFault::needsNetwork);
   }
 }

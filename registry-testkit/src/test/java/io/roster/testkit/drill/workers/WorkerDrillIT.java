@@ -19,7 +19,10 @@ class WorkerDrillIT {
   void workers_keep_what_they_acknowledged_though_nodes_are_killed_and_paused() throws Exception {
     var options =
         new WorkerDrillOptions(
-            3, List.of(Fault.PAUSE, Fault.KILL, Fault.DRAIN_KILL), Duration.ZERO, 1);
+            3,
+            List.of(WorkerFault.PAUSE, WorkerFault.KILL, WorkerFault.DRAIN_KILL),
+            Duration.ZERO,
+            1);
 
     var verdict = WorkerDrill.run(options, logs, System.err::println);
 

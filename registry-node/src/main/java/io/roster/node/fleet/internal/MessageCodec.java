@@ -1,0 +1,98 @@
+package io.roster.node.fleet.internal;
+
+import com.google.common.reflect.TypeToken;
+import com.google.protobuf.ByteString;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.codec.ReplyAddresses;
+import io.roster.node.fleet.WorkerType;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+
+/** Converts messages, states and arguments to bytes and back. Thread-safe. */
+public final class MessageCodec {
+
+  private final MessageTypes types;
+  private final ReplyAddresses replies;
+
+  private MessageCodec(MessageTypes types, ReplyAddresses replies) {
+    this.types = types;
+    this.replies = replies;
+  }
+
+  /** A codec for the messages that {@code types} knows; reply handles use {@code system}. */
+  public static MessageCodec of(MessageTypes types, ProcessSystem system) {
+    return new MessageCodec(types, to -> ReplyTo.of(system, to));
+  }
+
+  /**
+   * A message of any registered type as bytes: the length of the type's alias in one byte, the
+   * alias, the message.
+   *
+   * @throws Exception if its type is not registered or it cannot be written
+   */
+  public ByteString encode(Object message) throws Exception {
+    Encoded encoded = types.encode(message);
+    byte[] alias = encoded.type().getBytes(StandardCharsets.US_ASCII);
+    return ByteString.copyFrom(new byte[] {(byte) alias.length})
+        .concat(ByteString.copyFrom(alias))
+        .concat(encoded.value());
+  }
+
+  /**
+   * The message that was written by {@link #encode}.
+   *
+   * @throws Exception if the bytes cannot be read or the type is not registered here
+   */
+  public Object decode(ByteString bytes) throws Exception {
+    if (bytes.isEmpty() || bytes.size() < 1 + bytes.byteAt(0) || bytes.byteAt(0) < 1) {
+      throw new IllegalArgumentException(
+          "expected a message with the alias of its type, got " + bytes.size() + " bytes");
+    }
+    int start = 1 + bytes.byteAt(0);
+    String alias = bytes.substring(1, start).toString(StandardCharsets.US_ASCII);
+    return types.decode(alias, bytes.substring(start), replies);
+  }
+
+  ByteString encodeValue(Type type, Object value) throws CodecException {
+    if (!TypeToken.of(type).getRawType().isInstance(value)) {
+      throw new IllegalArgumentException(
+          "expected a %s, got: %s".formatted(type.getTypeName(), value.getClass().getName()));
+    }
+    return types.codecOf(type).encode(value);
+  }
+
+  Object decodeValue(Type type, ByteString bytes) throws CodecException {
+    return types.codecOf(type).decode(bytes, replies);
+  }
+
+  <S> ByteString encodeState(WorkerType<S, ?, ?> type, S state) throws CodecException {
+    return encodeValue(type.form().type(), type.form().to().apply(state));
+  }
+
+  <S> S decodeState(WorkerType<S, ?, ?> type, ByteString bytes) throws CodecException {
+    return type.form().from().apply(decodeValue(type.form().type(), bytes));
+  }
+
+  void requireEncodable(WorkerType<?, ?, ?> type) {
+    requireEncodable(type.args(), type + ": its arguments cannot be sent to other nodes. ");
+    if (type.isMovable()) {
+      requireEncodable(
+          type.form().type(),
+          type
+              + ": its state cannot be stored. Change it, convert it with withStoredForm, or"
+              + " choose Durability.Never if it may be lost. ");
+    }
+  }
+
+  private void requireEncodable(Type type, String problem) {
+    try {
+      var _ = types.codecOf(type);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(problem + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,308 @@
+package io.roster.node.fleet.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Via;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.ServerRef;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.protocol.MoveMessage;
+import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.wire.FleetWire;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Ends of moves that die, and frames that are lost, under load. */
+@Timeout(120)
+final class FleetFaultIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private final TallyFleet tallies = new TallyFleet();
+  private final FleetCluster cluster = tallies.cluster;
+
+  @AfterEach
+  void close() {
+    tallies.close();
+  }
+
+  @ParameterizedTest(name = "instead of saying {0}")
+  @ValueSource(classes = {MoveMessage.Taken.class, MoveMessage.Received.class})
+  void a_target_that_dies_leaves_every_worker_once_with_all_that_was_answered(
+      Class<? extends MoveMessage> last) {
+    diesInsteadOfSaying(last);
+  }
+
+  @ParameterizedTest(name = "instead of saying {0}")
+  @ValueSource(classes = {MoveMessage.Offer.class, MoveMessage.Backlog.class})
+  void a_source_that_dies_leaves_every_worker_once_with_all_that_was_answered(
+      Class<? extends MoveMessage> last) {
+    diesInsteadOfSaying(last);
+  }
+
+  private void diesInsteadOfSaying(Class<? extends MoveMessage> last) {
+    Node clients = cluster.start("clients", 0);
+    cluster.start("a");
+    cluster.start("b");
+    List<ProcessName> names = tallies.startAll(clients, 40);
+    try (var load = new TallyLoad(clients, names, true)) {
+      await().atMost(PATIENCE).until(() -> load.acknowledged() > 200);
+      var victim = new AtomicReference<Optional<Node>>(Optional.empty());
+      cluster.loses =
+          (sender, frame) -> {
+            if (isSaid(frame, last)
+                && victim.compareAndSet(Optional.empty(), Optional.of(sender))) {
+              var _ = Thread.ofPlatform().start(() -> cluster.kill(sender));
+            }
+            return victim.get().filter(sender::equals).isPresent();
+          };
+
+      cluster.start("c");
+
+      await().atMost(PATIENCE).until(() -> victim.get().isPresent());
+      await().atMost(PATIENCE).until(() -> cluster.nodes().size() == 3);
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(running()).as(this::tell).isEqualTo(names.size()));
+      tallies.awaitPlaced(clients, names);
+      int before = load.acknowledged();
+      await().atMost(PATIENCE).until(() -> load.acknowledged() > before + 200);
+      load.finish();
+      assertThat(running()).isEqualTo(names.size());
+      for (ProcessName name : names) {
+        assertThat(TallyLoad.numbers(clients, name))
+            .as("%s", name)
+            .doesNotHaveDuplicates()
+            .isSorted()
+            .containsAll(load.byName().getOrDefault(name, List.of()));
+      }
+    }
+  }
+
+  @Test
+  void frames_that_are_lost_delay_moves_and_lose_no_message() {
+    Node clients = cluster.start("clients", 0);
+    cluster.start("a");
+    cluster.start("b");
+    List<ProcessName> names = tallies.startAll(clients, 40);
+    try (var load = new TallyLoad(clients, names, false)) {
+      await().atMost(PATIENCE).until(() -> load.acknowledged() > 200);
+      cluster.loses =
+          (_, frame) ->
+              isSaid(frame, MoveMessage.class) && ThreadLocalRandom.current().nextInt(5) == 0;
+
+      Node c = cluster.start("c");
+      await().atMost(PATIENCE).until(() -> c.fleet.stats().movedIn() > 0);
+      tallies.awaitPlaced(clients, names);
+
+      load.finish();
+      assertThat(load.failures()).isEmpty();
+      load.byName()
+          .forEach(
+              (name, numbers) -> assertThat(TallyLoad.numbers(clients, name)).isEqualTo(numbers));
+    }
+  }
+
+  @Test
+  void after_a_split_each_worker_is_there_once_and_knows_what_both_sides_were_told() {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    Node c = cluster.start("c");
+    List<ProcessName> names = tallies.startAll(a, 30);
+    names.forEach(name -> add(a, name, 1));
+
+    cluster.cut(c);
+    tallies.awaitPlaced(a, names);
+    tallies.awaitPlaced(c, names);
+    names.forEach(name -> add(a, name, 2));
+    names.forEach(name -> add(c, name, 3));
+    cluster.heal();
+
+    for (Node node : List.of(a, b, c)) {
+      tallies.awaitPlaced(node, names);
+    }
+    await().atMost(PATIENCE).until(() -> running() == names.size());
+    for (ProcessName name : names) {
+      assertThat(Set.of(a, b, c))
+          .extracting(n -> n.names.whereis(name))
+          .containsOnly(a.names.whereis(name));
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(TallyLoad.numbers(b, name)).contains(2L, 3L).doesNotHaveDuplicates());
+    }
+  }
+
+  @Test
+  void a_call_that_cannot_be_sent_to_the_later_process_fails_before_its_time_is_up() {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    ProcessName name =
+        tallies.startAll(a, 20).stream()
+            .filter(worker -> a.names.whereis(worker).orElseThrow().node().equals(a.id))
+            .findFirst()
+            .orElseThrow();
+    cluster.delays = (node, _) -> node == a;
+    var call =
+        ServerRef.<Object>of(a.processes, new Via(a.names, name)).<Object>ask(_ -> new Object());
+    cluster.cut(b);
+    await().atMost(PATIENCE).until(() -> TallyFleet.isPlaced(b, name));
+    // The later process stays where it is.
+    cluster.loses = (_, frame) -> isSaid(frame, MoveMessage.Offer.class);
+    cluster.heal();
+
+    cluster.delays = (_, _) -> false;
+
+    assertThat(call.await(PATIENCE))
+        .isEqualTo(CallResult.failed(new CallFailure.ConnectionLost(b.id.name())));
+  }
+
+  @Test
+  void the_record_of_a_replaced_process_is_closed_even_if_the_process_ends_first() {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    ProcessName name = tallies.startAll(a, 1).getFirst();
+    Node home = a.fleet.placeOf(name).equals(Optional.of(a.id.name())) ? a : b;
+    Node other = home == a ? b : a;
+    cluster.cut(other);
+    tallies.awaitPlaced(other, List.of(name));
+    add(home, name, 1);
+    Pid replaced = other.names.whereis(name).orElseThrow();
+    var refused = new AtomicInteger();
+    cluster.delays =
+        (node, operation) -> {
+          boolean isTooEarly =
+              node == other
+                  && operation instanceof RecordOperation.Close
+                  && node.processes.isAlive(replaced);
+          if (isTooEarly && refused.incrementAndGet() == 2) {
+            node.processes.exit(replaced, ExitReason.killed());
+          }
+          // Otherwise this node would start the worker again itself.
+          return isTooEarly || (node == other && operation instanceof RecordOperation.Open);
+        };
+
+    cluster.heal();
+
+    await()
+        .atMost(PATIENCE)
+        .until(() -> home.names.whereis(name).filter(home.processes::isAlive).isPresent());
+    assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
+  }
+
+  @Test
+  void a_worker_that_was_stopped_on_one_side_of_a_split_ends_as_soon_as_the_other_side_hears() {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    ProcessName name = tallies.startAll(a, 1).getFirst();
+    Pid worker = a.names.whereis(name).orElseThrow();
+    Node home = worker.node().equals(a.id) ? a : b;
+    Node other = home == a ? b : a;
+    cluster.cut(other);
+    tallies.awaitPlaced(other, List.of(name));
+    assertThat(other.fleet.stop(name)).isTrue();
+    await().atMost(PATIENCE).until(() -> other.names.whereis(name).isEmpty());
+    var ended = new CompletableFuture<ExitReason>();
+    home.processes.whenExited(worker, ended::complete);
+
+    cluster.heal();
+
+    assertThat(ended)
+        .succeedsWithin(PATIENCE)
+        .isEqualTo(new ExitReason.Shutdown("no longer wanted"));
+  }
+
+  @Test
+  void states_that_were_never_stored_are_merged_after_a_split() {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    var name = new ProcessName("draft");
+    a.fleet.start(name, "draft", "").orElseThrow();
+    cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
+    add(a, name, 1);
+
+    cluster.cut(b);
+    tallies.awaitPlaced(a, List.of(name));
+    tallies.awaitPlaced(b, List.of(name));
+    add(a, name, 2);
+    add(b, name, 3);
+    cluster.heal();
+
+    await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .untilAsserted(() -> assertThat(TallyLoad.numbers(a, name)).containsExactly(1L, 2L, 3L));
+  }
+
+  @Test
+  void a_state_that_was_never_changed_is_not_kept_for_an_operator() {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    var name = new ProcessName("note");
+    Pid worker = a.fleet.start(name, "note", "").orElseThrow();
+    cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
+    Node home = worker.node().equals(a.id) ? a : b;
+    Node other = home == a ? b : a;
+    cluster.cut(other);
+    tallies.awaitPlaced(other, List.of(name));
+    add(other, name, 1);
+    assertThat(TallyLoad.numbers(home, name)).isEmpty();
+
+    cluster.heal();
+
+    await().atMost(PATIENCE).until(() -> !home.processes.isAlive(worker));
+    assertThat(cluster.records.read(name).orElseThrow().branches()).isEmpty();
+    assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
+  }
+
+  /** What each node says of its part, for a failure. */
+  private String tell() {
+    return cluster.nodes().stream()
+        .map(n -> "%s: %s, %s%n".formatted(n.id, n.fleet.stats(), n.fleet.moves()))
+        .collect(Collectors.joining());
+  }
+
+  private int running() {
+    return cluster.nodes().stream().mapToInt(n -> n.fleet.stats().running()).sum();
+  }
+
+  private static void add(Node node, ProcessName name, long number) {
+    var _ =
+        TallyLoad.server(node, name)
+            .<Integer>call(replyTo -> new Tally.Add(number, replyTo), Duration.ofSeconds(10))
+            .orElseThrow();
+  }
+
+  private static boolean isSaid(Frame frame, Class<? extends MoveMessage> type) {
+    if (frame.feature() != Feature.FLEET) {
+      return false;
+    }
+    try {
+      return FleetWire.decode(frame.payload()) instanceof FleetWire.Said.OfMove(MoveMessage message)
+          && type.isInstance(message);
+    } catch (WireException e) {
+      throw new IllegalStateException("a node sent what cannot be read", e);
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.roster.node.fleet.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.DrainReport;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.FleetCluster.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A worker whose state no node of this part of the cluster has. */
+@Timeout(120)
+final class LostStateIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final TallyFleet tallies = new TallyFleet();
+  private final FleetCluster cluster = tallies.cluster;
+  private final Node a = cluster.start("a");
+  private final Node b = cluster.start("b");
+  private final Node c = cluster.start("c");
+
+  @AfterEach
+  void close() {
+    tallies.close();
+  }
+
+  @Test
+  void callers_on_every_node_hear_it_until_the_worker_is_started_anew() {
+    ProcessName name = tallies.startAll(a, 1).getFirst();
+    loseWithItsNode(name);
+
+    for (Node node : cluster.nodes()) {
+      awaitRefusal(node, name);
+      assertThat(node.fleet.workers())
+          .singleElement()
+          .matches(WorkerView::isStateLost)
+          .matches(worker -> worker.pid().isEmpty());
+    }
+
+    Node node = cluster.nodes().getFirst();
+    node.fleet.stop(name);
+    await().atMost(PATIENCE).until(() -> node.names.whereis(name).isEmpty());
+    node.fleet.start(name, "tally", "").orElseThrow();
+    assertThat(TallyLoad.numbers(node, name)).isEmpty();
+  }
+
+  @Test
+  void callers_on_a_side_without_the_state_reach_the_worker_when_the_split_is_over() {
+    ProcessName name =
+        tallies.startAll(a, 20).stream()
+            .filter(worker -> home(worker) != c)
+            .findFirst()
+            .orElseThrow();
+    cluster.delays = (node, _) -> node == c;
+    cluster.cut(c);
+    cluster.lose(c, name);
+    cluster.delays = (_, _) -> false;
+
+    awaitRefusal(c, name);
+    assertThat(add(a, name, 7)).isEqualTo(new CallResult.Replied<>(1));
+    cluster.heal();
+
+    await().atMost(PATIENCE).until(() -> add(c, name, 8), new CallResult.Replied<>(2)::equals);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> c.fleet.workers().stream().noneMatch(w -> w.isStateLost()));
+  }
+
+  @Test
+  void a_node_that_leaves_lets_another_refuse_the_calls() {
+    ProcessName name = tallies.startAll(a, 1).getFirst();
+    loseWithItsNode(name);
+    awaitRefusal(cluster.nodes().getFirst(), name);
+    Node first = home(name);
+
+    DrainReport report = first.fleet.drain().orTimeout(20, TimeUnit.SECONDS).join();
+
+    assertThat(report).isEqualTo(new DrainReport(0, 0));
+    Node last = cluster.nodes().stream().filter(node -> node != first).findFirst().orElseThrow();
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> last.names.whereis(name).filter(pid -> pid.node().equals(last.id)).isPresent());
+    awaitRefusal(last, name);
+  }
+
+  private void loseWithItsNode(ProcessName name) {
+    Node home = home(name);
+    cluster.lose(home, name);
+    cluster.kill(home);
+  }
+
+  private Node home(ProcessName name) {
+    Optional<Pid> pid = cluster.nodes().getFirst().names.whereis(name);
+    return List.of(a, b, c).stream()
+        .filter(node -> pid.map(Pid::node).equals(Optional.of(node.id)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void awaitRefusal(Node node, ProcessName name) {
+    var reason = new ExitReason.StateUnreachable(name);
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                add(node, name, 1)
+                        instanceof
+                        CallResult.Failed<Integer>(CallFailure.ServerDown(var _, var why))
+                    && why.equals(reason));
+  }
+
+  private static CallResult<Integer> add(Node node, ProcessName name, long number) {
+    return TallyLoad.server(node, name)
+        .call(replyTo -> new Tally.Add(number, replyTo), Duration.ofSeconds(10));
+  }
+}

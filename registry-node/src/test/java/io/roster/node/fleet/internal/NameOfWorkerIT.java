@@ -1,0 +1,143 @@
+package io.roster.node.fleet.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
+import io.roster.net.transport.Feature;
+import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.record.RecordOperation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Workers whose name was used before, or is used by somebody else. */
+@Timeout(60)
+final class NameOfWorkerIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final ProcessName NAME = new ProcessName("one");
+
+  @Test
+  void a_worker_starts_although_only_its_record_tells_of_an_earlier_one() {
+    try (var tallies = new TallyFleet()) {
+      Node a = tallies.cluster.start("a");
+      for (int i = 0; i < 2; i++) {
+        a.fleet.start(NAME, "tally", "").orElseThrow();
+        a.fleet.stop(NAME);
+        await().atMost(PATIENCE).until(() -> a.names.whereis(NAME).isEmpty());
+      }
+      tallies.cluster.kill(a);
+
+      Node b = tallies.cluster.start("b");
+
+      var _ = b.fleet.startAsync(NAME, "tally", "");
+      await().atMost(PATIENCE).until(() -> TallyFleet.isPlaced(b, NAME));
+    }
+  }
+
+  @Test
+  void the_record_of_a_worker_that_is_stopped_while_its_node_fails_is_closed_for_good() {
+    try (var tallies = new TallyFleet()) {
+      Node a = tallies.cluster.start("a", 0);
+      Node b = tallies.cluster.start("b");
+      a.fleet.start(NAME, "tally", "").orElseThrow();
+      var isClosed = new AtomicBoolean();
+      tallies.cluster.delays =
+          (node, operation) -> {
+            if (node.equals(a)
+                && operation instanceof RecordOperation.Close close
+                && close.isForGood()) {
+              isClosed.set(true);
+            }
+            return false;
+          };
+      tallies.cluster.loses = (_, frame) -> frame.feature() == Feature.FLEET;
+
+      a.fleet.stop(NAME);
+      tallies.cluster.kill(b);
+
+      await().atMost(PATIENCE).untilTrue(isClosed);
+    }
+  }
+
+  @Test
+  void a_start_right_after_a_stop_returns_the_new_process() {
+    try (var tallies = new TallyFleet()) {
+      Node a = tallies.cluster.start("a", 0);
+      Node b = tallies.cluster.start("b");
+      Pid before = a.fleet.start(NAME, "tally", "").orElseThrow();
+      tallies.cluster.loses = (node, frame) -> node.equals(b) && frame.feature() == Feature.NAMES;
+
+      a.fleet.stop(NAME);
+      var start = a.fleet.startAsync(NAME, "tally", "");
+
+      await()
+          .atMost(PATIENCE)
+          .until(() -> b.names.whereis(NAME).filter(pid -> !pid.equals(before)).isPresent());
+      tallies.cluster.loses = (_, _) -> false;
+      assertThat(start.join().orElseThrow()).isEqualTo(b.names.whereis(NAME).orElseThrow());
+    }
+  }
+
+  @Test
+  void of_two_nodes_that_start_a_worker_at_once_one_learns_that_its_wish_does_not_stand() {
+    try (var tallies = new TallyFleet()) {
+      Node a = tallies.cluster.start("a");
+      Node b = tallies.cluster.start("b");
+      tallies.startAll(a, 4);
+      tallies.cluster.loses = (_, frame) -> frame.feature() == Feature.FLEET;
+
+      var starts =
+          List.of(a.fleet.startAsync(NAME, "tally", "1"), b.fleet.startAsync(NAME, "tally", "2"));
+      await().atMost(PATIENCE).until(() -> a.fleet.isDesired(NAME) && b.fleet.isDesired(NAME));
+      tallies.cluster.loses = (_, _) -> false;
+
+      assertThat(starts)
+          .extracting(start -> start.join().getClass().getSimpleName())
+          .containsExactlyInAnyOrder("Started", "AlreadyDesired");
+    }
+  }
+
+  @Test
+  void a_worker_starts_once_the_process_that_has_its_name_gives_it_up() {
+    var pace =
+        new FleetOptions.Pace(
+            Duration.ofSeconds(10),
+            Duration.ofMillis(500),
+            Duration.ofSeconds(30),
+            Duration.ofSeconds(30));
+    try (var tallies = new TallyFleet(pace)) {
+      Node a = tallies.cluster.start("a");
+      Node b = tallies.cluster.start("b");
+      Pid other =
+          a.processes.spawn(
+              self -> {
+                while (true) {
+                  self.receive();
+                }
+              });
+      assertThat(a.names.register(NAME, other)).isInstanceOf(Registration.Registered.class);
+
+      for (Node node : List.of(a, b)) {
+        await().atMost(PATIENCE).until(() -> node.names.whereis(NAME).isPresent());
+      }
+      assertThat(b.fleet.start(NAME, "tally", ""))
+          .isEqualTo(
+              new WorkerStart.Pending(
+                  "the name belongs to process " + other + ", which is not a worker"));
+      assertThat(b.fleet.start(NAME, "tally", ""))
+          .isEqualTo(new WorkerStart.AlreadyDesired("tally", Optional.empty()));
+
+      a.names.unregister(NAME, other);
+
+      await().atMost(PATIENCE).until(() -> TallyFleet.isPlaced(b, NAME));
+    }
+  }
+}

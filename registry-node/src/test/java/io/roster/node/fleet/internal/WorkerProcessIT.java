@@ -1,0 +1,203 @@
+package io.roster.node.fleet.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Via;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.SendResult;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
+import io.roster.core.server.PendingReply;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.server.ServerRef;
+import io.roster.core.server.ServerSignal;
+import io.roster.net.codec.MessageTypes;
+import io.roster.node.fleet.WorkerType;
+import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.record.RecordOperation;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.MDC;
+
+/** What the process of a worker does around the user's server. */
+@Timeout(120)
+final class WorkerProcessIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final ProcessName NAME = new ProcessName("meter");
+  private static final int MAILBOX_MAX = 3;
+
+  sealed interface Message {}
+
+  record Add(long amount, ReplyTo<Long> replyTo) implements Message {}
+
+  record Cast(long amount) implements Message {}
+
+  record AddAndCrash(long amount, ReplyTo<Long> replyTo) implements Message {}
+
+  record AddWhenIdle(long amount, ReplyTo<Long> replyTo) implements Message {}
+
+  record AskLogName(ReplyTo<String> replyTo) implements Message {}
+
+  /** Adds up. */
+  private static final class Meter implements GenServer<Long, Message> {
+
+    private long amountWhenIdle;
+
+    private Meter(String amountWhenIdle) {
+      this.amountWhenIdle = Long.parseLong(amountWhenIdle);
+    }
+
+    @Override
+    public Init<Long> init(ProcessContext self) {
+      return amountWhenIdle == 0 ? Init.ok(0L) : Init.ok(0L).withIdleTimeout(Duration.ofMillis(50));
+    }
+
+    @Override
+    public Next<Long> handle(Message message, Long sum) {
+      return switch (message) {
+        case Add(long amount, ReplyTo<Long> replyTo) -> {
+          replyTo.reply(sum + amount);
+          yield Next.proceed(sum + amount);
+        }
+        case Cast(long amount) -> Next.proceed(sum + amount);
+        case AddAndCrash(long amount, ReplyTo<Long> replyTo) -> {
+          replyTo.reply(sum + amount);
+          throw new IllegalStateException("asked to crash");
+        }
+        case AddWhenIdle(long amount, ReplyTo<Long> replyTo) -> {
+          amountWhenIdle = amount;
+          replyTo.reply(sum);
+          yield Next.proceed(sum + 1).withIdleTimeout(Duration.ofMillis(50));
+        }
+        case AskLogName(ReplyTo<String> replyTo) -> {
+          replyTo.reply(String.valueOf(MDC.get("worker")));
+          yield Next.proceed(sum);
+        }
+      };
+    }
+
+    @Override
+    public Next<Long> handleSignal(ServerSignal signal, Long sum) {
+      return signal instanceof ServerSignal.IdleTimeout
+          ? Next.proceed(sum + amountWhenIdle)
+          : Next.unhandled(sum);
+    }
+  }
+
+  private final FleetCluster cluster =
+      new FleetCluster(
+          MessageTypes.builder().register("meter", Message.class).build(),
+          FleetOptions.DEFAULT.withSettling(Duration.ofMillis(10), Duration.ofMillis(10)),
+          fleet ->
+              fleet.register(
+                  WorkerType.of(
+                          "meter", Meter.class, String.class, (_, amount) -> new Meter(amount))
+                      .withMailboxMax(MAILBOX_MAX)));
+  private final Node node = cluster.start("a");
+  private Pid worker = node.processes.self();
+
+  @BeforeEach
+  void start() {
+    worker = node.fleet.start(NAME, "meter", "0").orElseThrow();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void an_answer_leaves_once_the_state_that_it_tells_of_is_stored() {
+    cluster.delays = (_, operation) -> operation instanceof RecordOperation.Write;
+    PendingReply<Long> answer = meter().ask(replyTo -> new Add(5, replyTo), PATIENCE);
+    await().atMost(PATIENCE).until(() -> Optional.of((Object) 5L).equals(state()));
+    assertThat(answer.poll()).isEmpty();
+
+    cluster.delays = (_, _) -> false;
+
+    assertThat(answer.await(PATIENCE)).isEqualTo(new CallResult.Replied<>(5L));
+  }
+
+  @Test
+  void a_worker_that_crashes_goes_on_with_what_was_answered_and_without_what_was_not() {
+    assertThat(add(5)).isEqualTo(5);
+
+    CallResult<Long> lost = meter().call(replyTo -> new AddAndCrash(3, replyTo), PATIENCE);
+
+    assertThat(lost).isInstanceOf(CallResult.Failed.class);
+    await().atMost(PATIENCE).until(() -> node.names.whereis(NAME).filter(this::isNew).isPresent());
+    assertThat(add(0)).isEqualTo(5);
+  }
+
+  @Test
+  void messages_whose_output_is_not_sent_yet_count_against_the_limit_of_the_mailbox() {
+    cluster.delays = (_, operation) -> operation instanceof RecordOperation.Write;
+    for (int i = 0; i < MAILBOX_MAX; i++) {
+      assertThat(meter().cast(new Cast(1))).isEqualTo(SendResult.delivered());
+      long sum = i + 1L;
+      await().atMost(PATIENCE).until(() -> Optional.of((Object) sum).equals(state()));
+    }
+
+    await()
+        .atMost(PATIENCE)
+        .until(() -> meter().cast(new Cast(1)) instanceof SendResult.Overloaded);
+  }
+
+  @Test
+  void a_server_hears_that_it_is_idle_although_its_state_is_stored_meanwhile() {
+    meter().<Long>call(replyTo -> new AddWhenIdle(100, replyTo), PATIENCE).orElseThrow();
+
+    await().atMost(PATIENCE).until(() -> Optional.of((Object) 101L).equals(state()));
+  }
+
+  @Test
+  void an_idle_time_out_of_init_holds_for_a_process_that_continues_with_a_stored_state() {
+    var name = new ProcessName("idle");
+    Pid first = node.fleet.start(name, "meter", "7").orElseThrow();
+    await().atMost(PATIENCE).until(() -> Optional.of((Object) 7L).equals(state(first)));
+
+    ServerRef<Message> idle = ServerRef.of(node.processes, new Via(node.names, name));
+    var _ = idle.call((ReplyTo<Long> replyTo) -> new AddAndCrash(1, replyTo), PATIENCE);
+
+    await()
+        .atMost(PATIENCE)
+        .until(() -> node.names.whereis(name).flatMap(this::state).equals(Optional.of(14L)));
+  }
+
+  @Test
+  void the_process_and_the_log_lines_of_its_server_have_the_name_of_the_worker() {
+    assertThat(meter().call(AskLogName::new, PATIENCE))
+        .isEqualTo(new CallResult.Replied<>("meter"));
+    assertThat(node.processes.label(worker)).contains("meter");
+  }
+
+  private boolean isNew(Pid pid) {
+    return !pid.equals(worker);
+  }
+
+  private Optional<Object> state() {
+    return state(worker);
+  }
+
+  private Optional<Object> state(Pid process) {
+    return node.processes.state(process, PATIENCE);
+  }
+
+  private long add(long amount) {
+    return meter().<Long>call(replyTo -> new Add(amount, replyTo), PATIENCE).orElseThrow();
+  }
+
+  private ServerRef<Message> meter() {
+    return ServerRef.of(node.processes, new Via(node.names, NAME));
+  }
+}

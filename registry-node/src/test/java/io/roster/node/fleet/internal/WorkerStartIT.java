@@ -1,0 +1,150 @@
+package io.roster.node.fleet.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
+import io.roster.core.supervisor.Restart;
+import io.roster.net.codec.MessageTypes;
+import io.roster.node.LogLines;
+import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.WorkerType;
+import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.record.RecordOperation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which workers start for the first time, and which start again after all nodes were stopped. */
+@Timeout(60)
+final class WorkerStartIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final ProcessName NAME = new ProcessName("one");
+  private static final ProcessName OTHER = new ProcessName("other");
+
+  @TempDir private Path folder;
+
+  /** Its state may be anything, so only the first one tells that it cannot be stored. */
+  private static final class Anything implements GenServer<Object, String> {
+    @Override
+    public Init<Object> init(ProcessContext self) {
+      return Init.ok(new AtomicInteger());
+    }
+
+    @Override
+    public Next<Object> handle(String message, Object state) {
+      return Next.proceed(state);
+    }
+  }
+
+  private FleetCluster cluster(WorkerType<?, ?, ?>... types) {
+    return new FleetCluster(
+        MessageTypes.builder().register("tally", Tally.Message.class).build(),
+        FleetOptions.DEFAULT
+            .withSettling(Duration.ofMillis(10), Duration.ofMillis(10))
+            .withDataDirectory(folder),
+        fleet -> {
+          for (var type : types) {
+            fleet.register(type);
+          }
+        });
+  }
+
+  @Test
+  void a_worker_whose_first_state_cannot_be_stored_does_not_start() {
+    var type = WorkerType.of("any", Anything.class, String.class, (_, _) -> new Anything());
+    try (var cluster = cluster(type)) {
+      assertThat(cluster.start("a").fleet.start(NAME, "any", ""))
+          .isInstanceOfSatisfying(
+              WorkerStart.Failed.class,
+              failed ->
+                  assertThat(failed.reason())
+                      .contains(
+                          "its state cannot be stored",
+                          "got: java.util.concurrent.atomic.AtomicInteger"));
+    }
+  }
+
+  @Test
+  void the_record_of_a_worker_whose_first_start_fails_is_closed_for_good() {
+    try (var cluster = cluster(Tally.type())) {
+      Node a = cluster.start("a");
+      var isClosed = new AtomicBoolean();
+      cluster.delays =
+          (_, operation) -> {
+            if (operation instanceof RecordOperation.Close close && close.isForGood()) {
+              isClosed.set(true);
+            }
+            return false;
+          };
+
+      assertThat(a.fleet.start(NAME, "tally", "throw")).isInstanceOf(WorkerStart.Failed.class);
+
+      await().atMost(PATIENCE).untilTrue(isClosed);
+    }
+  }
+
+  @Test
+  void a_worker_of_the_last_run_starts_again_even_if_its_first_attempt_fails() {
+    runOnce(Tally.type());
+    var attempts = new AtomicInteger();
+    var type =
+        WorkerType.of(
+            "tally",
+            Tally.class,
+            String.class,
+            (_, args) -> new Tally(attempts.getAndIncrement() == 0 ? "throw" : args));
+
+    try (var cluster = cluster(type)) {
+      Node a = cluster.start("a");
+
+      await().atMost(PATIENCE).until(() -> a.names.whereis(NAME).isPresent());
+      assertThat(attempts).hasValueGreaterThan(1);
+    }
+  }
+
+  @Test
+  void a_temporary_worker_of_the_last_run_does_not_start_again() {
+    var type = Tally.type().withRestart(Restart.TEMPORARY);
+    runOnce(type);
+
+    try (var cluster = cluster(type)) {
+      Node a = cluster.start("a");
+      a.fleet.start(OTHER, "tally", "").orElseThrow();
+
+      await().atMost(PATIENCE).until(() -> !a.fleet.isDesired(NAME));
+      assertThat(a.fleet.stats().started()).isOne();
+    }
+  }
+
+  @Test
+  void a_worker_that_is_stopped_before_it_has_run_has_not_lost_its_state() {
+    try (var cluster = cluster(Tally.type());
+        var log = new LogLines(LocalWorkers.class)) {
+      Node a = cluster.start("a", 0);
+      var _ = a.fleet.startAsync(NAME, "tally", "");
+      await().atMost(PATIENCE).until(() -> a.fleet.isDesired(NAME));
+
+      a.fleet.stop(NAME);
+
+      await().atMost(PATIENCE).until(() -> !a.fleet.isDesired(NAME));
+      await().atMost(PATIENCE).until(() -> a.processes.processes().isEmpty());
+      assertThat(log.all()).isEmpty();
+    }
+  }
+
+  private void runOnce(WorkerType<?, ?, ?> type) {
+    try (var cluster = cluster(type)) {
+      cluster.start("a").fleet.start(NAME, "tally", "").orElseThrow();
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.roster.node.fleet.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
+import io.roster.net.codec.MessageTypes;
+import io.roster.node.fleet.Durability;
+import io.roster.node.fleet.WorkerType;
+import java.net.URI;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a worker type knows of its servers, and which states it refuses. */
+class WorkerTypeTest {
+
+  record Price(long cents) {}
+
+  /** Holds any kind of state and does nothing with it. */
+  static class Holder<S> implements GenServer<S, String> {
+
+    private final S first;
+
+    Holder(S first) {
+      this.first = first;
+    }
+
+    @Override
+    public Init<S> init(ProcessContext self) {
+      return Init.ok(first);
+    }
+
+    @Override
+    public Next<S> handle(String message, S state) {
+      return Next.proceed(state);
+    }
+  }
+
+  static final class Prices extends Holder<Map<String, Price>> {
+    Prices() {
+      super(Map.of());
+    }
+  }
+
+  static final class Site extends Holder<URI> {
+    Site() {
+      super(URI.create("/"));
+    }
+  }
+
+  private final ProcessSystem system = ProcessSystem.local("a");
+  private final MessageCodec codec = MessageCodec.of(MessageTypes.standard(), system);
+
+  @AfterEach
+  void stop() {
+    system.close();
+  }
+
+  @Test
+  void the_server_class_says_what_the_state_is() throws Exception {
+    var type = WorkerType.of("prices", Prices.class, String.class, (_, _) -> new Prices());
+
+    var prices = Map.of("tea", new Price(250));
+    assertThat(codec.decodeState(type, codec.encodeState(type, prices))).isEqualTo(prices);
+  }
+
+  @Test
+  void a_state_without_a_form_is_refused_with_what_to_do() {
+    var type = WorkerType.of("site", Site.class, String.class, (_, _) -> new Site());
+
+    assertThatThrownBy(() -> codec.requireEncodable(type))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("worker type site: its state cannot be stored")
+        .hasMessageContaining("withStoredForm")
+        .hasMessageContaining("got: java.net.URI");
+  }
+
+  @Test
+  void a_state_that_is_never_stored_needs_no_form() {
+    var type =
+        WorkerType.of("site", Site.class, String.class, (_, _) -> new Site())
+            .withDurability(new Durability.Never());
+
+    assertThatCode(() -> codec.requireEncodable(type)).doesNotThrowAnyException();
+    assertThat(type.isMovable()).isFalse();
+  }
+
+  @Test
+  void arguments_without_a_form_are_refused() {
+    var type = WorkerType.of("prices", Prices.class, Locale.class, (_, _) -> new Prices());
+
+    assertThatThrownBy(() -> codec.requireEncodable(type))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("worker type prices: its arguments cannot be sent")
+        .hasMessageContaining("got: java.util.Locale");
+  }
+
+  @Test
+  void a_state_is_converted_to_its_stored_form() throws Exception {
+    var type =
+        WorkerType.of("site", Site.class, String.class, (_, _) -> new Site())
+            .withStoredForm(String.class, URI::toString, URI::create);
+
+    assertThat(codec.decodeState(type, codec.encodeState(type, URI.create("/tea"))))
+        .isEqualTo(URI.create("/tea"));
+  }
+
+  @Test
+  @SuppressWarnings({"unchecked", "rawtypes"}) // a caller without generics
+  void a_server_class_that_leaves_its_state_open_is_refused() {
+    assertThatThrownBy(
+            () ->
+                WorkerType.of(
+                    "holder", (Class) Holder.class, String.class, (_, _) -> new Holder<>("")))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("definite state and message type");
+  }
+}

@@ -1,0 +1,118 @@
+package io.roster.node.fleet.internal.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.protocol.DesiredWorker;
+import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
+import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.protocol.MoveMessage;
+import io.roster.node.fleet.internal.protocol.MoveMessage.HeldMessage;
+import io.roster.node.fleet.internal.record.Epoch;
+import io.roster.node.fleet.internal.wire.FleetWire.Said;
+import io.roster.proto.fleet.FleetDigest;
+import io.roster.proto.fleet.FleetFrame;
+import io.roster.proto.fleet.FleetStartOutcome;
+import io.roster.proto.fleet.FleetWant;
+import io.roster.proto.fleet.FleetWish;
+import io.roster.proto.fleet.FleetWishes;
+import io.roster.proto.fleet.MoveBacklog;
+import io.roster.proto.fleet.MoveTaken;
+import io.roster.proto.fleet.WishStatus;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class FleetWireTest {
+
+  private static final NodeId A = new NodeId(new NodeName("a"), 3);
+  private static final Pid PID = new Pid(A, 12);
+  private static final Epoch EPOCH = new Epoch(5, A, 2);
+  private static final ProcessName NAME = new ProcessName("scene-042");
+  private static final ByteString BYTES = ByteString.copyFromUtf8("bytes");
+
+  static Stream<FleetMessage> wishMessages() {
+    return Stream.of(
+        new FleetMessage.Digest(Set.of("room", "lobby"), LongStream.range(0, 64).boxed().toList()),
+        new FleetMessage.Want(Set.of(0, 63)),
+        new FleetMessage.Wishes(List.of()),
+        new FleetMessage.Wishes(
+            Stream.of(Status.values())
+                .map(s -> new DesiredWorker(NAME, 7, s, A.name(), "room", BYTES, 5))
+                .toList()),
+        new FleetMessage.FirstStart(NAME, new FleetMessage.Outcome.Ignored()),
+        new FleetMessage.FirstStart(NAME, new FleetMessage.Outcome.Failed("no such table")));
+  }
+
+  static Stream<MoveMessage> moveMessages() {
+    return Stream.of(
+        new MoveMessage.Offer(NAME, EPOCH, 3, PID),
+        new MoveMessage.Taken(NAME, EPOCH, PID),
+        new MoveMessage.Refused(NAME, EPOCH, "leaving"),
+        new MoveMessage.Backlog(
+            NAME,
+            EPOCH,
+            2,
+            List.of(new HeldMessage(BYTES, 1_500), new HeldMessage(ByteString.EMPTY, 0)),
+            false),
+        new MoveMessage.Backlog(NAME, EPOCH, 0, List.of(), true),
+        new MoveMessage.Received(NAME, EPOCH, 3));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("wishMessages")
+  void a_message_of_wishes_is_read_as_it_was_written(FleetMessage message) throws WireException {
+    assertThat(FleetWire.decode(FleetWire.encode(message))).isEqualTo(new Said.OfWishes(message));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("moveMessages")
+  void a_message_of_a_move_is_read_as_it_was_written(MoveMessage message) throws WireException {
+    assertThat(FleetWire.decode(FleetWire.encode(message))).isEqualTo(new Said.OfMove(message));
+  }
+
+  static Stream<FleetFrame> badFrames() {
+    var frame = FleetFrame.newBuilder();
+    var noName =
+        FleetWish.newBuilder()
+            .setGeneration(1)
+            .setStatus(WishStatus.WISH_STATUS_WANTED)
+            .setWriter("a");
+    return Stream.of(
+        FleetFrame.getDefaultInstance(),
+        frame.setDigest(FleetDigest.newBuilder().addSums(1)).build(),
+        frame.setWant(FleetWant.newBuilder().addBuckets(64)).build(),
+        frame.setWishes(FleetWishes.newBuilder().addWishes(noName)).build(),
+        frame
+            .setWishes(FleetWishes.newBuilder().addWishes(noName.setName("w").setGeneration(0)))
+            .build(),
+        frame
+            .setWishes(
+                FleetWishes.newBuilder()
+                    .addWishes(
+                        noName.setGeneration(1).setStatus(WishStatus.WISH_STATUS_UNSPECIFIED)))
+            .build(),
+        frame.setStartOutcome(FleetStartOutcome.newBuilder().setName("w")).build(),
+        frame.setTaken(MoveTaken.getDefaultInstance()).build(),
+        frame
+            .setBacklog(MoveBacklog.newBuilder().addBodies(BYTES)) // without a budget
+            .build());
+  }
+
+  @ParameterizedTest
+  @MethodSource("badFrames")
+  void a_frame_that_makes_no_sense_is_a_checked_exception(FleetFrame frame) {
+    assertThatThrownBy(() -> FleetWire.decode(frame.toByteString()))
+        .isInstanceOf(WireException.class)
+        .hasMessageStartingWith("expected");
+  }
+}

@@ -1,0 +1,252 @@
+package io.roster.testkit.workers;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.protocol.WorkerInput;
+import io.roster.node.fleet.internal.record.RecordAnswer;
+import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.record.WorkerRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * The replicated store of records. Each group of nodes that work together has its own version of
+ * it; when groups become one, their records are joined.
+ */
+final class SimRecords {
+
+  /** Two copies have every write that was answered; the third may lack the latest. */
+  private static final int CURRENT_COPIES = 2;
+
+  private static final int COPIES = 3;
+  private static final Duration AGAIN = Duration.ofMillis(50);
+  private static final int TRIES_MAX = 60;
+
+  /**
+   * Nodes that share a store.
+   *
+   * @param serves whether the store answers them. It does not answer a node that was expelled
+   */
+  record Group(List<NodeId> members, boolean serves) {}
+
+  /** One record, and who has a copy. */
+  private static final class Entry {
+    private WorkerRecord latest;
+    private WorkerRecord before;
+    private final List<NodeId> copies;
+
+    Entry(WorkerRecord record, List<NodeId> copies) {
+      this.latest = record;
+      this.before = record;
+      this.copies = copies;
+    }
+  }
+
+  private final WorkersSim cluster;
+  private final RandomGenerator chance;
+  private Map<Group, Map<ProcessName, Entry>> groups = new LinkedHashMap<>();
+
+  /** The share of operations that go wrong. */
+  private double trouble;
+
+  SimRecords(WorkersSim cluster) {
+    this.cluster = cluster;
+    this.chance = cluster.simulation().fork();
+  }
+
+  void trouble(double share) {
+    trouble = share;
+  }
+
+  /** Applies {@code operation} for {@code from}; {@code done} is called in its own time. */
+  void submit(SimHost from, RecordOperation operation, Consumer<RecordAnswer> done) {
+    cluster.simulation().after(delay(), () -> arrive(from, operation, done, 0));
+  }
+
+  private void arrive(
+      SimHost from, RecordOperation operation, Consumer<RecordAnswer> done, int tries) {
+    if (!serves(from.id())) {
+      answer(from, new RecordAnswer.Unavailable("not a member"), done);
+    } else if (!isReached(from, operation.name())) {
+      if (tries < TRIES_MAX) {
+        cluster.simulation().after(AGAIN, () -> arrive(from, operation, done, tries + 1));
+      } else {
+        answer(from, new RecordAnswer.Indeterminate("no answer"), done);
+      }
+    } else if (chance.nextDouble() < trouble) {
+      goWrong(from, operation, done);
+    } else {
+      answer(from, apply(from, operation), done);
+    }
+  }
+
+  private void goWrong(SimHost from, RecordOperation operation, Consumer<RecordAnswer> done) {
+    var unknown = new RecordAnswer.Indeterminate("by chance");
+    switch (chance.nextInt(6)) {
+      case 0 -> answer(from, new RecordAnswer.Unavailable("by chance"), done);
+      case 1 -> answer(from, unknown, done);
+      case 2 -> {
+        apply(from, operation);
+        answer(from, unknown, done);
+      }
+      case 3 -> {
+        // Its caller has given it up, and may have gone on to others.
+        answer(from, unknown, done);
+        cluster
+            .simulation()
+            .after(Duration.ofMillis(chance.nextInt(3_000)), () -> late(from, operation));
+      }
+      case 4 -> {
+        apply(from, operation);
+        answer(from, apply(from, operation), done);
+      }
+      default -> {
+        RecordAnswer late = apply(from, operation);
+        var delay = Duration.ofMillis(chance.nextInt(2_000));
+        cluster.simulation().after(delay, () -> answer(from, late, done));
+      }
+    }
+  }
+
+  private void late(SimHost from, RecordOperation operation) {
+    if (serves(from.id())) {
+      cluster.note(() -> "late:");
+      apply(from, operation);
+    }
+  }
+
+  private void answer(SimHost from, RecordAnswer answer, Consumer<RecordAnswer> done) {
+    cluster.simulation().after(delay(), () -> from.threads().run(() -> done.accept(answer)));
+  }
+
+  private RecordAnswer apply(SimHost from, RecordOperation operation) {
+    var records = group(from.id()).orElseThrow().getValue();
+    Entry entry = records.get(operation.name());
+    RecordOperation.Applied applied =
+        operation.apply(Optional.ofNullable(entry).map(found -> found.latest));
+    if (applied.next().isPresent()) {
+      WorkerRecord next = applied.next().get();
+      if (entry == null) {
+        records.put(operation.name(), new Entry(next, copies(group(from.id()).get().getKey())));
+      } else {
+        entry.before = entry.latest;
+        entry.latest = next;
+      }
+    }
+    cluster.note(() -> from + " " + operation + " -> " + applied.answer());
+    return applied.answer();
+  }
+
+  /** Whether a write gets to the copies that must have it. */
+  private boolean isReached(SimHost from, ProcessName name) {
+    Entry entry = group(from.id()).orElseThrow().getValue().get(name);
+    return entry == null
+        || entry.copies.stream()
+            .limit(CURRENT_COPIES)
+            .allMatch(copy -> copy.equals(from.id()) || cluster.reaches(from.id(), copy));
+  }
+
+  /** Notes which nodes work together now. */
+  void regroup(Collection<Group> next) {
+    if (List.copyOf(next).equals(List.copyOf(groups.keySet()))) {
+      return;
+    }
+    cluster.note(() -> "store: " + next);
+    var before = groups;
+    groups = new LinkedHashMap<>();
+    for (Group group : next) {
+      var records = new LinkedHashMap<ProcessName, Entry>();
+      before.forEach((_, theirs) -> theirs.values().forEach(entry -> take(entry, group, records)));
+      groups.put(group, records);
+    }
+    cluster.hosts().stream()
+        .filter(host -> !serves(before, host.id()) && serves(host.id()))
+        .forEach(host -> host.threads().run(host::repaired));
+  }
+
+  /** Whether the store answers {@code node}. */
+  boolean serves(NodeId node) {
+    return serves(groups, node);
+  }
+
+  private static boolean serves(Map<Group, ?> groups, NodeId node) {
+    return groups.keySet().stream()
+        .anyMatch(group -> group.serves() && group.members().contains(node));
+  }
+
+  private void take(Entry entry, Group group, Map<ProcessName, Entry> records) {
+    int copy = 0;
+    while (copy < entry.copies.size() && !group.members().contains(entry.copies.get(copy))) {
+      copy++;
+    }
+    if (copy == entry.copies.size()) {
+      return;
+    }
+    boolean isCurrent = copy < CURRENT_COPIES || chance.nextBoolean();
+    WorkerRecord found = isCurrent ? entry.latest : entry.before;
+    Entry known = records.get(found.name());
+    WorkerRecord joined = known == null ? found : WorkerRecord.join(known.latest, found);
+    records.put(found.name(), new Entry(joined, copies(group)));
+    if (known != null) {
+      cluster.simulation().after(delay(), () -> tellJoined(group, found.name()));
+    }
+  }
+
+  private void tellJoined(Group group, ProcessName name) {
+    cluster.hosts().stream()
+        .filter(host -> group.members().contains(host.id()))
+        .forEach(
+            host -> host.threads().run(() -> host.tellWorker(name, new WorkerInput.Repaired())));
+  }
+
+  private List<NodeId> copies(Group group) {
+    var members = new ArrayList<>(group.members());
+    Collections.shuffle(members, Random.from(chance));
+    return List.copyOf(members.subList(0, Math.min(COPIES, members.size())));
+  }
+
+  /** Loses the latest write of a record, or all of it. */
+  void lose(NodeId where, ProcessName name, boolean isAll) {
+    group(where)
+        .ifPresent(
+            group -> {
+              Entry entry = group.getValue().get(name);
+              if (isAll) {
+                group.getValue().remove(name);
+              } else if (entry != null) {
+                entry.latest = entry.before;
+              }
+            });
+  }
+
+  /** The record as the node finds it. */
+  Optional<WorkerRecord> find(NodeId where, ProcessName name) {
+    return group(where).map(group -> group.getValue().get(name)).map(entry -> entry.latest);
+  }
+
+  /** Whether {@code node} has no part in the store that answers {@code by}. */
+  boolean isCutOff(NodeId node, NodeId by) {
+    return group(by)
+        .filter(group -> group.getKey().serves() && !group.getKey().members().contains(node))
+        .isPresent();
+  }
+
+  private Optional<Map.Entry<Group, Map<ProcessName, Entry>>> group(NodeId member) {
+    return groups.entrySet().stream()
+        .filter(group -> group.getKey().members().contains(member))
+        .findFirst();
+  }
+
+  private Duration delay() {
+    return Duration.ofNanos(100_000 + chance.nextInt(400_000));
+  }
+}
