@@ -59,6 +59,7 @@
             <configuration>
               <includes>
                 <include>**/process/*Test.java</include>
+                <include>**/scheduler/*Test.java</include>
                 <include>**/server/*Test.java</include>
               </includes>
               <systemPropertyVariables>

@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -102,6 +103,8 @@ class ArrowsTest {
   static final ArchRule packages_have_no_cycles =
       slices().matching("io.roster.(**)").should().beFreeOfCycles();
 
+  private static final Set<String> API = Set.of("identity", "time", "signal", "naming", "process");
+
   /** Inside the core: each package, and what it may import of the others. */
   private static final Map<String, Set<String>> CORE =
       Map.ofEntries(
@@ -109,18 +112,25 @@ class ArrowsTest {
           Map.entry("time", Set.of()),
           Map.entry("signal", Set.of("identity")),
           Map.entry("naming", Set.of("identity")),
-          Map.entry("carrier", Set.of("identity", "time")),
-          Map.entry("process", Set.of("identity", "time", "signal", "naming", "carrier")),
-          Map.entry("server", Set.of("identity", "time", "signal", "naming", "process")),
+          Map.entry("process", API),
+          Map.entry("internal.collection", Set.of("identity", "time")),
+          Map.entry("internal.carrier", Set.of("time")),
           Map.entry(
-              "supervisor", Set.of("identity", "time", "signal", "naming", "process", "server")),
+              "internal.scheduler", Set.of("identity", "time", "process", "internal.carrier")),
           Map.entry(
-              "task",
-              Set.of("identity", "time", "signal", "naming", "process", "server", "supervisor")),
-          Map.entry(
-              "machine", Set.of("identity", "time", "signal", "process", "server", "supervisor")),
-          Map.entry(
-              "registry", Set.of("identity", "time", "signal", "naming", "carrier", "process")));
+              "internal.process",
+              apiAnd("internal.collection", "internal.carrier", "internal.scheduler")),
+          Map.entry("server", apiAnd("internal.process")),
+          Map.entry("supervisor", apiAnd("internal.process", "server")),
+          Map.entry("task", apiAnd("internal.process", "server", "supervisor")),
+          Map.entry("machine", apiAnd("server", "supervisor")),
+          Map.entry("registry", apiAnd("internal.process", "internal.carrier")));
+
+  private static Set<String> apiAnd(String... others) {
+    var all = new HashSet<>(API);
+    all.addAll(Set.of(others));
+    return all;
+  }
 
   @ArchTest
   static void packages_of_the_core_import_what_lies_below_them(JavaClasses classes) {

@@ -1,6 +1,7 @@
 package io.roster.node;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.entry.ClientAcceptor;
 import io.roster.net.membership.Member;
@@ -43,7 +44,7 @@ final class LinkDirectory implements Membership.Listener {
       case MemberEvent.Up _, MemberEvent.Updated _, MemberEvent.Refuted _ -> connect(member);
       case MemberEvent.Suspected _ -> {}
       case MemberEvent.Down _ -> {
-        system.nodeDown(member.id());
+        SignalGateway.of(system).nodeDown(member.id());
         if (member.state() == MemberState.LEFT) {
           network.transport().forget(member.id());
         } else {

@@ -117,7 +117,7 @@ final class NodeStarter {
             Groups.start(system, transport),
             Topics.start(system, transport, types),
             new Locks(system, names));
-    var _ = system.part(Toolbox.class, () -> toolbox);
+    var _ = system.extension(Toolbox.class, () -> toolbox);
     var fleet = stops.push("fleet", fleet(system, network, arbiter, names, messages));
     modules.workerTypes().forEach(fleet::register);
     var clients = ClientAcceptor.start(system, transport, types, new WorkerResolver(names, fleet));

@@ -3,10 +3,8 @@ package io.roster.core.identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reply address that its maker can revoke; what is sent to it afterwards is dropped. Immutable.
+ * A revocable reply address. Messages to a revoked alias are dropped.
  *
- * @param node the node of the one who waits
- * @param id unique within that start of the node
  * @see <a href="https://www.erlang.org/doc/system/ref_man_processes.html#process-aliases">process
  *     aliases</a>
  */

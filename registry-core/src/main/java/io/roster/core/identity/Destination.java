@@ -1,8 +1,7 @@
 package io.roster.core.identity;
 
-/** Where a message can be sent: a process, a reply address, or a name on a node. Immutable. */
+/** The address of a message: a pid, an alias, or a name on a node. */
 public sealed interface Destination permits Pid, Alias, Named {
 
-  /** The node that the message must reach. */
   NodeName nodeName();
 }

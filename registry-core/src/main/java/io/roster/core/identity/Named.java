@@ -1,11 +1,6 @@
 package io.roster.core.identity;
 
-/**
- * A locally registered name on a certain node, resolved when the message arrives there. Immutable.
- *
- * @param name the name that the process registered on its node
- * @param node that node, whatever its incarnation
- */
+/** A local name on the given node. It is resolved when the message arrives there. */
 public record Named(ProcessName name, NodeName node) implements Destination {
 
   @Override

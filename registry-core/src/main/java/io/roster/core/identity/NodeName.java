@@ -3,18 +3,14 @@ package io.roster.core.identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a node, unique among the nodes of a cluster that run at one time.
+ * The name of a node, unique among the running nodes of a cluster.
  *
- * <p>Immutable. Ordered by its characters, so that every node sorts names alike.
- *
- * @param value 1 to 63 characters: a letter or digit, then letters, digits, {@code .}, {@code _} or
- *     {@code -}
+ * @param value 1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit
  */
 public record NodeName(String value) implements Comparable<NodeName> {
 
   private static final int LENGTH_MAX = 63;
 
-  /** Checks the characters. */
   public NodeName {
     if (!isValid(value)) {
       throw new IllegalArgumentException(
@@ -25,7 +21,7 @@ public record NodeName(String value) implements Comparable<NodeName> {
     }
   }
 
-  /** Not a regular expression: every reply address that arrives has a node name. */
+  /** Avoids a regular expression because it runs for every incoming reply address. */
   private static boolean isValid(String value) {
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);
@@ -44,8 +40,8 @@ public record NodeName(String value) implements Comparable<NodeName> {
   }
 
   /**
-   * Written out because each message needs it: the generated methods of all records share one call
-   * site, which the JIT compiler cannot inline.
+   * Hand-written for speed: the generated methods of all records share one call site, which the JIT
+   * compiler cannot inline.
    */
   @Override
   public boolean equals(@Nullable Object other) {

@@ -4,10 +4,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process of the cluster. Immutable; never used again for another process.
+ * Identifies a process in the cluster. Never reused.
  *
- * @param node the start of the node that the process runs on
- * @param serial the process's number on that node; zero stands for callers outside any process
  * @see <a href="https://www.erlang.org/doc/system/data_types.html#pid">Erlang's pid</a>
  */
 public record Pid(NodeId node, long serial) implements Destination, Comparable<Pid> {
@@ -15,7 +13,7 @@ public record Pid(NodeId node, long serial) implements Destination, Comparable<P
   private static final Comparator<Pid> ORDER =
       Comparator.comparing(Pid::node).thenComparingLong(Pid::serial);
 
-  /** The sender of whatever is sent from outside any process of {@code node}. */
+  /** The sender of messages from threads that are not processes. */
   public static Pid outside(NodeId node) {
     return new Pid(node, 0);
   }
@@ -30,7 +28,7 @@ public record Pid(NodeId node, long serial) implements Destination, Comparable<P
     return ORDER.compare(this, other);
   }
 
-  /** By numbers alone: most tables hold processes of one node, and are asked for every message. */
+  /** Omits the node name for speed: most tables hold pids of one node. */
   @Override
   public int hashCode() {
     return 31 * Long.hashCode(node.incarnation()) + Long.hashCode(serial);

@@ -3,17 +3,11 @@ package io.roster.core.identity;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A name that a process goes by, on its node or in the cluster. Immutable.
- *
- * @param value 1 to 255 bytes of UTF-8 without control characters
- */
+/** A local or global process name: 1 to 255 bytes of UTF-8 without control characters. */
 public record ProcessName(String value) implements Comparable<ProcessName> {
 
-  /** The longest name, in bytes of UTF-8. */
   public static final int BYTES_MAX = 255;
 
-  /** Checks length and characters. */
   public ProcessName {
     if (!isPlain(value)) {
       check(value);
@@ -34,7 +28,7 @@ public record ProcessName(String value) implements Comparable<ProcessName> {
     }
   }
 
-  /** Whether it is short and printable ASCII, as nearly all are: every message may carry one. */
+  /** The fast path for printable ASCII. */
   private static boolean isPlain(String value) {
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);

@@ -3,15 +3,13 @@ package io.roster.core.identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A monitor or a timer, unique in the cluster. Immutable.
+ * Identifies a monitor in the cluster. Its {@code Down} is sent to {@code node}.
  *
- * @param node the node that made it, and that a {@code Down} for it goes to
- * @param id unique within that start of the node
  * @see <a href="https://www.erlang.org/doc/system/data_types.html#reference">Erlang's reference</a>
  */
 public record Ref(NodeId node, long id) {
 
-  /** By numbers alone: most tables hold refs of one node. */
+  /** Omits the node name for speed: most tables hold refs of one node. */
   @Override
   public int hashCode() {
     return 31 * Long.hashCode(node.incarnation()) + Long.hashCode(id);

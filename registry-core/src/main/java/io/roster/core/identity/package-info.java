@@ -1,4 +1,4 @@
-/** Values that name things: nodes, processes, monitors, reply addresses. */
+/** Identifiers of nodes, processes, monitors and reply addresses. */
 @NullMarked
 package io.roster.core.identity;
 

@@ -43,7 +43,7 @@ public final class Part implements Scheduler, AutoCloseable {
 
   private record Root(SupervisorRef supervisor, Pid pid) {
     static Root of(ProcessSystem system) {
-      return system.part(
+      return system.extension(
           Root.class,
           () -> {
             var supervisor =

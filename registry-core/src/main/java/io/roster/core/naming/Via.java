@@ -3,10 +3,8 @@ package io.roster.core.naming;
 import io.roster.core.identity.ProcessName;
 
 /**
- * A name in a certain registry. Immutable.
+ * A name in a specific registry, like Elixir's {@code :via} tuple.
  *
- * @param registry who knows the name
- * @param name the name
  * @see <a href="https://hexdocs.pm/elixir/GenServer.html#module-name-registration">via</a>
  */
 public record Via(NameRegistry registry, ProcessName name) {

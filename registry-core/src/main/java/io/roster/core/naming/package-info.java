@@ -1,4 +1,4 @@
-/** How a name becomes a pid: the port that every registry implements. */
+/** The interface that all name registries implement. */
 @NullMarked
 package io.roster.core.naming;
 

@@ -1,15 +1,9 @@
 package io.roster.core.process;
 
-/**
- * Implemented by exceptions that say in a typed way why the process crashed. What {@link #detail}
- * returns becomes the detail of the {@code Crashed} that links, monitors and callers see.
- */
+/** An exception that adds a typed detail to the {@code Crashed} exit reason. */
 @FunctionalInterface
 public interface CrashDetail {
 
-  /**
-   * What happened, immutable. It crosses the wire if its type is registered as a message on both
-   * nodes; otherwise the summary alone does.
-   */
+  /** An immutable value. Other nodes receive it if both nodes register its type as a message. */
   Object detail();
 }

@@ -1,13 +1,9 @@
 package io.roster.core.process;
 
-/** What a plain process runs, on a virtual thread to itself. */
+/** The code of a plain process. It runs on a dedicated virtual thread. */
 @FunctionalInterface
 public interface ProcessBody {
 
-  /**
-   * Runs the process. Returning ends it normally, throwing crashes it.
-   *
-   * @throws Exception whatever the code throws; others see it as {@code Crashed}
-   */
+  /** Returning exits the process normally. Throwing crashes it. */
   void run(ProcessContext self) throws Exception;
 }

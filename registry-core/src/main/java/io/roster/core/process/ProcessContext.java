@@ -17,222 +17,176 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * A process's view of itself, {@code self()}. Confined to its process, except where noted. Every
- * method throws {@link ProcessExited} once the process is dead.
+ * The operations that a process performs on its own behalf. Only that process may call them, and
+ * they throw {@link ProcessExited} once it is dead. Any thread may call {@link #pid}, {@link
+ * #system}, {@link #parent}, {@link #ancestors}, {@link #trapsExits} and {@link #label} at any
+ * time.
  */
 public interface ProcessContext {
 
-  /** The process. Any thread may ask. */
   Pid pid();
 
-  /** The node that it runs on. Any thread may ask. */
   ProcessSystem system();
 
-  /** Who started it, if a process did. Any thread may ask. */
+  /** The process that started this one, if any. */
   Optional<Pid> parent();
 
-  /** Who started it, who started that one and so on, the nearest first. Any thread may ask. */
+  /** The parent, its parent and so on. */
   List<Pid> ancestors();
 
-  /** Sends {@code message}; does not wait. */
+  /** Sends a message without blocking. */
   SendResult send(Destination to, Object message);
 
   /**
-   * Sends {@code message} after {@code delay} unless it is cancelled before. If {@code to} is the
-   * pid of a process of this node, the end of that process cancels it; if it is dead already,
-   * nothing is armed, and to cancel says false.
+   * Sends a message after {@code delay}. If {@code to} is a local pid, the timer is cancelled when
+   * that process exits, or immediately if it is already dead.
    */
   Scheduled sendAfter(Duration delay, Destination to, Object message);
 
   /**
-   * Passes what this process sends to others from now on to {@code executor}, so that it can be
-   * sent later or not at all: messages, answers, exit signals, links, ends of links, and timers,
-   * which run from then on. Each {@link Runnable} sends one of them in this process's name, on any
-   * thread, also after the process has ended. With {@code Runnable::run} everything is sent at once
-   * again.
+   * Passes this process's outgoing messages, replies, exit signals, links, unlinks and timer starts
+   * to {@code executor}, which may delay or drop them. Each task sends one signal and may run on
+   * any thread, even after the process exits. {@code Runnable::run} restores the default.
    *
-   * <p>What is passed on counts as {@code Delivered}; a later refusal is not reported. A question
-   * stays open until its answer is sent: its time-out and the end of this process end it as always.
+   * <p>Such sends return {@code Delivered}; later failures are not reported. A call stays pending
+   * until its reply is sent, it times out or this process exits.
    *
-   * <p>Everything else happens at once and can overtake it: calls and other questions, monitors,
-   * names, starts of processes, and whatever this process sends to itself.
+   * <p>Calls, monitors, registrations, spawns and messages to this process itself bypass the
+   * executor, so they can overtake delayed signals.
    *
-   * @param executor must not block; where several threads act in the name of this process, they
-   *     call it at the same time
+   * @param executor must not block, and must be thread-safe if several threads act for this process
    */
   void sendThrough(Executor executor);
 
   /**
-   * Takes the oldest message, and waits for one if there is none. Plain processes alone can
-   * receive; a server's messages come to its handler.
+   * Takes the oldest message, waiting if necessary.
    *
-   * @throws IllegalStateException in a server, or on a thread that is not the process's own
+   * @throws IllegalStateException in a server, or outside the process's own thread
    */
-  Object receive();
+  default Object receive() {
+    return receive(_ -> true);
+  }
 
-  /** Takes the oldest message, waiting no longer than {@code timeout}. */
-  Optional<Object> receive(Duration timeout);
+  default Optional<Object> receive(Duration timeout) {
+    return receive(_ -> true, timeout);
+  }
 
-  /** Takes the oldest message of {@code type}; the others stay where they are. */
-  <T> T receive(Class<T> type);
+  /** Takes the oldest message of {@code type} and leaves the others queued. */
+  default <T> T receive(Class<T> type) {
+    return type.cast(receive(type::isInstance));
+  }
 
-  /** Takes the oldest message of {@code type}, waiting no longer than {@code timeout}. */
-  <T> Optional<T> receive(Class<T> type, Duration timeout);
+  default <T> Optional<T> receive(Class<T> type, Duration timeout) {
+    return receive(type::isInstance, timeout).map(type::cast);
+  }
 
-  /** Takes the oldest message that {@code wanted} accepts; the others stay where they are. */
+  /** Takes the oldest matching message and leaves the others queued. */
   Object receive(Predicate<Object> wanted);
 
-  /**
-   * Takes the oldest message that {@code wanted} accepts, waiting no longer than {@code timeout}.
-   */
+  /** Takes the oldest matching message, or returns empty after {@code timeout}. */
   Optional<Object> receive(Predicate<Object> wanted, Duration timeout);
 
   /** Starts a plain process. */
   Pid spawn(ProcessBody body);
 
-  /** Starts a plain process that is linked to this one from its first moment. */
+  /** Starts a plain process and links to it atomically. */
   Pid spawnLink(ProcessBody body);
 
-  /** Starts a plain process that this one monitors from its first moment. */
+  /** Starts a plain process and monitors it atomically. */
   Monitored spawnMonitor(ProcessBody body);
 
   /**
-   * Starts {@code startable}, which this process monitors from its first moment, waits until its
-   * {@code init} has ended and says how. A start that fails leaves no monitor and no {@code Down}.
+   * Starts and monitors {@code startable} atomically, then waits for its {@code init}. A failed
+   * start leaves no monitor and no {@code Down}.
    *
-   * @throws IllegalStateException if another than this process calls
    * @see <a
    *     href="https://www.erlang.org/doc/apps/stdlib/gen_server.html#start_monitor/3">start_monitor</a>
    */
   <H> StartResult<MonitoredHandle<H>> startMonitor(Startable<H> startable, StartOptions options);
 
   /**
-   * Links this process and {@code other}: where one ends, the other gets an exit signal. A second
-   * link between the two changes nothing. A dead process answers with {@code NoProcess}.
+   * Links two processes: when one exits, the other gets an exit signal. Idempotent. If {@code
+   * other} is dead, this process gets the signal {@code NoProcess}.
    */
   void link(Pid other);
 
-  /** Ends the link; no exit signal of it comes from here on. */
+  /** Removes the link. It delivers no exit signal after this method returns. */
   void unlink(Pid other);
 
   /**
-   * Asks for one {@code Down} when {@code target} ends. A name or an alias is resolved now, and the
-   * monitor stays with that process whatever becomes of the name. Every call is a monitor of its
-   * own.
-   *
-   * <p>If the process moves, a monitor of its name goes on with the new process; one of its pid or
-   * alias ends with {@code Moved}.
+   * Creates a monitor that delivers one {@code Down} when {@code target} exits. A name or alias is
+   * resolved once, now. If the process moves, a monitor by name follows it; a monitor by pid or
+   * alias fires with {@code Moved}.
    */
   Ref monitor(Destination target);
 
   /**
-   * Asks for one {@code Down} when the process that has {@code name} ends, wherever it has moved.
-   * The {@code Down} has the name with this node.
+   * Monitors the owner of {@code name} across moves. The {@code Down} contains the name and the
+   * local node.
    */
   Ref monitor(Via name);
 
-  /**
-   * Ends a monitor.
-   *
-   * @return true if it was active: then no {@code Down} will come, and none has
-   */
+  /** Removes a monitor. Returns true if it had not fired. */
   boolean demonitor(Ref monitor);
 
-  /**
-   * Ends a monitor and removes its {@code Down} if that waits in the mailbox.
-   *
-   * @return true if the monitor was active
-   */
+  /** Like {@link #demonitor}, and also removes the monitor's {@code Down} from the mailbox. */
   boolean demonitorAndFlush(Ref monitor);
 
   /**
-   * {@code message}, which this server handles now, with what is known of its caller. For a server
-   * that keeps it to handle it later: {@link ProcessSystem#dropIfExpired} then tells whether the
-   * caller still waits.
+   * Wraps the message being handled with its caller's deadline and monitor. A server that defers
+   * the message can later pass the result to {@link ProcessSystem#dropIfExpired}.
    */
   Signal.Message envelope(Object message);
 
   /**
-   * Ends the wait of whoever called, at once, as if this process had ended for {@code reason}; the
-   * process goes on. Changes nothing if nobody waits for an answer.
-   *
-   * @param call the {@link #envelope} of a message that this server has taken
+   * Fails the call in an {@link #envelope} as if this process had exited with {@code reason}. Does
+   * nothing if no caller is waiting.
    */
   void refuse(Signal.Message call, ExitReason reason);
 
   /**
-   * Says how many messages this server has taken and keeps to handle them later. They count against
-   * the limit of its mailbox as if they still waited there.
-   *
-   * @return whether the mailbox takes more
+   * Sets the number of messages that this server has deferred. They count against its mailbox
+   * limit. Returns whether the mailbox still has room.
    */
   boolean postponed(int messages);
 
-  /**
-   * Says whether exit signals arrive as messages instead of ending the process.
-   *
-   * @return how it was before
-   */
+  /** Sets whether exit signals arrive as messages. Returns the previous setting. */
   boolean trapExits(boolean trap);
 
-  /** Whether exit signals arrive as messages. Any thread may ask. */
   boolean trapsExits();
 
   /**
-   * Says what this process is about, such as the order that it handles: any immutable value, shown
-   * as text beside what the process runs, in {@link ProcessInfo}, in reports and by the tools.
+   * Describes this process in {@link ProcessInfo} and reports. The value must be immutable.
    *
-   * @see ProcessSystem#label
    * @see <a href="https://www.erlang.org/doc/apps/stdlib/proc_lib.html#set_label/1">set_label</a>
    */
   void setLabel(Object label);
 
-  /** What {@link ProcessInfo#label} says of this process. Any thread may ask. */
+  /** See {@link ProcessInfo#label}. */
   String label();
 
-  /** Ends this process at once. Never returns. */
+  /** Exits this process. Never returns. */
   void exit(ExitReason reason);
 
   /** Sends an exit signal to another process. */
   void exit(Pid other, ExitReason reason);
 
-  /** Makes an address that leads here until it is revoked. */
+  /** Creates a revocable address for this process. */
   Alias alias();
 
-  /** Makes an address that leads here for one message. */
+  /** Creates an alias that accepts one message. */
   Alias aliasForOne();
 
-  /**
-   * Revokes an address; what waits in the mailbox already stays.
-   *
-   * @return whether it was active
-   */
+  /** Revokes an alias and returns whether it was active. Queued messages remain. */
   boolean unalias(Alias alias);
 
-  /** Takes a name on this node. */
+  /** Registers a local name. */
   Registration register(ProcessName name);
 
-  /**
-   * Gives a name on this node up.
-   *
-   * @return whether it was this process's
-   */
+  /** Releases a local name. Returns whether this process held it. */
   boolean unregister(ProcessName name);
 
-  /**
-   * A process and the monitor on it.
-   *
-   * @param pid the process
-   * @param monitor the monitor
-   */
   record Monitored(Pid pid, Ref monitor) {}
 
-  /**
-   * The handle of what was started and the monitor on it.
-   *
-   * @param handle what to talk to it with
-   * @param monitor the monitor
-   * @param <H> the handle's type
-   */
   record MonitoredHandle<H>(H handle, Ref monitor) {}
 }

@@ -5,19 +5,10 @@ import io.roster.core.signal.ExitReason;
 import java.util.List;
 import java.util.Optional;
 
-/** What processes report. Immutable. */
+/** A problem in a process. */
 public sealed interface ProcessReport extends Report {
 
-  /**
-   * A process's code threw.
-   *
-   * @param pid the process
-   * @param label what it ran
-   * @param reason how others see its end
-   * @param ancestors who started it, the nearest first
-   * @param callers on whose behalf it ran, the nearest first
-   * @param thrown what was thrown
-   */
+  /** A process threw an exception. Ancestors and callers are listed nearest first. */
   record Crashed(
       Pid pid,
       String label,
@@ -25,81 +16,34 @@ public sealed interface ProcessReport extends Report {
       List<Pid> ancestors,
       List<Pid> callers,
       Throwable thrown)
-      implements ProcessReport {
+      implements ProcessReport {}
 
-    @Override
-    public Severity severity() {
-      return Severity.ERROR;
-    }
+  /** A process is dead, but its code ignores the interrupt and keeps running. */
+  record Zombie(Pid pid, String label, List<StackTraceElement> stack) implements ProcessReport {}
 
-    @Override
-    public Optional<Throwable> cause() {
-      return Optional.of(thrown);
-    }
+  /** Reported once each time a mailbox becomes full. */
+  record MailboxFull(Pid pid, String label, int lengthMax) implements ProcessReport {}
+
+  /** A server did not handle a message. */
+  record UnexpectedMessage(Pid pid, String label, Object message) implements ProcessReport {}
+
+  /** A hook, listener or other callback threw an exception. */
+  record CallbackFailed(String what, Throwable thrown) implements ProcessReport {}
+
+  @Override
+  default Severity severity() {
+    return switch (this) {
+      case Crashed _, Zombie _, CallbackFailed _ -> Severity.ERROR;
+      case MailboxFull _, UnexpectedMessage _ -> Severity.WARNING;
+    };
   }
 
-  /**
-   * A process is dead, but its code still runs: it ignores interruption. What it calls of Roster
-   * throws {@link ProcessExited}.
-   *
-   * @param pid the dead process
-   * @param label what it ran
-   * @param stack where its code is
-   */
-  record Zombie(Pid pid, String label, List<StackTraceElement> stack) implements ProcessReport {
-
-    @Override
-    public Severity severity() {
-      return Severity.ERROR;
-    }
-  }
-
-  /**
-   * A mailbox is full and refuses messages. Reported once each time it fills.
-   *
-   * @param pid whose mailbox
-   * @param label what the process runs
-   * @param lengthMax the limit that was reached
-   */
-  record MailboxFull(Pid pid, String label, int lengthMax) implements ProcessReport {
-
-    @Override
-    public Severity severity() {
-      return Severity.WARNING;
-    }
-  }
-
-  /**
-   * A server got what it has no use for.
-   *
-   * @param pid the server
-   * @param label what it runs
-   * @param message what came
-   */
-  record UnexpectedMessage(Pid pid, String label, Object message) implements ProcessReport {
-
-    @Override
-    public Severity severity() {
-      return Severity.WARNING;
-    }
-  }
-
-  /**
-   * Code that must not throw did: a hook, a listener, a callback.
-   *
-   * @param what which
-   * @param thrown what was thrown
-   */
-  record CallbackFailed(String what, Throwable thrown) implements ProcessReport {
-
-    @Override
-    public Severity severity() {
-      return Severity.ERROR;
-    }
-
-    @Override
-    public Optional<Throwable> cause() {
-      return Optional.of(thrown);
-    }
+  @Override
+  default Optional<Throwable> cause() {
+    return switch (this) {
+      case Crashed crash -> Optional.of(crash.thrown());
+      case CallbackFailed failure -> Optional.of(failure.thrown());
+      case Zombie _, MailboxFull _, UnexpectedMessage _ -> Optional.empty();
+    };
   }
 }

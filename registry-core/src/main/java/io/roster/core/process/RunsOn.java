@@ -2,8 +2,8 @@ package io.roster.core.process;
 
 /** Which kind of thread runs a server's handlers. */
 public enum RunsOn {
-  /** A virtual thread: cheap, may block, must not compute for long. */
+  /** Cheap. Handlers may block but should not compute for long. */
   VIRTUAL,
-  /** A platform thread: for servers that compute or must not wait for those that do. */
+  /** For CPU-bound servers, and for servers that CPU-bound code must not delay. */
   PLATFORM
 }

@@ -1,6 +1,6 @@
 package io.roster.core.process;
 
-/** Something that had to be started could not be. */
+/** Thrown when a process fails to start. */
 public final class StartException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,7 +12,6 @@ public final class StartException extends RuntimeException {
     this.result = result;
   }
 
-  /** How the start ended. */
   public StartResult<?> result() {
     return result;
   }

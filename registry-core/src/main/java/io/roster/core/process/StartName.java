@@ -7,31 +7,19 @@ import io.roster.core.naming.Via;
 import io.roster.core.signal.ExitReason;
 import java.util.Optional;
 
-/** The name that a process takes before its {@code init} runs. Immutable. */
+/** The name that a process registers before its {@code init} runs. */
 public sealed interface StartName {
 
-  /** None. */
   record Anonymous() implements StartName {}
 
-  /**
-   * A name on this node.
-   *
-   * @param name the name
-   */
   record Local(ProcessName name) implements StartName {}
 
-  /**
-   * A name in a registry.
-   *
-   * @param via which registry and which name
-   */
   record InRegistry(Via via) implements StartName {}
 
-  /**
-   * Has {@code pid}, which is starting, take the name.
-   *
-   * @return how the start ends if it cannot have it; empty if it has it
-   */
+  /** The crash detail of a start whose registration was refused or timed out. */
+  record NameNotTaken(ProcessName name, String why) {}
+
+  /** Registers the name. Returns empty on success, otherwise the result of the failed start. */
   default <H> Optional<StartResult<H>> take(ProcessSystem system, Pid pid) {
     return switch (this) {
       case Anonymous() -> Optional.empty();
@@ -40,7 +28,6 @@ public sealed interface StartName {
     };
   }
 
-  /** The process that has the name now. */
   default Optional<Pid> holder(ProcessSystem system) {
     return switch (this) {
       case Anonymous() -> Optional.empty();
@@ -55,7 +42,8 @@ public sealed interface StartName {
       case Registration.AlreadyRegistered(_, Pid owner) ->
           Optional.of(new StartResult.AlreadyStarted<>(owner));
       case Registration.NotAlive(var name, Pid _) ->
-          failed(new ExitReason.Crashed("name " + name + ": the process ended while it took it"));
+          failed(
+              new ExitReason.Crashed("name " + name + ": the process exited during registration"));
       case Registration.Refused(var name, String detail) ->
           failed(notTaken(name, "refused: " + detail));
       case Registration.Unknown(var name, String detail) ->

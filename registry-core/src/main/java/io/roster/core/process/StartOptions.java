@@ -8,26 +8,30 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a server is started. Immutable.
+ * Options for starting a process.
  *
- * @param name the name it takes before {@code init} runs; none by default
- * @param ties what ties it to the process that starts it; none by default
- * @param initTimeout how long {@code init} may take before the process is killed; by default as
- *     long as it likes, as in OTP. Lower it where a starter must not wait
- * @param runsOn the kind of thread for its handlers
- * @param mailboxMax user messages that may wait for it; zero stands for the system's limit
+ * @param name registered before {@code init} runs. Default: none
+ * @param initTimeout the process is killed if {@code init} takes longer. Default: unlimited
+ * @param mailboxMax the maximum number of queued user messages. Default: 0, the system's limit
  */
 public record StartOptions(
-    StartName name, StartTies ties, Duration initTimeout, RunsOn runsOn, int mailboxMax) {
+    StartName name, StartRelations relations, Duration initTimeout, RunsOn runsOn, int mailboxMax) {
 
-  /** Long enough to mean for ever. */
+  /** The links and monitor that a process has before its code runs. */
+  public record StartRelations(
+      boolean linked, Optional<Ref> monitor, boolean awaited, Optional<Pid> partner) {
+    public static final StartRelations NONE =
+        new StartRelations(false, Optional.empty(), false, Optional.empty());
+    public static final StartRelations LINK =
+        new StartRelations(true, Optional.empty(), false, Optional.empty());
+  }
+
   public static final Duration UNLIMITED = Duration.ofDays(36_500);
 
-  /** No name, no link, no limit for {@code init}, virtual threads, the system's mailbox limit. */
   public static final StartOptions DEFAULT =
-      new StartOptions(new StartName.Anonymous(), StartTies.NONE, UNLIMITED, RunsOn.VIRTUAL, 0);
+      new StartOptions(
+          new StartName.Anonymous(), StartRelations.NONE, UNLIMITED, RunsOn.VIRTUAL, 0);
 
-  /** Checks the bounds. */
   public StartOptions {
     if (!initTimeout.isPositive()) {
       throw new IllegalArgumentException(
@@ -39,72 +43,67 @@ public record StartOptions(
     }
   }
 
-  /** Takes {@code name} on this node. */
+  /** The default options with a local name. */
   public static StartOptions named(String name) {
     return DEFAULT.withName(new ProcessName(name));
   }
 
-  /** Takes a name in a registry. */
   public static StartOptions named(Via via) {
     return DEFAULT.withName(via);
   }
 
-  /** These options with a name on this node. */
   public StartOptions withName(ProcessName name) {
-    return new StartOptions(new StartName.Local(name), ties, initTimeout, runsOn, mailboxMax);
+    return new StartOptions(new StartName.Local(name), relations, initTimeout, runsOn, mailboxMax);
   }
 
-  /** These options with a name in a registry. */
   public StartOptions withName(Via via) {
-    return new StartOptions(new StartName.InRegistry(via), ties, initTimeout, runsOn, mailboxMax);
+    return new StartOptions(
+        new StartName.InRegistry(via), relations, initTimeout, runsOn, mailboxMax);
   }
 
-  /** These options with a link to the starting process. */
+  /** Links the process to its parent. */
   public StartOptions withLink() {
-    return withTies(new StartTies(true, ties.monitor(), ties.awaited(), ties.partner()));
+    return withRelations(
+        new StartRelations(true, relations.monitor(), relations.awaited(), relations.partner()));
   }
 
-  /**
-   * These options for a start that blocks the starting process, see {@link
-   * ProcessSystem#isAwaitedBy}.
-   */
+  /** Marks the parent as blocked during the start; see {@link ProcessSystem#isAwaitedBy}. */
   public StartOptions awaited() {
-    return withTies(new StartTies(ties.linked(), ties.monitor(), true, ties.partner()));
+    return withRelations(
+        new StartRelations(relations.linked(), relations.monitor(), true, relations.partner()));
   }
 
-  /** These options with a link to {@code partner}, which may be on another node. */
+  /** Links the process to {@code partner}, which may be remote. */
   public StartOptions withLinkTo(Pid partner) {
-    return withTies(
-        new StartTies(ties.linked(), ties.monitor(), ties.awaited(), Optional.of(partner)));
+    return withRelations(
+        new StartRelations(
+            relations.linked(), relations.monitor(), relations.awaited(), Optional.of(partner)));
   }
 
-  /** These options for one start, with a monitor of the starting process. */
-  StartOptions withMonitor(Ref monitor) {
-    return withTies(
-        new StartTies(ties.linked(), Optional.of(monitor), ties.awaited(), ties.partner()));
+  /** Internal; use {@link ProcessContext#startMonitor}. */
+  public StartOptions withMonitor(Ref monitor) {
+    return withRelations(
+        new StartRelations(
+            relations.linked(), Optional.of(monitor), relations.awaited(), relations.partner()));
   }
 
-  private StartOptions withTies(StartTies ties) {
-    return new StartOptions(name, ties, initTimeout, runsOn, mailboxMax);
+  private StartOptions withRelations(StartRelations relations) {
+    return new StartOptions(name, relations, initTimeout, runsOn, mailboxMax);
   }
 
-  /** Whether it is linked to the process that starts it. */
   public boolean linked() {
-    return ties.linked();
+    return relations.linked();
   }
 
-  /** These options with a limit for {@code init}. */
   public StartOptions withInitTimeout(Duration initTimeout) {
-    return new StartOptions(name, ties, initTimeout, runsOn, mailboxMax);
+    return new StartOptions(name, relations, initTimeout, runsOn, mailboxMax);
   }
 
-  /** These options on another kind of thread. */
   public StartOptions withRunsOn(RunsOn runsOn) {
-    return new StartOptions(name, ties, initTimeout, runsOn, mailboxMax);
+    return new StartOptions(name, relations, initTimeout, runsOn, mailboxMax);
   }
 
-  /** These options with a limit for the mailbox. */
   public StartOptions withMailboxMax(int mailboxMax) {
-    return new StartOptions(name, ties, initTimeout, runsOn, mailboxMax);
+    return new StartOptions(name, relations, initTimeout, runsOn, mailboxMax);
   }
 }

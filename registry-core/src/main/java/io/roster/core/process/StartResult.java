@@ -5,20 +5,11 @@ import io.roster.core.signal.ExitReason;
 import java.time.Duration;
 
 /**
- * How a start ended. Immutable. In every case but {@link Started} the process is gone and its name
- * is free when this is returned.
- *
- * @param <H> the handle of what was started
+ * The result of a start. Unless it is {@link Started}, the process has exited and released its
+ * name.
  */
 public sealed interface StartResult<H> {
 
-  /**
-   * It runs.
-   *
-   * @param pid the process
-   * @param handle what to talk to it with
-   * @param <H> the handle's type
-   */
   record Started<H>(Pid pid, H handle) implements StartResult<H> {}
 
   /**
@@ -28,20 +19,10 @@ public sealed interface StartResult<H> {
    */
   record Ignored<H>() implements StartResult<H> {}
 
-  /**
-   * The name is another's.
-   *
-   * @param pid who has it
-   * @param <H> the handle's type
-   */
+  /** The process {@code pid} already has the name. */
   record AlreadyStarted<H>(Pid pid) implements StartResult<H> {}
 
-  /**
-   * {@code init} stopped or threw, or the process was ended meanwhile.
-   *
-   * @param reason why
-   * @param <H> the handle's type
-   */
+  /** {@code init} stopped or threw, or the process was terminated during the start. */
   record Failed<H>(ExitReason reason) implements StartResult<H> {}
 
   /**
@@ -52,11 +33,7 @@ public sealed interface StartResult<H> {
    */
   record TimedOut<H>(Duration waited) implements StartResult<H> {}
 
-  /**
-   * The handle.
-   *
-   * @throws StartException if it does not run
-   */
+  /** Returns the handle or throws {@link StartException}. */
   default H orElseThrow() {
     return switch (this) {
       case Started<H>(Pid _, H handle) -> handle;
@@ -65,7 +42,7 @@ public sealed interface StartResult<H> {
     };
   }
 
-  /** Why it does not run, as an exit reason; {@code normal} if it runs or chose not to. */
+  /** The failure as an exit reason; {@code Normal} for {@link Started} and {@link Ignored}. */
   default ExitReason reason() {
     return switch (this) {
       case Started<H> _, Ignored<H> _ -> ExitReason.normal();

@@ -1,18 +1,14 @@
 package io.roster.core.process;
 
 /**
- * Something that runs as a process once it is started: a server, a supervisor, a task. Used for one
- * start only.
+ * A server, supervisor or other process that can be started once.
  *
- * @param <H> the handle that users get of it
+ * @param <H> the handle that the start returns
  */
 @FunctionalInterface
 public interface Startable<H> {
 
-  /**
-   * Spawns the process, with these options, and returns without waiting for its {@code init}. To be
-   * called by whoever starts it: the options may tie the two.
-   */
+  /** Spawns a child of the calling process without waiting for its {@code init}. */
   PendingStart<H> begin(ProcessSystem system, StartOptions options);
 
   /** Whether this is a supervisor. Supervisors use it to choose the defaults of a child. */

@@ -3,12 +3,12 @@ package io.roster.core.process;
 import java.util.concurrent.Callable;
 
 /**
- * Connects messages to distributed traces. Contexts are W3C {@code traceparent} texts, empty for
- * none. Thread-safe.
+ * Connects messages to distributed traces. A context is a W3C {@code traceparent} string, or empty.
+ * Thread-safe.
  */
 public interface Tracing {
 
-  /** Records nothing, and passes on a context that it is given. */
+  /** Records nothing but propagates contexts. */
   Tracing NONE = new Tracing() {};
 
   /** The context of the calling thread. */
@@ -16,15 +16,12 @@ public interface Tracing {
     return "";
   }
 
-  /** Begins a span for a message that is sent. Any thread may close it. */
+  /** Starts a span for an outgoing message. Any thread may close it. */
   default Span sending(String name, String parent) {
     return () -> parent;
   }
 
-  /**
-   * Begins a span for a message that is handled. It is the calling thread's context until it closes
-   * it.
-   */
+  /** Starts a span for a handler. It is the calling thread's context until it is closed. */
   default Span handling(String name, String parent) {
     return () -> parent;
   }
@@ -41,13 +38,11 @@ public interface Tracing {
     }
   }
 
-  /** A step of a trace. */
   interface Span extends AutoCloseable {
 
-    /** The context for the steps that it causes. */
+    /** The context for child spans. */
     String traceparent();
 
-    /** Marks the step as failed. */
     default void fail(String reason) {}
 
     @Override

@@ -1,7 +1,4 @@
-/**
- * Mailbox, links, monitors, aliases and exit: the processes of one node and the table that knows
- * them.
- */
+/** The API for processes: start them, send messages, link, monitor and inspect. */
 @NullMarked
 package io.roster.core.process;
 

@@ -1,7 +1,7 @@
 package io.roster.core.registry;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.process.HeldKeys;
+import io.roster.core.internal.process.HeldKeys;
 import io.roster.core.process.ProcessSystem;
 import java.util.ArrayList;
 import java.util.Arrays;

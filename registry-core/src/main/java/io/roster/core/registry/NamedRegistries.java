@@ -11,7 +11,7 @@ final class NamedRegistries {
   private NamedRegistries() {}
 
   private static NamedRegistries of(ProcessSystem system) {
-    return system.part(NamedRegistries.class, NamedRegistries::new);
+    return system.extension(NamedRegistries.class, NamedRegistries::new);
   }
 
   static <R> R add(ProcessSystem system, String name, R registry) {

@@ -1,11 +1,11 @@
 package io.roster.core.registry;
 
-import io.roster.core.carrier.Carriers;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.carrier.Carriers;
+import io.roster.core.internal.process.HeldKeys;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Via;
-import io.roster.core.process.HeldKeys;
 import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
 import java.util.ArrayList;

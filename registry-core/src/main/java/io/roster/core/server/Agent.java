@@ -2,8 +2,8 @@ package io.roster.core.server;
 
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Labelled;
 import io.roster.core.naming.Via;
-import io.roster.core.process.Labelled;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
@@ -39,7 +39,7 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
 
   @Override
   public PendingStart<Handle<S>> begin(ProcessSystem system, StartOptions options) {
-    return new Keeper<>(initial).begin(system, options).map(system, Handle::new);
+    return new Keeper<>(initial).begin(system, options).map(Handle::new);
   }
 
   /**

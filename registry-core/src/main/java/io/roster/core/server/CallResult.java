@@ -1,7 +1,7 @@
 package io.roster.core.server;
 
 import io.roster.core.identity.Named;
-import io.roster.core.process.Request;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.roster.core.server;
 
-import io.roster.core.process.Request;
+import io.roster.core.internal.process.Request;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

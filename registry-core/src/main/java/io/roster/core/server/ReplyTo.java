@@ -1,8 +1,8 @@
 package io.roster.core.server;
 
 import io.roster.core.identity.Alias;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.process.SendResult;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,14 @@
 package io.roster.core.server;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.process.Labelled;
+import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.internal.process.Reactor;
+import io.roster.core.internal.process.StartPromise;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessReport;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Reactor;
 import io.roster.core.process.StartName;
 import io.roster.core.process.StartOptions;
 import io.roster.core.process.StartResult;
@@ -23,7 +25,7 @@ final class ServerReactor<S, M> implements Reactor {
   private final StartName name;
 
   /** Whom to tell how the start ended; null once told. */
-  private @Nullable PendingStart<ServerRef<M>> starting;
+  private @Nullable StartPromise<ServerRef<M>> starting;
 
   /** How the start ended if it did not succeed; told when the process is gone. */
   private @Nullable StartResult<ServerRef<M>> refusal;
@@ -33,7 +35,7 @@ final class ServerReactor<S, M> implements Reactor {
   private @Nullable IdleTimer idle;
 
   private ServerReactor(
-      GenServer<S, M> server, StartName name, PendingStart<ServerRef<M>> starting) {
+      GenServer<S, M> server, StartName name, StartPromise<ServerRef<M>> starting) {
     this.server = server;
     this.name = name;
     this.starting = starting;
@@ -42,8 +44,10 @@ final class ServerReactor<S, M> implements Reactor {
 
   static <S, M> PendingStart<ServerRef<M>> begin(
       GenServer<S, M> server, ProcessSystem system, StartOptions options) {
-    var pending = new PendingStart<ServerRef<M>>(system);
-    Pid pid = system.spawn(new ServerReactor<>(server, options.name(), pending), options);
+    var pending = new StartPromise<ServerRef<M>>(system);
+    Pid pid =
+        ProcessRuntime.of(system)
+            .spawn(new ServerReactor<>(server, options.name(), pending), options);
     return pending.of(pid, options);
   }
 
@@ -196,7 +200,7 @@ final class ServerReactor<S, M> implements Reactor {
 
   /** Returns whether the result was accepted. */
   private boolean answerStart(StartResult<ServerRef<M>> outcome) {
-    PendingStart<ServerRef<M>> pending = starting;
+    StartPromise<ServerRef<M>> pending = starting;
     if (pending == null || !pending.complete(outcome)) {
       return false;
     }

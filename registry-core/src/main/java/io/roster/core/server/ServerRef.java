@@ -5,10 +5,10 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Request;
 import io.roster.core.naming.Via;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
@@ -111,7 +111,7 @@ public final class ServerRef<M> {
    */
   public <R extends @Nullable Object> CallResult<R> call(
       Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
-    Request asked = system.request();
+    Request asked = Request.of(system);
     Pid self = asked.from();
     Optional<Destination> to = destination();
     if (to.isEmpty()) {
@@ -130,7 +130,7 @@ public final class ServerRef<M> {
    * @return the pending answer, to be awaited or collected
    */
   public <R> PendingReply<R> ask(Function<ReplyTo<R>, ? extends M> request) {
-    return ask(system.request(), request);
+    return ask(Request.of(system), request);
   }
 
   /**
@@ -140,7 +140,7 @@ public final class ServerRef<M> {
    * @return the pending answer, to be awaited or collected
    */
   public <R> PendingReply<R> ask(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
-    return ask(system.request().expiringAfter(timeout), request);
+    return ask(Request.of(system).expiringAfter(timeout), request);
   }
 
   private <R> PendingReply<R> ask(Request asked, Function<ReplyTo<R>, ? extends M> request) {

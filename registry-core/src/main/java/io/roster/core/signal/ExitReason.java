@@ -6,126 +6,85 @@ import io.roster.core.identity.ProcessName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a process ended. Immutable.
+ * Why a process exited.
  *
  * @see <a href="https://www.erlang.org/doc/system/ref_man_processes.html#process-termination">exit
  *     reasons</a>
  */
 public sealed interface ExitReason {
 
-  /** The process finished its work. Links ignore it; monitors still hear of it. */
+  /** The process finished its work. Monitors fire, but linked processes keep running. */
   record Normal() implements ExitReason {}
 
-  /**
-   * Someone in charge asked for an orderly stop.
-   *
-   * @param detail why, or empty
-   */
+  /** The process was asked to stop. {@code detail} may be empty. */
   record Shutdown(String detail) implements ExitReason {}
 
-  /** An exit that could not be trapped. */
+  /** The process was killed. This signal cannot be trapped unless it arrives over a link. */
   record Killed() implements ExitReason {}
 
   /**
-   * The process's own code failed.
+   * The process's code failed.
    *
-   * @param summary what happened, for people; it always crosses the wire
-   * @param detail what happened, for programs: immutable, or null. It crosses the wire if its type
-   *     is registered as a message on both nodes
+   * @param detail an immutable value; other nodes receive it if both nodes register its type
    */
   record Crashed(String summary, @Nullable Object detail) implements ExitReason {
 
-    /** A crash that says for people alone what happened. */
     public Crashed(String summary) {
       this(summary, null);
     }
   }
 
-  /** The process was already gone, or never was. */
+  /** The process had already exited or never existed. */
   record NoProcess() implements ExitReason {}
 
-  /**
-   * The node became unreachable, so whether the process lives is unknown.
-   *
-   * @param node the node that cannot be reached
-   */
+  /** The node is unreachable. The process may still be alive. */
   record NoConnection(NodeName node) implements ExitReason {}
 
-  /**
-   * The process goes on elsewhere under another pid.
-   *
-   * @param to its new pid
-   */
+  /** The process continues under the pid {@code to}. */
   record Moved(Pid to) implements ExitReason {}
 
-  /**
-   * The process's node is leaving the cluster.
-   *
-   * @param node that node
-   */
+  /** The process's node is leaving the cluster. */
   record NodeLeaving(NodeName node) implements ExitReason {}
 
-  /**
-   * The process's side of a split is too small to go on.
-   *
-   * @param scope the scope of names that asks for a majority
-   */
+  /** The name scope requires a majority, and the process is on the minority side of a split. */
   record QuorumLost(String scope) implements ExitReason {}
 
-  /**
-   * Another process kept the name when two parts of the cluster met again.
-   *
-   * @param name the name that was lost
-   * @param winner the process that has it now
-   */
+  /** The process lost its name to {@code winner} when a split healed. */
   record NameConflict(ProcessName name, Pid winner) implements ExitReason {}
 
-  /**
-   * A worker's state cannot be reached. A process that waits for it refuses calls for this reason,
-   * and goes on; none ends for it.
-   *
-   * @param worker the worker's name
-   */
+  /** A worker rejected a call because its state is unreachable. The process keeps running. */
   record StateUnreachable(ProcessName worker) implements ExitReason {
 
-    /** For people, who see it in the failure of their call. */
     @Override
     public String toString() {
       return "the state of worker " + worker + " cannot be reached";
     }
   }
 
-  /** {@link Normal}. */
   static ExitReason normal() {
     return new Normal();
   }
 
-  /** {@link Shutdown} without a detail. */
   static ExitReason shutdown() {
     return new Shutdown("");
   }
 
-  /** {@link Killed}: sent to a process, it cannot be trapped. */
   static ExitReason killed() {
     return new Killed();
   }
 
-  /** {@link NoProcess}. */
   static ExitReason noProcess() {
     return new NoProcess();
   }
 
-  /**
-   * Refuses null from code that no compiler has checked: a process that ended with it would be
-   * neither alive nor dead.
-   */
+  /** Rejects null, which would leave a process half terminated. */
   static void check(@Nullable ExitReason reason) {
     if (reason == null) {
       throw new IllegalArgumentException("expected an exit reason, got: null");
     }
   }
 
-  /** Whether a transient child that ended so stays down. */
+  /** Whether a transient child stays stopped after this exit. */
   default boolean isExpected() {
     return switch (this) {
       case Normal _, Shutdown _ -> true;
@@ -143,8 +102,8 @@ public sealed interface ExitReason {
   }
 
   /**
-   * Whether the process was given up on purpose: no local supervisor restarts it, whatever its
-   * restart value, and it never counts against the restart limit.
+   * Whether the cluster stopped the process deliberately. Supervisors neither restart it nor count
+   * the exit against their restart limit.
    */
   default boolean isRelinquished() {
     return switch (this) {

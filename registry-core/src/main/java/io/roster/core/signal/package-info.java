@@ -1,4 +1,4 @@
-/** What passes between processes: signals, and the reasons processes end with. */
+/** Signals between processes, and exit reasons. */
 @NullMarked
 package io.roster.core.signal;
 

@@ -41,7 +41,7 @@ public final class DynamicSupervisor implements Startable<DynamicSupervisorRef> 
   public PendingStart<DynamicSupervisorRef> begin(ProcessSystem system, StartOptions options) {
     return new SupervisorServer(config, List.of())
         .begin(system, options)
-        .map(system, DynamicSupervisorRef::new);
+        .map(DynamicSupervisorRef::new);
   }
 
   @Override

@@ -85,7 +85,7 @@ public final class PartitionSupervisor implements Startable<PartitionSupervisorR
     return Supervisor.of(RestartStrategy.ONE_FOR_ONE, specs)
         .withLimit(limit)
         .begin(system, options)
-        .map(system, ref -> PartitionSupervisorRef.started(system, ref, all));
+        .map(ref -> PartitionSupervisorRef.started(system, ref, all));
   }
 
   @Override

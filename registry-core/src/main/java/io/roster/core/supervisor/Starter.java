@@ -1,10 +1,11 @@
 package io.roster.core.supervisor;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.StartPromise;
 import io.roster.core.process.ExitWatch;
-import io.roster.core.process.NameNotTaken;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.StartName.NameNotTaken;
 import io.roster.core.process.StartOptions;
 import io.roster.core.process.StartResult;
 import io.roster.core.server.ReplyTo;
@@ -57,7 +58,7 @@ record Starter(SupervisorConfig config, ProcessContext self, Children children) 
     try {
       pending = child.spec().start().get().begin(self.system(), options.withLink());
     } catch (Throwable thrown) { // whatever the user's code throws, an Error among it
-      pending = PendingStart.failed(self.system(), self.pid(), thrown);
+      pending = StartPromise.failed(self.system(), self.pid(), thrown);
       child.startingInVain(pending);
       return pending;
     }

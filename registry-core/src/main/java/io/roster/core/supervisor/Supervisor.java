@@ -91,7 +91,7 @@ public final class Supervisor implements Startable<SupervisorRef> {
     }
     return new SupervisorServer(config, children)
         .begin(system, options)
-        .map(system, server -> new SupervisorRef(system, server));
+        .map(server -> new SupervisorRef(system, server));
   }
 
   @Override

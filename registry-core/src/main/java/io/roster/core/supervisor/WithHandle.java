@@ -45,7 +45,6 @@ record WithHandle<H>(Startable<H> child, AtomicReference<@Nullable H> handle)
     return child
         .begin(system, options)
         .map(
-            system,
             started -> {
               handle.compareAndSet(null, started);
               return started;

@@ -1,9 +1,9 @@
 package io.roster.core.task;
 
-import io.roster.core.process.Labelled;
+import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
-import io.roster.core.process.Request;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 

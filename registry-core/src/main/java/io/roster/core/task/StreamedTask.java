@@ -1,9 +1,9 @@
 package io.roster.core.task;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.Timers.Scheduled;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class StreamedTask<I> implements ExitHook {
     this.system = system;
     this.input = input;
     this.timeout = timeout;
-    request = system.request();
+    request = Request.of(system);
   }
 
   I input() {

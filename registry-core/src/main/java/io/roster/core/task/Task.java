@@ -1,9 +1,9 @@
 package io.roster.core.task;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.ExitWatch;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
@@ -47,20 +47,20 @@ public final class Task<T extends @Nullable Object> {
   /** Starts {@code work} in a process of its own. */
   public static <T extends @Nullable Object> Task<T> async(
       ProcessSystem system, Callable<? extends T> work) {
-    Request request = system.request();
+    Request request = Request.of(system);
     return new Task<>(system, request.spawn(Answering.of(request, work), true), request);
   }
 
   /** Starts {@code work}, which is given the context of its process. */
   public static <T extends @Nullable Object> Task<T> async(
       ProcessSystem system, TaskBody<? extends T> work) {
-    Request request = system.request();
+    Request request = Request.of(system);
     return new Task<>(system, request.spawn(Answering.of(request, work), true), request);
   }
 
   /** A task that is done: nothing runs, and its pid is nobody's. */
   public static <T extends @Nullable Object> Task<T> completed(ProcessSystem system, T value) {
-    Request request = system.request();
+    Request request = Request.of(system);
     request.reply(value);
     return new Task<>(system, Pid.outside(system.node()), request);
   }

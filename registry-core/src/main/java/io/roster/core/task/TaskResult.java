@@ -1,6 +1,6 @@
 package io.roster.core.task;
 
-import io.roster.core.process.Request;
+import io.roster.core.internal.process.Request;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

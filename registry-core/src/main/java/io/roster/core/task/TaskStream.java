@@ -1,10 +1,10 @@
 package io.roster.core.task;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.process.StartOptions;
 import io.roster.core.signal.ExitReason;
 import java.util.ArrayList;

@@ -35,7 +35,7 @@ public final class TaskSupervisor implements Startable<TaskSupervisorRef> {
     return DynamicSupervisor.create()
         .withChildrenMax(tasksMax)
         .begin(system, options)
-        .map(system, supervisor -> new TaskSupervisorRef(system, supervisor));
+        .map(supervisor -> new TaskSupervisorRef(system, supervisor));
   }
 
   @Override

@@ -2,11 +2,11 @@ package io.roster.core.task;
 
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Request;
 import io.roster.core.naming.Via;
-import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
+import io.roster.core.process.Startable;
 import io.roster.core.supervisor.ChildResult;
 import io.roster.core.supervisor.ChildSpec;
 import io.roster.core.supervisor.DynamicSupervisorRef;
@@ -72,13 +72,13 @@ public final class TaskSupervisorRef {
    * @throws IllegalStateException if the supervisor takes no more tasks
    */
   public <T extends @Nullable Object> Task<T> async(Callable<? extends T> work) {
-    Request request = system.request();
+    Request request = Request.of(system);
     return new Task<>(system, start(request, Answering.of(request, work), true), request);
   }
 
   /** As {@link #async(Callable)}; {@code work} is given the context of its process. */
   public <T extends @Nullable Object> Task<T> async(TaskBody<? extends T> work) {
-    Request request = system.request();
+    Request request = Request.of(system);
     return new Task<>(system, start(request, Answering.of(request, work), true), request);
   }
 
@@ -88,19 +88,19 @@ public final class TaskSupervisorRef {
    * @throws IllegalStateException if the supervisor takes no more tasks
    */
   public <T extends @Nullable Object> Task<T> asyncNolink(Callable<? extends T> work) {
-    Request request = system.request();
+    Request request = Request.of(system);
     return new Task<>(system, start(request, Answering.of(request, work), false), request);
   }
 
   /** As {@link #asyncNolink(Callable)}; {@code work} is given the context of its process. */
   public <T extends @Nullable Object> Task<T> asyncNolink(TaskBody<? extends T> work) {
-    Request request = system.request();
+    Request request = Request.of(system);
     return new Task<>(system, start(request, Answering.of(request, work), false), request);
   }
 
   /** Starts a process that nobody waits for; it is restarted by {@code restart}. */
   public ChildResult startChild(ProcessBody work, Restart restart) {
-    return startChild(PlainProcess.workingFor(system.request(), work), restart);
+    return startChild(Request.of(system).detachedTask(work), restart);
   }
 
   /** Starts a process that nobody waits for; it is not restarted. */
@@ -116,11 +116,10 @@ public final class TaskSupervisorRef {
 
   private Pid start(Request request, ProcessBody body, boolean linked) {
     Pid linkedTo = linked ? request.from() : null;
-    return startChild(() -> PlainProcess.answering(request, body, linkedTo), Restart.TEMPORARY)
-        .orElseThrow();
+    return startChild(() -> request.task(body, linkedTo), Restart.TEMPORARY).orElseThrow();
   }
 
-  private ChildResult startChild(Supplier<PlainProcess> process, Restart restart) {
+  private ChildResult startChild(Supplier<Startable<Pid>> process, Restart restart) {
     return supervisor.startChild(
         ChildSpec.worker("task", process).withRestart(restart).withShutdown(shutdown));
   }

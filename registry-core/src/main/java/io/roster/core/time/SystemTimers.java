@@ -6,23 +6,18 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Timers on one platform thread of their own. Thread-safe. */
+/** Timers on a dedicated, lazily started platform thread. Thread-safe. */
 public final class SystemTimers implements Timers, AutoCloseable {
 
   private final ScheduledThreadPoolExecutor executor;
 
-  /**
-   * Timers whose thread is made with the first of them.
-   *
-   * @param threadName the thread's name, {@code role@node}
-   */
   public SystemTimers(String threadName) {
     executor =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name(threadName).daemon(true).factory());
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    // After close nothing is scheduled any more, and nobody who tries is disturbed.
+    // Silently drop timers after close().
     executor.setRejectedExecutionHandler((_, _) -> {});
   }
 
@@ -47,7 +42,6 @@ public final class SystemTimers implements Timers, AutoCloseable {
     };
   }
 
-  /** How many actions wait for their time. */
   public int pending() {
     return executor.getQueue().size();
   }

@@ -4,9 +4,8 @@ package io.roster.core.time;
 @FunctionalInterface
 public interface Ticker {
 
-  /** The clock of this machine. */
   Ticker SYSTEM = System::nanoTime;
 
-  /** Nanoseconds since an arbitrary moment; differences alone have a meaning. */
+  /** Nanoseconds since an arbitrary origin. */
   long nowNanos();
 }

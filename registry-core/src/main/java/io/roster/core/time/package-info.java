@@ -1,4 +1,4 @@
-/** Two ports for time, so that decisions never read a clock of their own. */
+/** Clocks and timers that tests can replace. */
 @NullMarked
 package io.roster.core.time;
 

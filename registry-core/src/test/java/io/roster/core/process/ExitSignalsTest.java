@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.core.support.LocalNode;
@@ -268,7 +269,7 @@ class ExitSignalsTest {
                             () -> self.spawn(_ -> {}),
                             () -> self.monitor(self.pid()),
                             () -> node.system().send(self.pid(), 1),
-                            () -> node.system().request())) {
+                            () -> Request.of(node.system()))) {
                       try {
                         asked.run();
                       } catch (ProcessExited e) {

@@ -3,6 +3,7 @@ package io.roster.core.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.core.support.LocalNode;
@@ -26,7 +27,7 @@ class ExitWatchTest {
           watch.whenExitedTell(self.pid());
           self.send(self.pid(), "fills it");
           var tooMuch = new Signal.Message("too much");
-          assertThat(self.system().deliver(watched, self.pid(), tooMuch))
+          assertThat(SignalGateway.of(self.system()).deliver(watched, self.pid(), tooMuch))
               .isInstanceOf(SendResult.Overloaded.class);
 
           node.system().exit(watched, BOOM);

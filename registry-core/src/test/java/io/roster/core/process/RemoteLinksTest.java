@@ -83,8 +83,8 @@ class RemoteLinksTest {
 
     assertThat(a.links()).isEmpty();
     assertThat(b.links()).isEmpty();
-    assertThat(nodes.a().stats().remoteTies()).isZero();
-    assertThat(nodes.b().stats().remoteTies()).isZero();
+    assertThat(nodes.a().stats().remoteRelations()).isZero();
+    assertThat(nodes.b().stats().remoteRelations()).isZero();
   }
 
   @Test
@@ -130,7 +130,7 @@ class RemoteLinksTest {
 
     nodes.deliverAll();
 
-    assertThat(nodes.a().stats().remoteTies()).isZero();
+    assertThat(nodes.a().stats().remoteRelations()).isZero();
   }
 
   @Test
@@ -142,7 +142,7 @@ class RemoteLinksTest {
 
     nodes.cut();
 
-    assertThat(nodes.a().stats().remoteTies()).isZero();
+    assertThat(nodes.a().stats().remoteRelations()).isZero();
     assertThat(a.exits()).isEmpty();
   }
 
@@ -171,8 +171,8 @@ class RemoteLinksTest {
 
     boolean linked = a.links().contains(b.pid);
     assertThat(b.links().contains(a.pid)).as("seed " + seed).isEqualTo(linked);
-    assertThat(nodes.a().stats().remoteTies()).isEqualTo(linked ? 1 : 0);
-    assertThat(nodes.b().stats().remoteTies()).isEqualTo(linked ? 1 : 0);
+    assertThat(nodes.a().stats().remoteRelations()).isEqualTo(linked ? 1 : 0);
+    assertThat(nodes.b().stats().remoteRelations()).isEqualTo(linked ? 1 : 0);
     assertThat(a.exits()).isEmpty();
   }
 }

@@ -9,6 +9,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Request;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.core.support.LocalNode;
@@ -127,7 +129,7 @@ class RemoteTest {
           self.link(second);
 
           nodes.cut();
-          nodes.a().nodeDown(nodes.b().node());
+          SignalGateway.of(nodes.a()).nodeDown(nodes.b().node());
 
           assertThat(self.receive(Signal.Down.class))
               .isEqualTo(new Signal.Down(monitor, first, LOST));
@@ -219,8 +221,8 @@ class RemoteTest {
 
           assertThat(self.demonitor(ref)).isTrue();
 
-          assertThat(nodes.a().stats().remoteTies()).isZero();
-          assertThat(nodes.b().stats().remoteTies()).isZero();
+          assertThat(nodes.a().stats().remoteRelations()).isZero();
+          assertThat(nodes.b().stats().remoteRelations()).isZero();
           assertThat(nodes.b().info(far).orElseThrow().watchers()).isZero();
         });
   }
@@ -236,19 +238,19 @@ class RemoteTest {
                   self.send(asked.replyTo(), "answer");
                   self.receive();
                 });
-    Request request = nodes.a().request();
+    Request request = Request.of(nodes.a());
 
     request.send(far, new Ask(request.alias()));
 
     assertThat(request.await(LONG)).isEqualTo(new Request.Outcome.Replied("answer"));
     LocalNode.eventually(
         "nothing of the question is left",
-        () -> nodes.a().stats().remoteTies() == 0 && nodes.b().stats().remoteTies() == 0);
+        () -> nodes.a().stats().remoteRelations() == 0 && nodes.b().stats().remoteRelations() == 0);
   }
 
   @Test
   void a_lost_node_ends_a_question() {
-    Request request = nodes.a().request();
+    Request request = Request.of(nodes.a());
     request.send(foreverOnB(), new Ask(request.alias()));
 
     nodes.cut();
@@ -260,7 +262,7 @@ class RemoteTest {
   @Test
   void a_question_to_a_name_nobody_has_finds_nobody() {
     var nobody = new Named(new ProcessName("nobody"), new NodeName("b"));
-    Request request = nodes.a().request();
+    Request request = Request.of(nodes.a());
 
     request.send(nobody, new Ask(request.alias()));
 
@@ -285,7 +287,7 @@ class RemoteTest {
                   }
                 });
     Pid old = nodes.a().spawn(ProcessContext::receive);
-    Request open = nodes.a().request();
+    Request open = Request.of(nodes.a());
     nodes.a().suspend(old);
     open.send(old, new Ask(open.alias()));
     nodes.a().send(old, "queued");
@@ -301,7 +303,7 @@ class RemoteTest {
   void a_question_to_one_that_moved_over_the_border_may_have_been_taken_though_nobody_is_there() {
     for (var gone : List.of(new Pid(nodes.b().node(), 99), new Pid(nodes.a().node(), 99))) {
       Pid moving = foreverOnB();
-      Request open = nodes.a().request();
+      Request open = Request.of(nodes.a());
       open.send(moving, new Ask(open.alias()));
 
       nodes.b().exit(moving, new ExitReason.Moved(gone));

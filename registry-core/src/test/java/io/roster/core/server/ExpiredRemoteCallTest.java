@@ -3,6 +3,7 @@ package io.roster.core.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.support.LocalNode;
@@ -46,7 +47,7 @@ class ExpiredRemoteCallTest {
   /** Ends its server as one that goes on at {@link #onB}. */
   private Tape.Message moveToB(ProcessSystem from) {
     return new Tape.Do<>(
-        _ -> Next.stop(new ExitReason.Moved(onB), List.of()), ReplyTo.of(from, from.request()));
+        _ -> Next.stop(new ExitReason.Moved(onB), List.of()), ReplyTo.of(from, Request.of(from)));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.roster.core.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions;
 import io.roster.core.supervisor.ChildSpec;
@@ -78,7 +79,7 @@ class MailboxLimitTest {
                       self.send(self.pid(), new Tape.Note(2))));
               return Next.proceed(List.of());
             },
-            ReplyTo.of(node.system(), node.system().request())));
+            ReplyTo.of(node.system(), Request.of(node.system()))));
 
     assertThat(sent.next()).containsOnly(SendResult.delivered());
     assertThat(node.system().stats().refusedMessages()).isZero();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -57,7 +58,7 @@ class RefusedCallTest {
     ProcessSystem system = caller.equals("a") ? nodes.a() : nodes.b();
     ServerRef<Tape.Message> server = ServerRef.of(system, onA);
 
-    server.cast(refusal(ReplyTo.of(system, system.request())));
+    server.cast(refusal(ReplyTo.of(system, Request.of(system))));
 
     assertThat(server.call(Tape.Read::new, LocalNode.DEADLINE).orElseThrow())
         .containsExactly("goes on");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessContext.MonitoredHandle;
@@ -77,7 +78,7 @@ class StartMonitorTest {
   }
 
   private ReplyTo<Object> nobody() {
-    return ReplyTo.of(system(), system().request());
+    return ReplyTo.of(system(), Request.of(system()));
   }
 
   @Test

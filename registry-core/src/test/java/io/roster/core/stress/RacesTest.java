@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions;
 import io.roster.core.signal.ExitReason;
@@ -168,7 +168,7 @@ class RacesTest {
   @Test
   void a_reply_that_races_with_a_time_out_is_either_taken_or_refused() {
     for (int i = 0; i < race.rounds(); i++) {
-      Request request = system().request();
+      Request request = Request.of(system());
       Alias alias = request.alias();
       var replied = new Probe<SendResult>();
 
@@ -187,7 +187,7 @@ class RacesTest {
   void a_question_that_races_with_the_end_of_its_server_is_always_answered() {
     for (int i = 0; i < race.rounds(); i++) {
       Pid server = system().start(new Adder(_ -> {})).pid().orElseThrow();
-      Request request = system().request();
+      Request request = Request.of(system());
 
       race.run(() -> request.send(server, "?"), () -> system().exit(server, ExitReason.killed()));
 

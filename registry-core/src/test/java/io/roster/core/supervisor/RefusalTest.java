@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
-import io.roster.core.process.PendingStart;
+import io.roster.core.internal.process.StartPromise;
 import io.roster.core.process.ProcessSystem;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ class RefusalTest {
       case RUNNING -> child.running(PID);
       case STARTING -> {
         try (var system = ProcessSystem.local("a")) {
-          child.startingInVain(new PendingStart<>(system));
+          child.startingInVain(new StartPromise<>(system));
         }
       }
       case RESTARTING -> child.restarting();

@@ -147,7 +147,7 @@ public final class LocalNode implements AfterEachCallback {
     assertThat(left.processes()).as("processes left").isZero();
     assertThat(left.names()).as("names left").isZero();
     assertThat(left.aliases()).as("aliases left").isZero();
-    assertThat(left.remoteTies()).as("remote links and monitors left").isZero();
+    assertThat(left.remoteRelations()).as("remote links and monitors left").isZero();
     assertThat(timers.left()).as("timers left").isEmpty();
     timers.close();
   }

@@ -6,8 +6,9 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.RemoteRouter;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.RemoteRouter;
 import io.roster.core.process.Report;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
@@ -35,8 +36,8 @@ public final class TwoNodes implements AfterEachCallback {
 
   public TwoNodes() {
     var byName = Map.of(a.node().name(), a, b.node().name(), b);
-    a.connect(new Link(byName));
-    b.connect(new Link(byName));
+    SignalGateway.of(a).connect(new Link(byName));
+    SignalGateway.of(b).connect(new Link(byName));
   }
 
   private ProcessSystem system(String name) {
@@ -93,8 +94,8 @@ public final class TwoNodes implements AfterEachCallback {
     connected = false;
     toA.clear();
     toB.clear();
-    a.nodeDown(b.node());
-    b.nodeDown(a.node());
+    SignalGateway.of(a).nodeDown(b.node());
+    SignalGateway.of(b).nodeDown(a.node());
   }
 
   private final class Link implements RemoteRouter {
@@ -115,7 +116,7 @@ public final class TwoNodes implements AfterEachCallback {
       carry(
           target,
           () -> {
-            var _ = target.deliver(from, to, signal);
+            var _ = SignalGateway.of(target).deliver(from, to, signal);
           });
       return SendResult.delivered();
     }
@@ -127,7 +128,7 @@ public final class TwoNodes implements AfterEachCallback {
         return new SendResult.ConnectionLost(to);
       }
       if (signal instanceof Signal.Down down) {
-        carry(target, () -> target.deliver(from, down));
+        carry(target, () -> SignalGateway.of(target).deliver(down));
       }
       return SendResult.delivered();
     }
@@ -148,7 +149,7 @@ public final class TwoNodes implements AfterEachCallback {
       assertThat(system.stats().aliases()).as("aliases left").isZero();
       // A thread that has just told the other node of an end may still follow a request there.
       LocalNode.eventually(
-          "no remote link or monitor is left", () -> system.stats().remoteTies() == 0);
+          "no remote link or monitor is left", () -> system.stats().remoteRelations() == 0);
     }
     assertThat(reports).as("reports").isEmpty();
   }

@@ -4,8 +4,9 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.Tracing;
 import io.roster.core.server.CallFailure;
@@ -116,7 +117,7 @@ final class Delivery {
     // The client would get no error if only the owner's node refused the type.
     node.types.require(message.type());
     var signal = new Signal.Message(body(to, Optional.empty())).withTrace(span.traceparent());
-    var result = system.deliver(Pid.outside(system.node()), to, signal);
+    var result = SignalGateway.of(system).deliver(Pid.outside(system.node()), to, signal);
     if (result instanceof SendResult.Delivered) {
       respond.accept(new Result.Delivered());
     } else {
@@ -125,7 +126,7 @@ final class Delivery {
   }
 
   private void call(Destination to) throws CodecException {
-    var request = system.request().withTrace(span.traceparent());
+    var request = Request.of(system).withTrace(span.traceparent());
     Object body;
     try {
       body = body(to, Optional.of(request.alias()));

@@ -5,9 +5,9 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
 import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.process.SendResult;
 import io.roster.net.transport.Transport;
 import java.net.InetSocketAddress;
@@ -91,7 +91,7 @@ public final class Nodes {
   /** Sends a message to {@code node} and waits for the answer. */
   public PingResult ping(NodeName node, Duration timeout) {
     long begun = System.nanoTime();
-    return switch (system.request().call(new Named(NOBODY, node), true, timeout)) {
+    return switch (Request.of(system).call(new Named(NOBODY, node), true, timeout)) {
       case Request.Outcome.ServerEnded _, Request.Outcome.Replied _ ->
           new PingResult.Pong(node, Duration.ofNanos(System.nanoTime() - begun));
       case Request.Outcome.Refused(SendResult.ConnectionLost _) -> new PingResult.NotConnected();

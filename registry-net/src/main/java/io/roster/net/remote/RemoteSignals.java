@@ -6,8 +6,9 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.RemoteRouter;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.RemoteRouter;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.Signal;
@@ -78,8 +79,8 @@ public final class RemoteSignals implements RemoteRouter {
           "expected links of " + system.node() + ", got: those of " + transport.self());
     }
     var signals = new RemoteSignals(system, transport, types);
-    system.connect(signals);
-    transport.onLinks(Transport.LinkListener.of(_ -> {}, system::nodeDown));
+    SignalGateway.of(system).connect(signals);
+    transport.onLinks(Transport.LinkListener.of(_ -> {}, SignalGateway.of(system)::nodeDown));
     transport.onFrames(Feature.SIGNALS, signals::onFrame);
     return signals;
   }
@@ -112,7 +113,9 @@ public final class RemoteSignals implements RemoteRouter {
   }
 
   private CallMonitor monitorOfAnswer(Destination to) {
-    return to instanceof Alias alias && callsCarryMonitors(to) && system.endMonitor(alias)
+    return to instanceof Alias alias
+            && callsCarryMonitors(to)
+            && SignalGateway.of(system).endMonitor(alias)
         ? CallMonitor.ENDED
         : CallMonitor.NONE;
   }
@@ -243,9 +246,9 @@ public final class RemoteSignals implements RemoteRouter {
 
   private void takeSignal(Pid from, SignalEnvelope envelope, Signal signal) throws WireException {
     if (signal instanceof Signal.Down down) {
-      system.deliver(from, down);
+      SignalGateway.of(system).deliver(down);
     } else {
-      var _ = system.deliver(from, addressee(envelope), signal);
+      var _ = SignalGateway.of(system).deliver(from, addressee(envelope), signal);
     }
   }
 
@@ -256,9 +259,10 @@ public final class RemoteSignals implements RemoteRouter {
       }
       system.report(new RemoteReport.MessageRefused(peer, refusal.type(), refusal.why()));
     } else if (refusal.isAnswer()) {
-      system.answerLost(refusal.replyTo().get(), "its answer cannot be sent: " + refusal.why());
+      SignalGateway.of(system)
+          .replyLost(refusal.replyTo().get(), "its answer cannot be sent: " + refusal.why());
     } else {
-      var _ = system.refuse(refusal.replyTo().get(), refusal.why());
+      var _ = SignalGateway.of(system).refuse(refusal.replyTo().get(), refusal.why());
     }
   }
 
@@ -272,7 +276,8 @@ public final class RemoteSignals implements RemoteRouter {
     if (body.isFromClient()) {
       return types.decodeFromClient(new Encoded(body.type(), body.value(), body.replyTo()), system);
     }
-    if (to instanceof Alias alias && system.question(alias).orElse(null) instanceof Encoded) {
+    if (to instanceof Alias alias
+        && SignalGateway.of(system).requestBody(alias).orElse(null) instanceof Encoded) {
       return new Encoded(body.type(), body.value(), body.replyTo());
     }
     return types.decode(body.type(), body.value(), replies);
@@ -289,15 +294,15 @@ public final class RemoteSignals implements RemoteRouter {
     // The caller's monitor has the id of its reply alias.
     Ref monitor = body.replyTo().map(alias -> new Ref(alias.node(), alias.id())).orElse(null);
     if (body.monitor() == CallMonitor.BEGINS && monitor != null) {
-      var _ = system.deliver(from, to, new Signal.Monitor(monitor));
+      var _ = SignalGateway.of(system).deliver(from, to, new Signal.Monitor(monitor));
     } else if (body.monitor() == CallMonitor.ENDED && to instanceof Alias answered) {
-      system.forgetMonitor(answered);
+      SignalGateway.of(system).forgetMonitor(answered);
     }
     var arrived =
         Signal.Message.withBudget(message, body.budgetMillis())
             .withMonitor(monitor)
             .withTrace(traceparent);
-    switch (system.deliver(from, to, arrived)) {
+    switch (SignalGateway.of(system).deliver(from, to, arrived)) {
       case SendResult.Delivered _ -> {}
       // A dead process takes no messages and nobody is told; a call has its monitor.
       case SendResult.NoSuchProcess _ -> {}
@@ -317,13 +322,13 @@ public final class RemoteSignals implements RemoteRouter {
     system.report(new RemoteReport.MessageNotTaken(from.node(), body.type(), why));
     if (to instanceof Alias alias) {
       // An answer that was not taken here: the one who waits is of this node.
-      system.answerLost(alias, "its answer was not taken: " + why);
+      SignalGateway.of(system).replyLost(alias, "its answer was not taken: " + why);
       return;
     }
     // The one who waits may be on a third node, which then has to hear of it.
     var node = body.replyTo().map(Alias::nodeName).orElse(from.nodeName());
     if (node.equals(system.node().name())) {
-      body.replyTo().ifPresent(waiting -> system.refuse(waiting, why));
+      body.replyTo().ifPresent(waiting -> SignalGateway.of(system).refuse(waiting, why));
       return;
     }
     // Nobody waits for the refusal of a cast. A server that is flooded with casts must not break

@@ -4,11 +4,12 @@ import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessExit;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.Request;
 import io.roster.core.process.StartOptions;
 import io.roster.core.process.StartResult;
 import io.roster.core.process.Startable;
@@ -56,7 +57,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
 
   private void run(String name, byte[] argument, Consumer<Answer> reply) {
     String traceparent = system.tracing().current();
-    Request running = system.request();
+    Request running = Request.of(system);
     running.whenDone(
         outcome -> {
           if (outcome instanceof Request.Outcome.ServerEnded(var _, ExitReason reason)) {
@@ -104,7 +105,9 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
               return new RpcMessage.Returned(payloads.encode(Pid.class, started.pid()));
             });
     // In the name of the new process, so the answer follows its link.
-    var _ = system.deliver(sender.get(), start.replyTo().alias(), new Signal.Message(answer));
+    var _ =
+        SignalGateway.of(system)
+            .deliver(sender.get(), start.replyTo().alias(), new Signal.Message(answer));
   }
 
   /** Makes the answer from what an export has returned. */

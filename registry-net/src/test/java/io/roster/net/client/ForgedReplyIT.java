@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.process.Request;
+import io.roster.core.internal.process.Request;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.client.ClientNode.SharedNames;
 import io.roster.net.entry.NameResolver;
@@ -42,7 +42,7 @@ class ForgedReplyIT {
     node = new ClientNode("a", 1, NameResolver.of(names));
     names.register(
         new ProcessName("log"), node.system.start(new ClientMessages.Log()).pid().orElseThrow());
-    var request = node.system.request();
+    var request = Request.of(node.system);
     request.whenDone(outcomes::add);
     waiting = request.alias();
     dialer.dial(node.address(), new RecordingListener());
@@ -63,7 +63,7 @@ class ForgedReplyIT {
     assertThat(ask(to, forged)).isEqualTo(new Result.Delivered());
 
     // The reply to a second call proves that the server has handled the forged message.
-    var after = node.system.request();
+    var after = Request.of(node.system);
     var _ = after.send(names.whereis(to.name()).orElseThrow(), echo(after));
     assertThat(after.await(java.time.Duration.ofSeconds(20)))
         .isEqualTo(new Request.Outcome.Replied("after"));

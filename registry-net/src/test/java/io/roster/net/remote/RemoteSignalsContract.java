@@ -81,7 +81,7 @@ interface RemoteSignalsContract extends SignalsContract {
     var result = new CompletableFuture<CallResult<String>>();
     ServerRef<EchoMessage> server = ServerRef.of(here(), echoPid());
     here().spawn(_ -> result.complete(server.call(EchoMessage.Keep::new, PATIENCE)));
-    await().until(() -> there().stats().remoteTies() > 0);
+    await().until(() -> there().stats().remoteRelations() > 0);
 
     cut();
 

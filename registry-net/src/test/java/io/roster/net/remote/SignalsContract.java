@@ -493,8 +493,8 @@ interface SignalsContract {
         .untilAsserted(
             () -> {
               assertThat(here().stats().aliases()).isZero();
-              assertThat(here().stats().remoteTies()).isZero();
-              assertThat(there().stats().remoteTies()).isZero();
+              assertThat(here().stats().remoteRelations()).isZero();
+              assertThat(there().stats().remoteRelations()).isZero();
             });
   }
 }

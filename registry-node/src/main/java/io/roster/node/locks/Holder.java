@@ -1,8 +1,9 @@
 package io.roster.node.locks;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ExitHook;
-import io.roster.core.process.Labelled;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
@@ -123,6 +124,6 @@ final class Holder {
 
   /** At once, also if the caller has ended or is a worker that holds its output back. */
   private void signal(Pid to, ExitReason reason) {
-    var _ = system.deliver(pid, to, new Signal.Exit(pid, reason, false));
+    var _ = SignalGateway.of(system).deliver(pid, to, new Signal.Exit(pid, reason, false));
   }
 }

@@ -15,7 +15,7 @@ public record Toolbox(Nodes nodes, Rpc rpc, Groups groups, Topics topics, Locks 
    * context.
    */
   public static Toolbox of(ProcessSystem system) {
-    return system.part(
+    return system.extension(
         Toolbox.class,
         () -> {
           throw new IllegalStateException(

@@ -3,8 +3,9 @@ package io.roster.node.fleet.internal;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.naming.Registration;
-import io.roster.core.process.Labelled;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessReport;
 import io.roster.core.process.ProcessSystem;
@@ -136,7 +137,7 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
 
   private static void send(ProcessSystem system, Pid worker, Object item) {
     // In the process's own name, which a full mailbox does not refuse.
-    var _ = system.deliver(worker, worker, new Signal.Message(item));
+    var _ = SignalGateway.of(system).deliver(worker, worker, new Signal.Message(item));
   }
 
   /** How it has ended, if by itself. */
@@ -494,7 +495,8 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     for (Signal.Message message : messages) {
       // Whoever has given up may have repeated the call, and been answered by the other process.
       if (!system.dropIfExpired(message)
-          && !(system.deliver(self().pid(), to, message) instanceof SendResult.Delivered)) {
+          && !(SignalGateway.of(system).deliver(self().pid(), to, message)
+              instanceof SendResult.Delivered)) {
         self().refuse(message, new ExitReason.NoConnection(to.nodeName()));
       }
     }

@@ -6,8 +6,9 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.RemoteRouter;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.RemoteRouter;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
 import io.roster.core.time.HybridClock;
@@ -231,7 +232,7 @@ final class FleetCluster implements AutoCloseable {
       gossip = thread("gossip@");
       processes = ProcessSystem.builder(id).build();
       codec = MessageCodec.of(types, processes);
-      processes.connect(new Router());
+      SignalGateway.of(processes).connect(new Router());
       var transport = new Wires();
       var membership = new Gossip();
       names =
@@ -287,7 +288,7 @@ final class FleetCluster implements AutoCloseable {
 
     private void linkDown(NodeId peer) {
       later(inbox, () -> links.forEach(listener -> listener.onDown(peer)));
-      later(inbox, () -> processes.nodeDown(peer));
+      later(inbox, () -> SignalGateway.of(processes).nodeDown(peer));
     }
 
     private Member as(MemberState state) {
@@ -385,7 +386,10 @@ final class FleetCluster implements AutoCloseable {
     private final class Router implements RemoteRouter {
       @Override
       public SendResult route(Pid from, Destination to, Signal signal) {
-        return carry(to.nodeName(), signal, (peer, s) -> peer.processes.deliver(from, to, s));
+        return carry(
+            to.nodeName(),
+            signal,
+            (peer, s) -> SignalGateway.of(peer.processes).deliver(from, to, s));
       }
 
       @Override
@@ -395,7 +399,7 @@ final class FleetCluster implements AutoCloseable {
             signal,
             (peer, s) -> {
               if (s instanceof Signal.Down down) {
-                peer.processes.deliver(from, down);
+                SignalGateway.of(peer.processes).deliver(down);
               }
             });
       }

@@ -1,0 +1,107 @@
+package io.roster.core.internal.carrier;
+
+import io.roster.core.internal.carrier.ScalingRule.Check;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A thread that checks the carriers every millisecond while any is active. It moves tasks to idle
+ * carriers and adds carriers when all are busy.
+ */
+final class Balancer implements Runnable {
+
+  private static final long CHECK_NANOS = Duration.ofMillis(1).toNanos();
+
+  private static final long PROBE_EVERY = ScalingRule.CHECK_INTERVAL.toNanos() / CHECK_NANOS;
+
+  /** Idle checks before the thread sleeps, so that it stays awake during short gaps. */
+  private static final int QUIET_CHECKS = 3;
+
+  private final Carriers carriers;
+  private final BalancingRule<Carrier> balancing = new BalancingRule<>();
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("roster-carriers").unstarted(this);
+  private ScalingRule rule;
+  private final AtomicInteger checks = new AtomicInteger();
+  private int quiet;
+  private long probedNanos;
+  private volatile boolean probed = true;
+  private volatile boolean sleeps;
+
+  Balancer(Carriers carriers, int min) {
+    this.carriers = carriers;
+    rule = ScalingRule.of(min);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  void wake() {
+    if (sleeps) {
+      LockSupport.unpark(thread);
+    }
+  }
+
+  boolean isAsleep() {
+    return sleeps && thread.getState() == Thread.State.WAITING;
+  }
+
+  int checks() {
+    return checks.get();
+  }
+
+  @Override
+  public void run() {
+    probedNanos = System.nanoTime();
+    while (true) {
+      LockSupport.parkNanos(CHECK_NANOS);
+      balance();
+      if (checks.incrementAndGet() % PROBE_EVERY == 0) {
+        probe();
+      }
+      quiet = carriers.areAllIdle() ? quiet + 1 : 0;
+      if (quiet > QUIET_CHECKS && rule.isAtMinimum()) {
+        sleep();
+      }
+    }
+  }
+
+  private void balance() {
+    carriers.ensureIo();
+    balancing.beginCheck(carriers.idle());
+    for (Carrier carrier : carriers.carriers()) {
+      int moved = balancing.toMove(carrier, carrier.turns(), carrier.waiting());
+      for (int i = 0; i < moved; i++) {
+        Runnable task = carrier.poll();
+        if (task == null) {
+          break;
+        }
+        carriers.executeAnywhere(task);
+      }
+    }
+  }
+
+  private void probe() {
+    long now = System.nanoTime();
+    rule = rule.after(Check.of(now - probedNanos, probed), rule.current());
+    probedNanos = now;
+    carriers.resize(rule.current());
+    if (probed && carriers.idle() == 0) {
+      probed = false;
+      carriers.executeAnywhere(() -> probed = true);
+    }
+  }
+
+  /** A carrier is counted as active before it reads `sleeps`, so no wake-up is lost. */
+  private void sleep() {
+    sleeps = true;
+    while (carriers.areAllIdle()) {
+      LockSupport.park(this);
+    }
+    sleeps = false;
+    quiet = 0;
+    probedNanos = System.nanoTime();
+  }
+}

@@ -1,0 +1,259 @@
+package io.roster.core.internal.carrier;
+
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A scheduler for virtual threads that runs a woken thread on the waker's core. Thread-safe.
+ *
+ * @see <a href="https://www.erlang.org/doc/apps/erts/erl_cmd.html#+S">The BEAM's schedulers</a>
+ */
+public final class Carriers implements Executor {
+
+  /*
+   * Waking another core costs more than most messages, so there is no work stealing (ADR 105).
+   * Tasks from other threads, and tasks that overflow a carrier's queue, go to a shared queue. The
+   * Balancer moves tasks that wait too long. A producer adds to the shared queue and then checks
+   * for idle carriers; a carrier becomes idle and then checks the queue. So no wake-up is lost.
+   */
+
+  private static final int NEGLECTED_CHECKS_MAX = 50;
+
+  /** Null if the JDK schedules processes. */
+  private static final @Nullable Carriers INSTANCE = create();
+
+  private final Queue<Runnable> shared = new ConcurrentLinkedQueue<>();
+  private final List<Carrier> carriers = new CopyOnWriteArrayList<>();
+  private final ConcurrentLinkedDeque<Carrier> idle = new ConcurrentLinkedDeque<>();
+
+  /** The number of carriers that are running or being woken. */
+  private final AtomicInteger active = new AtomicInteger();
+
+  private final Balancer balancer;
+
+  private volatile @Nullable CarrierIo io;
+
+  /** Guarded by this object's lock, as are changes to {@link #carriers}. */
+  private int targetCount;
+
+  private int created;
+
+  /** Consecutive checks in which no thread performed I/O. Confined to the balancer. */
+  private int neglectedChecks;
+
+  Carriers(int min) {
+    balancer = new Balancer(this, min);
+    resize(min);
+  }
+
+  private static @Nullable Carriers create() {
+    if ("jdk".equals(System.getProperty("roster.carriers"))) {
+      return null;
+    }
+    if (!VirtualThreads.canBeScheduled()) {
+      LoggerFactory.getLogger(Carriers.class)
+          .info(
+              "using the JDK's scheduler for processes; for faster messaging, start the JVM with"
+                  + " --add-opens java.base/java.lang=ALL-UNNAMED");
+      return null;
+    }
+    var created = new Carriers(Runtime.getRuntime().availableProcessors());
+    created.startBalancer();
+    return created;
+  }
+
+  void startBalancer() {
+    balancer.start();
+  }
+
+  boolean isAsleep() {
+    return balancer.isAsleep();
+  }
+
+  int checks() {
+    return balancer.checks();
+  }
+
+  /** Whether Roster's carriers run the processes of this JVM. */
+  public static boolean arePresent() {
+    return INSTANCE != null;
+  }
+
+  /** Installs {@code io} permanently. Call it once, and only if {@link #arePresent}. */
+  public static void take(CarrierIo io) {
+    if (INSTANCE == null || INSTANCE.io != null) {
+      throw new IllegalStateException("expected carriers without I/O");
+    }
+    INSTANCE.begin(io);
+  }
+
+  void begin(CarrierIo io) {
+    this.io = io;
+    wakeOne();
+  }
+
+  /** Whether the current thread is one of Roster's carriers or runs on one. */
+  public static boolean isHere() {
+    return INSTANCE != null
+        && VirtualThreads.currentCarrier() instanceof Carrier here
+        && here.belongsTo(INSTANCE);
+  }
+
+  /** Builds virtual threads that run on Roster's carriers if those are available. */
+  public static Thread.Builder.OfVirtual threads() {
+    if (INSTANCE == null) {
+      return Thread.ofVirtual();
+    }
+    try {
+      return VirtualThreads.builder(INSTANCE);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create a virtual thread builder", e);
+    }
+  }
+
+  /**
+   * Counts a non-blocking operation, like a BEAM reduction, and yields regularly if others wait.
+   */
+  @SuppressWarnings("ThreadPriorityCheck") // only fairness depends on it
+  public static void step() {
+    if (VirtualThreads.canBeScheduled()
+        && VirtualThreads.currentCarrier() instanceof Carrier here
+        && here.shouldYield()
+        && Thread.currentThread().isVirtual()) {
+      Thread.yield();
+    }
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (VirtualThreads.currentCarrier() instanceof Carrier here
+        && here.belongsTo(this)
+        && here.offer(task)) {
+      return;
+    }
+    executeAnywhere(task);
+  }
+
+  void executeAnywhere(Runnable task) {
+    shared.add(task);
+    wakeOne();
+  }
+
+  @Nullable Runnable pollShared() {
+    return shared.poll();
+  }
+
+  List<Carrier> carriers() {
+    return carriers;
+  }
+
+  int idle() {
+    return idle.size();
+  }
+
+  boolean areAllIdle() {
+    return active.get() == 0;
+  }
+
+  @Nullable CarrierIo io() {
+    return io;
+  }
+
+  /**
+   * Wakes an idle carrier if I/O is neglected. If all stay busy, the balancer performs the I/O
+   * itself, because peers expect heartbeats.
+   */
+  void ensureIo() {
+    var installed = io;
+    if (installed == null || !installed.isNeglected()) {
+      neglectedChecks = 0;
+    } else if (++neglectedChecks < NEGLECTED_CHECKS_MAX) {
+      wakeOne();
+    } else {
+      var _ = installed.poll();
+      wakeOne();
+    }
+  }
+
+  /** Hands over the I/O of a carrier that is stopping. */
+  void handOverIo(Carrier carrier) {
+    var installed = io;
+    if (installed != null) {
+      var _ = installed.await(() -> false);
+      // The I/O may have queued tasks on the stopping carrier.
+      for (Runnable task = carrier.poll(); task != null; task = carrier.poll()) {
+        shared.add(task);
+      }
+      wakeOne();
+    }
+  }
+
+  private void wakeOne() {
+    Carrier carrier = idle.poll();
+    if (carrier != null) {
+      activate(carrier);
+    }
+  }
+
+  private void activate(Carrier carrier) {
+    active.incrementAndGet();
+    carrier.wake();
+  }
+
+  void becomeIdle(Carrier carrier) {
+    active.decrementAndGet();
+    idle.push(carrier);
+    if (!shared.isEmpty() && idle.remove(carrier)) {
+      activate(carrier);
+    }
+  }
+
+  /** Reactivates an idle carrier. Returns false if another thread is already waking it. */
+  boolean tryResume(Carrier carrier) {
+    if (!idle.remove(carrier)) {
+      return false;
+    }
+    active.incrementAndGet();
+    return true;
+  }
+
+  void wakeBalancer() {
+    balancer.wake();
+  }
+
+  /** Sets the number of carriers. Surplus carriers stop when they become idle. */
+  void resize(int count) {
+    synchronized (this) {
+      targetCount = count;
+      while (carriers.size() < targetCount) {
+        var carrier = new Carrier(this, ++created);
+        carriers.add(carrier);
+        active.incrementAndGet();
+        carrier.start();
+      }
+    }
+    while (hasSurplus() && !idle.isEmpty()) {
+      wakeOne();
+    }
+  }
+
+  private synchronized boolean hasSurplus() {
+    return carriers.size() > targetCount;
+  }
+
+  synchronized boolean retireIfSurplus(Carrier carrier) {
+    if (!hasSurplus()) {
+      return false;
+    }
+    carriers.remove(carrier);
+    active.decrementAndGet();
+    return true;
+  }
+}

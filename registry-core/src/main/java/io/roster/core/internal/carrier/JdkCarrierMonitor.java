@@ -1,0 +1,140 @@
+package io.roster.core.internal.carrier;
+
+import io.roster.core.internal.carrier.ScalingRule.Check;
+import io.roster.core.time.SystemTimers;
+import io.roster.core.time.Ticker;
+import io.roster.core.time.Timers;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds carriers to the JDK's scheduler when CPU-bound handlers occupy all of them; see {@link
+ * ScalingRule}. All process systems of a JVM share one monitor. Thread-safe.
+ *
+ * @see <a href="https://www.erlang.org/doc/system/system_limits">Erlang's schedulers, which preempt
+ *     instead</a>
+ */
+public final class JdkCarrierMonitor {
+
+  private static final JdkCarrierMonitor OF_JVM =
+      new JdkCarrierMonitor(
+          JdkCarriers.ofJvm(), Ticker.SYSTEM, () -> new SystemTimers("carriers@jvm"));
+
+  /** After this many checks with a free carrier, the monitor slows to {@link #IDLE_INTERVAL}. */
+  static final int IDLE_CHECKS = 40;
+
+  static final Duration IDLE_INTERVAL = Duration.ofMillis(250);
+
+  private final JdkCarriers carriers;
+  private final Ticker ticker;
+  private final Supplier<? extends Timers> timers;
+  private int leases;
+  private @Nullable CheckLoop loop;
+
+  JdkCarrierMonitor(JdkCarriers carriers, Ticker ticker, Supplier<? extends Timers> timers) {
+    this.carriers = carriers;
+    this.ticker = ticker;
+    this.timers = timers;
+  }
+
+  public static JdkCarrierMonitor ofJvm() {
+    return OF_JVM;
+  }
+
+  /** Runs the monitor until all leases are closed. */
+  public synchronized Lease acquire() {
+    leases++;
+    if (loop == null) {
+      loop = new CheckLoop(timers.get());
+      loop.scheduleNext();
+    }
+    return new Lease();
+  }
+
+  private synchronized void release() {
+    leases--;
+    if (leases == 0 && loop != null) {
+      loop.end();
+      loop = null;
+    }
+  }
+
+  public final class Lease implements AutoCloseable {
+
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private Lease() {}
+
+    @Override
+    public void close() {
+      if (closed.compareAndSet(false, true)) {
+        release();
+      }
+    }
+  }
+
+  private final class CheckLoop {
+
+    private final Timers timers;
+    private final int first = carriers.number();
+    private ScalingRule rule = ScalingRule.of(first);
+    private int idleChecks;
+    private long lastCheckNanos = ticker.nowNanos();
+    private volatile boolean probed = true;
+    private boolean ended;
+
+    private CheckLoop(Timers timers) {
+      this.timers = timers;
+    }
+
+    private void scheduleNext() {
+      Duration delay = idleChecks < IDLE_CHECKS ? ScalingRule.CHECK_INTERVAL : IDLE_INTERVAL;
+      var _ = timers.after(delay, this::check);
+    }
+
+    private synchronized void check() {
+      if (ended) {
+        return;
+      }
+      try {
+        compare();
+      } finally {
+        scheduleNext();
+      }
+    }
+
+    private void compare() {
+      long now = ticker.nowNanos();
+      Check seen = Check.of(now - lastCheckNanos, probed);
+      lastCheckNanos = now;
+      int found = carriers.number();
+      rule = rule.after(seen, found);
+      if (rule.current() != found) {
+        carriers.setNumber(rule.current());
+      }
+      boolean hasFreeCarrier = carriers.hasFreeCarrier();
+      boolean isIdle = probed && hasFreeCarrier && rule.isAtMinimum();
+      idleChecks = isIdle ? Math.min(idleChecks + 1, IDLE_CHECKS) : 0;
+      if (!probed) {
+        // The JDK adds a carrier only when a task is submitted.
+        carriers.start(() -> {});
+      } else if (!hasFreeCarrier) {
+        probed = false;
+        carriers.start(() -> probed = true);
+      }
+    }
+
+    /** Restores the initial number of carriers, unless other code has changed it. */
+    private synchronized void end() {
+      ended = true;
+      if (timers instanceof SystemTimers own) {
+        own.close();
+      }
+      if (rule.current() > first && carriers.number() == rule.current()) {
+        carriers.setNumber(first);
+      }
+    }
+  }
+}

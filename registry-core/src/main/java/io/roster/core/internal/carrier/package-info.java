@@ -1,0 +1,5 @@
+/** Schedules virtual threads on platform threads, called carriers. */
+@NullMarked
+package io.roster.core.internal.carrier;
+
+import org.jspecify.annotations.NullMarked;

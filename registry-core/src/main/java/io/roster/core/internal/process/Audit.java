@@ -1,0 +1,90 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.collection.CompactMap;
+import io.roster.core.internal.process.Relations.MonitorTarget;
+import io.roster.core.internal.process.Relations.Watcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+
+/** Finds dangling links, monitors, names, aliases and timers. Locks one process at a time. */
+final class Audit {
+
+  private final ProcessRuntime system;
+  private final List<String> findings = new ArrayList<>();
+  private int alarms;
+
+  Audit(ProcessRuntime system) {
+    this.system = system;
+  }
+
+  List<String> run() {
+    system.processes.all().forEach(this::check);
+    // The count is meaningful only if nothing else uses these timers.
+    if (!system.waits.equals(system.timers()) && system.waits.pending() > alarms) {
+      findings.add(system.waits.pending() + " wait timers are pending, expected " + alarms);
+    }
+    system.names.audit(findings::add);
+    system.aliases.audit(findings::add);
+    return List.copyOf(findings);
+  }
+
+  private void check(ProcessCell cell) {
+    if (!cell.isAlive()) {
+      report(cell, "is dead but still in the process table");
+      return;
+    }
+    if (cell.hasAlarmSet()) {
+      alarms++;
+    }
+    check(cell, "link", Relations::links, (peer, _) -> isLinked(peer, cell));
+    check(cell, "monitor", Relations::monitors, Audit::isMonitored);
+    check(cell, "watcher", Relations::watchers, Audit::isWaiting);
+    check(cell, "name", Relations::names, (name, _) -> system.names.isHeldBy(name, cell));
+    check(cell, "alias", Relations::aliases, (alias, _) -> system.aliases.isActive(alias));
+    long timers = system.timedSends.countLeaked(cell.pid());
+    if (timers > 0) {
+      report(cell, "retains " + timers + " finished timers");
+    }
+  }
+
+  private <K, V> void check(
+      ProcessCell cell,
+      String kind,
+      Function<Relations, CompactMap<K, V>> table,
+      BiPredicate<K, V> isValid) {
+    for (var entry : cell.withRelations(it -> table.apply(it).toMap()).entrySet()) {
+      if (!isValid.test(entry.getKey(), entry.getValue())) {
+        report(cell, "has a dangling " + kind + ": " + entry.getKey());
+      }
+    }
+  }
+
+  private boolean isLinked(Pid peer, ProcessCell cell) {
+    ProcessCell local = system.find(peer).orElse(null);
+    return local == null
+        ? !system.isHere(peer)
+        : local.withRelations(it -> it.links().containsKey(cell.pid()));
+  }
+
+  private static boolean isMonitored(Ref ref, MonitorTarget target) {
+    ProcessCell local = target.local();
+    return local == null || local.withRelations(it -> it.watchers().containsKey(ref));
+  }
+
+  private static boolean isWaiting(Object key, Object watcher) {
+    return switch (watcher) {
+      case Request request -> !request.isDone();
+      case Watcher(ProcessCell local, var _) when local != null ->
+          key instanceof Ref ref && local.withRelations(it -> it.monitors().containsKey(ref));
+      default -> true;
+    };
+  }
+
+  private void report(ProcessCell cell, String problem) {
+    findings.add(cell.pid() + " " + cell.label() + " " + problem);
+  }
+}

@@ -1,0 +1,333 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.collection.ForwardingTable;
+import io.roster.core.internal.process.Mailbox.SystemTask;
+import io.roster.core.internal.process.Relations.MonitorTarget;
+import io.roster.core.internal.process.Relations.Watcher;
+import io.roster.core.process.CrashDetail;
+import io.roster.core.process.ExitWatch;
+import io.roster.core.process.ProcessExit;
+import io.roster.core.process.ProcessExited;
+import io.roster.core.process.ProcessReport;
+import io.roster.core.process.SendResult;
+import io.roster.core.process.TraceEvent;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Terminates processes immediately, on the calling thread. Thread-safe. */
+final class Exits {
+
+  /*
+   * The order is guaranteed: mark the process dead, release its names and keys, remove it from the
+   * table, fire links and monitors, notify the starter. So the receiver of a Down can reuse the
+   * name.
+   */
+
+  /** How long the code of a dead process may keep running before it is reported. */
+  private static final Duration ZOMBIE_GRACE = Duration.ofSeconds(1);
+
+  private final ProcessRuntime system;
+
+  /** Dead processes whose code still runs. */
+  private final Set<ProcessCell> zombies = ConcurrentHashMap.newKeySet();
+
+  private record PendingExit(ProcessCell cell, ExitReason reason) {}
+
+  /** Linked processes that exit next. Lazily allocated; recursion would overflow the stack. */
+  private static final class Cascade {
+
+    private @Nullable ArrayDeque<PendingExit> queue;
+
+    void add(PendingExit next) {
+      if (queue == null) {
+        queue = new ArrayDeque<>();
+      }
+      queue.add(next);
+    }
+
+    @Nullable PendingExit poll() {
+      return queue == null ? null : queue.poll();
+    }
+  }
+
+  Exits(ProcessRuntime system) {
+    this.system = system;
+  }
+
+  int zombies() {
+    return zombies.size();
+  }
+
+  /** Terminates {@code cell}, unless it is dead, and propagates the exit over its links. */
+  void terminate(ProcessCell cell, ExitReason reason) {
+    var pending = new Cascade();
+    finish(cell, reason, pending);
+    drain(pending);
+  }
+
+  private void drain(Cascade pending) {
+    for (PendingExit next = pending.poll(); next != null; next = pending.poll()) {
+      finish(next.cell, next.reason, pending);
+    }
+  }
+
+  private void finish(ProcessCell cell, ExitReason reason, Cascade pending) {
+    if (reason instanceof ExitReason.Moved(Pid to)) {
+      move(cell, to).ifPresent(relations -> release(cell, reason, relations, pending));
+    } else {
+      cell.die(reason).ifPresent(relations -> release(cell, reason, relations, pending));
+    }
+  }
+
+  /** Forwards the queued messages of a moved process before any later messages. */
+  private Optional<Relations> move(ProcessCell cell, Pid to) {
+    ForwardingTable.Move move = system.forwards.begin(cell.pid());
+    try {
+      Optional<Relations> relations = cell.die(new ExitReason.Moved(to));
+      if (relations.isPresent()) {
+        forwardMailbox(cell, to);
+        system.forwards.add(cell.pid(), to);
+      }
+      return relations;
+    } finally {
+      move.end();
+    }
+  }
+
+  private void release(ProcessCell cell, ExitReason reason, Relations relations, Cascade pending) {
+    Pid pid = cell.pid();
+    boolean hasRelations = !relations.equals(Relations.NONE);
+    if (hasRelations) {
+      free(cell, reason, relations);
+    }
+    system.processes.remove(pid, cell);
+    cell.stopAlarm();
+    if (hasRelations) {
+      relations.links().forEach((other, _) -> breakLink(pid, other, reason, pending));
+      relations.watchers().forEach((key, watcher) -> notifyWatcher(cell, key, watcher, reason));
+      relations.monitors().forEach((ref, target) -> stopWatching(ref, target, pid));
+    }
+    failOpenRequests(cell, reason);
+    if (cell.isTraced()) {
+      cell.trace(new TraceEvent.Ended(pid, reason));
+    }
+    cell.runner().ended(cell, reason);
+    watchForZombie(cell, Optional.ofNullable(relations.label()));
+  }
+
+  private void free(ProcessCell cell, ExitReason reason, Relations relations) {
+    Pid pid = cell.pid();
+    relations.names().forEach((name, _) -> system.names.release(name, cell));
+    relations
+        .hooks()
+        .forEach((hook, _) -> system.guarded("exit hook", () -> hook.onExit(pid, reason)));
+    relations.held().forEach((in, keys) -> system.guarded("keys", () -> in.release(pid, keys)));
+    relations.aliases().forEach((alias, _) -> system.aliases.remove(alias));
+  }
+
+  private void breakLink(Pid from, Pid other, ExitReason reason, Cascade pending) {
+    if (system.isHere(other)) {
+      system.find(other).ifPresent(cell -> linkBroken(cell, from, reason, pending));
+    } else {
+      system.remoteLinks.broken(from, other, reason);
+    }
+  }
+
+  /** Delivers the exit signal of {@code other}, if the two are still linked. */
+  void linkBroken(ProcessCell cell, Pid other, ExitReason reason) {
+    var pending = new Cascade();
+    linkBroken(cell, other, reason, pending);
+    drain(pending);
+  }
+
+  private static void linkBroken(ProcessCell cell, Pid other, ExitReason reason, Cascade pending) {
+    boolean isFatal = !(reason instanceof ExitReason.Normal || reason instanceof ExitReason.Moved);
+    if (cell.linkBroken(other, reason) && isFatal) {
+      pending.add(new PendingExit(cell, reason));
+    }
+  }
+
+  /** Delivers an explicit exit signal. */
+  void signal(ProcessCell cell, Pid from, ExitReason reason) {
+    boolean own = from.equals(cell.pid());
+    if (reason instanceof ExitReason.Killed) {
+      terminate(cell, reason);
+    } else if (cell.trapsExits()) {
+      cell.offerSystem(new Signal.Exit(from, reason, false));
+    } else if (own || !(reason instanceof ExitReason.Normal)) {
+      terminate(cell, reason);
+    }
+  }
+
+  void stop(ProcessCell cell, Signal.Stop stop) {
+    if (cell.runner() instanceof ReactorRunner) {
+      cell.offerSystem(stop);
+    } else {
+      signal(cell, stop.from(), stop.reason());
+    }
+  }
+
+  private void notifyWatcher(ProcessCell cell, Object key, Object watcher, ExitReason reason) {
+    switch (watcher) {
+      case Request request -> request.serverEnded(cell.pid(), reason);
+      case Watcher(ProcessCell local, Destination _) when local != null ->
+          system.linker.monitorFired(local, (Ref) key, reason);
+      case Watcher(ProcessCell _, Destination object) ->
+          system.gateway.sendDown(cell.pid(), new Signal.Down((Ref) key, object, reason));
+      default -> throw new IllegalStateException("invariant: unknown watcher " + watcher);
+    }
+  }
+
+  void stopWatching(Ref ref, MonitorTarget target, Pid watcher) {
+    ProcessCell local = target.local();
+    if (local == null) {
+      system.gateway.unwatch(ref, watcher);
+    } else {
+      local.removeWatcher(ref);
+    }
+  }
+
+  private void failOpenRequests(ProcessCell cell, ExitReason reason) {
+    if (!(reason instanceof ExitReason.Moved)) {
+      cell.mailbox()
+          .peekClosed(
+              item -> {
+                if (item instanceof Request request) {
+                  request.serverEnded(cell.pid(), ExitReason.noProcess());
+                }
+              });
+    }
+    Request open = cell.runner().current();
+    if (open != null) {
+      open.serverEnded(cell.pid(), reason);
+    }
+  }
+
+  /** The caller has made sure that the process no longer reads its mailbox. */
+  private void forwardMailbox(ProcessCell cell, Pid to) {
+    List<Object> queued = new ArrayList<>();
+    cell.mailbox().peekClosed(queued::add);
+    for (Object item : queued) {
+      switch (item) {
+        case Request request -> request.follow(to);
+        case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _ -> {}
+        // The monitor ends with this process; the caller then monitors the new one.
+        case Signal.Message call -> system.sender.sendNow(cell.pid(), to, call.withMonitor(null));
+        default -> system.sender.sendNow(cell.pid(), to, item);
+      }
+    }
+  }
+
+  private void watchForZombie(ProcessCell cell, Optional<Object> label) {
+    boolean runs =
+        cell.thread().filter(thread -> !thread.equals(Thread.currentThread())).isPresent();
+    if (runs) {
+      zombies.add(cell);
+      if (cell.thread().isEmpty()) {
+        zombies.remove(cell);
+        return;
+      }
+      var _ = system.timers().after(ZOMBIE_GRACE, () -> reportZombie(cell, label));
+    }
+  }
+
+  private void reportZombie(ProcessCell cell, Optional<Object> label) {
+    cell.thread()
+        .filter(_ -> zombies.contains(cell))
+        .ifPresent(
+            thread ->
+                system.report(
+                    new ProcessReport.Zombie(
+                        cell.pid(), cell.label(label), List.of(thread.getStackTrace()))));
+  }
+
+  /** Called when the code of a dead process has returned. */
+  void codeReturned(ProcessCell cell) {
+    zombies.remove(cell);
+    cell.stopAlarm();
+  }
+
+  /** Converts an exception of a process's code to an exit reason, and reports a crash. */
+  static ExitReason reasonFor(ProcessCell cell, Throwable thrown) {
+    return switch (thrown) {
+      case ProcessExit exit -> exit.reason();
+      case ProcessExited _ when !cell.isAlive() -> ExitReason.killed();
+      case InterruptedException _ -> ExitReason.killed();
+      default -> crash(cell, thrown);
+    };
+  }
+
+  private static ExitReason crash(ProcessCell cell, Throwable thrown) {
+    var reason = new ExitReason.Crashed(String.valueOf(thrown), detailOf(thrown));
+    if (cell.isAlive()) {
+      var report =
+          new ProcessReport.Crashed(
+              cell.pid(), cell.label(), reason, cell.ancestors(), cell.runner().callers(), thrown);
+      cell.system().report(report);
+    }
+    return reason;
+  }
+
+  private static @Nullable Object detailOf(Throwable thrown) {
+    try {
+      return thrown instanceof CrashDetail typed ? typed.detail() : null;
+    } catch (RuntimeException _) {
+      // A broken detail must not hide the crash.
+      return null;
+    }
+  }
+
+  /** The exit that completed a {@link Request#watch}, if any. */
+  static Optional<ExitReason> reasonOf(Request.Outcome outcome) {
+    return switch (outcome) {
+      case Request.Outcome.ServerEnded(_, ExitReason reason) -> Optional.of(reason);
+      case Request.Outcome.Refused(SendResult.ConnectionLost(NodeName lost)) ->
+          Optional.of(new ExitReason.NoConnection(lost));
+      default -> Optional.empty();
+    };
+  }
+
+  record RequestWatch(ProcessRuntime system, Pid target, Request request) implements ExitWatch {
+
+    @Override
+    public Optional<ExitReason> await(Duration timeout) {
+      return request.awaitFor(timeout).flatMap(Exits::reasonOf);
+    }
+
+    @Override
+    public Optional<ExitReason> reason() {
+      return request.outcome().flatMap(Exits::reasonOf);
+    }
+
+    @Override
+    public void whenExited(Consumer<ExitReason> action) {
+      request.whenDone(outcome -> reasonOf(outcome).ifPresent(action));
+    }
+
+    @Override
+    public void whenExitedTell(Pid process) {
+      ProcessCell cell = system.find(process).orElse(null);
+      if (cell != null) {
+        whenExited(reason -> cell.offerSystem(new Signal.Exit(target, reason, true)));
+      }
+    }
+
+    @Override
+    public void cancel() {
+      request.cancel();
+    }
+  }
+}

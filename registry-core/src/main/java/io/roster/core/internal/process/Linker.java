@@ -1,0 +1,128 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.Named;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Relations.MonitorTarget;
+import io.roster.core.internal.process.Relations.Watcher;
+import io.roster.core.naming.Via;
+import io.roster.core.process.SendResult;
+import io.roster.core.process.StartOptions.StartRelations;
+import io.roster.core.signal.ExitReason;
+import java.util.Optional;
+
+/**
+ * Creates and removes the links and monitors of local processes. Thread-safe. Each operation
+ * updates one side, then the other, then checks the first again. It never holds both locks.
+ */
+final class Linker {
+
+  private final ProcessRuntime system;
+
+  Linker(ProcessRuntime system) {
+    this.system = system;
+  }
+
+  void attachChild(ProcessCell starter, Pid child, StartRelations wanted) {
+    if (wanted.linked()) {
+      link(starter, child);
+    }
+    wanted.monitor().ifPresent(ref -> monitor(starter, ref, child, child));
+  }
+
+  void link(ProcessCell cell, Pid other) {
+    Pid pid = cell.pid();
+    if (other.equals(pid)) {
+      return;
+    }
+    // Continue even if this process is dead, so that the other gets its exit signal.
+    var _ = cell.addLink(other);
+    if (!system.isHere(other)) {
+      system.remoteLinks.link(cell, other);
+      return;
+    }
+    Optional<ProcessCell> peer = system.find(other).filter(found -> found.addLink(pid));
+    if (peer.isEmpty()) {
+      system.exits.linkBroken(cell, other, ExitReason.noProcess());
+    } else {
+      // The process may have exited before the peer recorded the link.
+      cell.exited().ifPresent(reason -> system.exits.linkBroken(peer.get(), pid, reason));
+    }
+  }
+
+  void unlink(ProcessCell cell, Pid other) {
+    if (!system.isHere(other)) {
+      system.remoteLinks.unlink(cell, other);
+    } else if (cell.removeLink(other)) {
+      system.find(other).ifPresent(peer -> peer.removeLink(cell.pid()));
+    }
+  }
+
+  Ref monitor(ProcessCell watcher, Destination target) {
+    return monitor(watcher, target, target);
+  }
+
+  Ref monitor(ProcessCell watcher, Via via) {
+    var name = new Named(via.name(), system.node().name());
+    return monitor(watcher, name, via.registry().whereis(via.name()).orElse(system.outside));
+  }
+
+  private Ref monitor(ProcessCell watcher, Destination object, Destination at) {
+    var ref = new Ref(system.node(), system.nextId());
+    monitor(watcher, ref, object, at);
+    return ref;
+  }
+
+  private void monitor(ProcessCell watcher, Ref ref, Destination object, Destination at) {
+    var target = new MonitorTarget(object, resolve(at).orElse(null));
+    watcher.update(it -> it.addMonitor(ref, target));
+    watch(watcher, ref, target, at);
+  }
+
+  /** Delivers a {@code Down}, unless the monitor is by name and the process has only moved. */
+  void monitorFired(ProcessCell watcher, Ref ref, ExitReason reason) {
+    if (reason instanceof ExitReason.Moved(Pid to)) {
+      Optional<MonitorTarget> target = watcher.moveMonitor(ref, resolve(to).orElse(null));
+      if (target.isPresent()) {
+        watch(watcher, ref, target.get(), to);
+        return;
+      }
+    }
+    watcher.monitorFired(ref, reason);
+  }
+
+  private void watch(ProcessCell watcher, Ref ref, MonitorTarget target, Destination at) {
+    ProcessCell cell = target.local();
+    Optional<ExitReason> late;
+    if (cell != null) {
+      late = cell.addWatcher(ref, new Watcher(watcher, target.object()));
+    } else if (system.isHere(at)) {
+      late = Optional.of(reasonForAbsent(at));
+    } else {
+      SendResult sent = system.gateway.watch(ref, at, watcher.pid(), watcher);
+      late =
+          sent instanceof SendResult.Delivered
+              ? Optional.empty()
+              : Optional.of(new ExitReason.NoConnection(at.nodeName()));
+    }
+    late.ifPresent(reason -> monitorFired(watcher, ref, reason));
+    // The monitor may have been removed before the target recorded it.
+    if (!watcher.withRelations(it -> it.monitors().containsKey(ref))) {
+      system.exits.stopWatching(ref, target, watcher.pid());
+    }
+  }
+
+  /** Resolves a pid, name or alias to a live local process. */
+  Optional<ProcessCell> resolve(Destination target) {
+    return target instanceof Alias alias ? system.aliases.owner(alias) : system.find(target);
+  }
+
+  ExitReason reasonForAbsent(Destination target) {
+    return system
+        .movedTo(target)
+        .<ExitReason>map(ExitReason.Moved::new)
+        .orElseGet(ExitReason::noProcess);
+  }
+}

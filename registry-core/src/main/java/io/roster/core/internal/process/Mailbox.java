@@ -1,0 +1,221 @@
+package io.roster.core.internal.process;
+
+import static java.lang.invoke.ConstantBootstraps.fieldVarHandle;
+import static java.lang.invoke.MethodHandles.lookup;
+
+import java.lang.invoke.VarHandle;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The message queue of a process: lock-free, with many producers and one consumer. */
+@SuppressWarnings("ReferenceEquality") // the end marker and nodes are compared by identity
+final class Mailbox {
+
+  /*
+   * Vyukov's linked queue with two additions. First, close() appends an end marker, so each offer
+   * is either rejected or visible to the closing thread. Second, each node stores its index, so
+   * the length needs no contended counter. A producer updates the tail and then links the previous
+   * node. The queue looks empty in between, which is harmless because the producer wakes the
+   * process afterwards.
+   */
+
+  /** An item that the runner executes between two messages. */
+  @FunctionalInterface
+  interface SystemTask {
+    void run();
+  }
+
+  enum Offer {
+    TAKEN,
+    FULL,
+    CLOSED
+  }
+
+  /** {@code next == this} marks a node that the consumer has passed. */
+  private static final class Node {
+    private @Nullable Object body;
+    private int index;
+    private volatile @Nullable Node next;
+
+    private Node(@Nullable Object body) {
+      this.body = body;
+    }
+  }
+
+  private static final long BACK_OFF_NANOS = 3_000;
+  private static final Object CLOSED = new Object();
+  private static final VarHandle TAIL =
+      fieldVarHandle(lookup(), "tail", VarHandle.class, Mailbox.class, Node.class);
+  private static final VarHandle HEAD =
+      fieldVarHandle(lookup(), "head", VarHandle.class, Mailbox.class, Node.class);
+  private static final VarHandle NEXT =
+      fieldVarHandle(lookup(), "next", VarHandle.class, Node.class, Node.class);
+
+  /** The last node that was polled; its successor is the oldest message. */
+  private volatile Node head;
+
+  private volatile Node tail;
+
+  private final int lengthMax;
+
+  /** Messages that the process has taken and deferred. Producers may read a stale value. */
+  private int postponed;
+
+  /** A possibly stale copy of {@code head.index}. Saves most offers a cache miss. */
+  private int polled;
+
+  Mailbox(int lengthMax) {
+    this.lengthMax = lengthMax;
+    var stub = new Node(null);
+    head = stub;
+    tail = stub;
+  }
+
+  /** Appends a system message, ignoring the limit. */
+  Offer offer(Object body) {
+    return append(body, Integer.MAX_VALUE);
+  }
+
+  /** Appends a user message unless the mailbox is full. */
+  Offer offerWithin(Object body) {
+    return append(body, Math.max(0, lengthMax - postponed));
+  }
+
+  int lengthMax() {
+    return lengthMax;
+  }
+
+  void postpone(int count) {
+    postponed = count;
+  }
+
+  boolean hasRoom() {
+    return length() < lengthMax;
+  }
+
+  private Offer append(Object body, int max) {
+    var node = new Node(body);
+    while (true) {
+      Node last = tail;
+      if (last.body == CLOSED) {
+        return Offer.CLOSED;
+      }
+      // Unsigned, so that a very stale index appears to be far behind, not ahead.
+      if (Integer.compareUnsigned(last.index - polled, max) >= 0) {
+        int now = head.index;
+        polled = now;
+        if (last.index - now >= max) {
+          return Offer.FULL;
+        }
+      }
+      node.index = last.index + 1;
+      if (TAIL.compareAndSet(this, last, node)) {
+        last.next = node;
+        return Offer.TAKEN;
+      }
+      backOff();
+    }
+  }
+
+  /** Lets the producer that won append many messages while the tail stays in its core's cache. */
+  private static void backOff() {
+    long began = System.nanoTime();
+    while (System.nanoTime() - began < BACK_OFF_NANOS) {
+      Thread.onSpinWait();
+    }
+  }
+
+  @Nullable Object poll() {
+    Node last = head;
+    Node first = last.next;
+    if (first == null) {
+      return null;
+    }
+    Object body = first.body;
+    if (body == CLOSED) {
+      return null;
+    }
+    first.body = null;
+    // Release order is enough: a thread that sees the self-link also sees the new head.
+    HEAD.setRelease(this, first);
+    // Prevents dead nodes in the old GC generation from retaining young ones.
+    NEXT.setRelease(last, last);
+    return body;
+  }
+
+  boolean isEmpty() {
+    Node first = head.next;
+    return first == null || first.body == CLOSED;
+  }
+
+  int length() {
+    int length = tail.index - head.index + postponed;
+    return tail.body == CLOSED ? length - 1 : length;
+  }
+
+  /** Rejects all further offers. Idempotent. */
+  void close() {
+    var node = new Node(CLOSED);
+    while (true) {
+      Node last = tail;
+      if (last.body == CLOSED) {
+        return;
+      }
+      node.index = last.index + 1;
+      if (TAIL.compareAndSet(this, last, node)) {
+        last.next = node;
+        return;
+      }
+    }
+  }
+
+  /**
+   * Visits the messages of a closed mailbox, from any thread. May skip messages that are polled
+   * concurrently.
+   */
+  void peekClosed(Consumer<Object> action) {
+    Node at = head;
+    while (true) {
+      Node next = awaitNext(at);
+      if (next == at) {
+        at = head;
+        continue;
+      }
+      Object body = next.body;
+      if (body == CLOSED) {
+        return;
+      }
+      if (body != null) {
+        action.accept(body);
+      }
+      at = next;
+    }
+  }
+
+  /** Removes the first matching message. Only the consumer may call it. */
+  boolean remove(Predicate<Object> unwanted) {
+    Node at = head.next;
+    while (at != null && at.body != CLOSED) {
+      Object body = at.body;
+      if (body != null && unwanted.test(body)) {
+        at.body = REMOVED;
+        return true;
+      }
+      at = at.next;
+    }
+    return false;
+  }
+
+  /** The placeholder for a removed message. */
+  private static final SystemTask REMOVED = () -> {};
+
+  private static Node awaitNext(Node node) {
+    Node next = node.next;
+    while (next == null) {
+      Thread.onSpinWait();
+      next = node.next;
+    }
+    return next;
+  }
+}

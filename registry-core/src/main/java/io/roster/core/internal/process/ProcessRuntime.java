@@ -1,0 +1,475 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.Named;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.collection.ForwardingTable;
+import io.roster.core.internal.collection.PidChain;
+import io.roster.core.internal.collection.ProcessTable;
+import io.roster.core.internal.scheduler.Dispatcher;
+import io.roster.core.internal.scheduler.ThreadContext;
+import io.roster.core.naming.NameRegistry;
+import io.roster.core.process.ExitHook;
+import io.roster.core.process.ExitWatch;
+import io.roster.core.process.Limits;
+import io.roster.core.process.PendingStart;
+import io.roster.core.process.ProcessBody;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessExit;
+import io.roster.core.process.ProcessExited;
+import io.roster.core.process.ProcessInfo;
+import io.roster.core.process.ProcessReport;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.Report;
+import io.roster.core.process.RunsOn;
+import io.roster.core.process.SendResult;
+import io.roster.core.process.StartOptions;
+import io.roster.core.process.StartOptions.StartRelations;
+import io.roster.core.process.SystemStats;
+import io.roster.core.process.TraceEvent;
+import io.roster.core.process.Tracing;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.core.time.SystemTimers;
+import io.roster.core.time.Ticker;
+import io.roster.core.time.Timers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link ProcessSystem} and holds the tables that its processes share.
+ *
+ * @see <a href="https://www.erlang.org/doc/system/ref_man_processes.html">Erlang's processes</a>
+ */
+public final class ProcessRuntime implements ProcessSystem {
+
+  final Pid outside;
+  final Dispatcher dispatcher;
+  final ProcessTable<ProcessCell> processes;
+  final ForwardingTable forwards;
+  final LocalNames names = new LocalNames(this);
+  final Aliases aliases = new Aliases();
+  final SignalGateway gateway = new SignalGateway(this);
+  final RemoteLinks remoteLinks = new RemoteLinks(this);
+  final Linker linker = new Linker(this);
+  final Exits exits = new Exits(this);
+  final SignalSender sender = new SignalSender(this);
+  final TimedSends timedSends = new TimedSends(this);
+  final LongAdder refused = new LongAdder();
+
+  /** Times out blocking waits. Always uses real time, even with custom {@link #timers}. */
+  final SystemTimers waits;
+
+  volatile RemoteRouter router = RemoteRouter.NONE;
+
+  private final NodeId node;
+  private final Ticker ticker;
+  private final Timers timers;
+  private final Consumer<Report> reporter;
+  private final Tracing tracing;
+  private final Limits limits;
+  private final AtomicLong ids = new AtomicLong();
+  private final LongAdder expired = new LongAdder();
+  private final ConcurrentHashMap<Class<?>, Object> extensions = new ConcurrentHashMap<>();
+  private volatile boolean closed;
+
+  ProcessRuntime(NodeId node, RuntimeBuilder builder) {
+    this.node = node;
+    outside = Pid.outside(node);
+    ticker = builder.ticker;
+    waits = new SystemTimers("timers@" + node.name());
+    timers = builder.timers == null ? waits : builder.timers;
+    reporter = builder.reporter;
+    tracing = builder.tracing;
+    limits = builder.limits;
+    dispatcher = new Dispatcher(node.name());
+    processes = new ProcessTable<>(node, limits.processesMax());
+    forwards = new ForwardingTable(ticker);
+  }
+
+  public static ProcessRuntime of(ProcessSystem system) {
+    return (ProcessRuntime) system;
+  }
+
+  @Override
+  public NodeId node() {
+    return node;
+  }
+
+  @Override
+  public Ticker ticker() {
+    return ticker;
+  }
+
+  @Override
+  public Timers timers() {
+    return timers;
+  }
+
+  @Override
+  public Tracing tracing() {
+    return tracing;
+  }
+
+  @Override
+  public void report(Report report) {
+    guarded("reporter", () -> reporter.accept(report));
+  }
+
+  @Override
+  public Pid spawn(ProcessBody body) {
+    return runPlain(createPlain(body, currentCell(), StartRelations.NONE));
+  }
+
+  @Override
+  public PendingStart<Pid> startAsync(ProcessBody body, StartOptions options) {
+    return PlainRunner.start(this, body, options, _ -> {});
+  }
+
+  /** Starts a reactor. Only a process may ask for a link. */
+  public Pid spawn(Reactor reactor, StartOptions options) {
+    ProcessCell starter = currentCell();
+    if (options.linked() && starter == null) {
+      throw new IllegalStateException(
+          "expected a start with a link inside a process, got: " + Thread.currentThread());
+    }
+    var runner = new ReactorRunner(reactor, options.runsOn(), options.relations());
+    int mailboxMax = options.mailboxMax() == 0 ? limits.mailboxMax() : options.mailboxMax();
+    ProcessCell cell = create(runner, starter, mailboxMax, options.relations());
+    runner.schedule(cell, false);
+    return cell.pid();
+  }
+
+  @Override
+  public boolean isAwaitedBy(Pid other) {
+    ProcessCell cell = currentCell();
+    while (cell != null && cell.runner().isAwaited()) {
+      if (cell.isParent(other)) {
+        return true;
+      }
+      cell = cell.parent().flatMap(this::find).orElse(null);
+    }
+    return false;
+  }
+
+  /** Creates a plain process, which does not run until {@link #runPlain}. */
+  ProcessCell createPlain(
+      ProcessBody body, @Nullable ProcessCell starter, StartRelations relations) {
+    return create(new PlainRunner(body), starter, limits.mailboxMax(), relations);
+  }
+
+  Pid runPlain(ProcessCell cell) {
+    dispatcher.run(RunsOn.VIRTUAL, cell);
+    return cell.pid();
+  }
+
+  private ProcessCell create(
+      Runner runner, @Nullable ProcessCell starter, int mailboxMax, StartRelations relations) {
+    if (closed) {
+      throw new IllegalStateException("process system " + node + ": already closed");
+    }
+    PidChain ancestors = starter == null ? null : starter.ancestorsOfChildren();
+    var cell = new ProcessCell(this, processes.nextPid(), ancestors, runner, mailboxMax);
+    processes.add(cell.pid(), cell);
+    if (starter != null) {
+      linker.attachChild(starter, cell.pid(), relations);
+    }
+    if (relations.partner().isPresent()) {
+      linker.link(cell, relations.partner().get());
+    }
+    return cell;
+  }
+
+  @Override
+  public SendResult send(Destination to, Object message) {
+    ProcessCell cell = liveCurrentCell();
+    return cell == null ? sender.sendNow(outside, to, message) : sender.send(cell, to, message);
+  }
+
+  @Override
+  public void inform(Pid to, Object event) {
+    find(to).ifPresent(cell -> cell.offerSystem(event));
+  }
+
+  @Override
+  public Optional<Executor> sendsThrough() {
+    return Optional.ofNullable(liveCurrentCell()).map(ProcessCell::executor);
+  }
+
+  @Override
+  public Pid self() {
+    ProcessCell cell = liveCurrentCell();
+    return cell == null ? outside : cell.pid();
+  }
+
+  @Override
+  public Optional<ProcessContext> current() {
+    return Optional.ofNullable(currentCell()).map(LocalContext::new);
+  }
+
+  @Override
+  public void exit(Pid to, ExitReason reason) {
+    ProcessCell cell = liveCurrentCell();
+    if (cell == null) {
+      exit(outside, to, reason);
+    } else {
+      sender.exit(cell, to, reason);
+    }
+  }
+
+  void exit(Pid from, Pid to, ExitReason reason) {
+    ExitReason.check(reason);
+    if (isHere(to)) {
+      find(to).ifPresent(cell -> exits.signal(cell, from, reason));
+    } else {
+      var _ = router.route(from, to, new Signal.Exit(from, reason, false));
+    }
+  }
+
+  @Override
+  public Optional<ExitReason> stop(Destination to, ExitReason reason, Duration timeout) {
+    long startNanos = System.nanoTime();
+    Pid self = self();
+    Optional<ProcessCell> local = find(to);
+    if (local.filter(cell -> cell.pid().equals(self)).isPresent()) {
+      throw new IllegalStateException(
+          "expected another process to stop, got: " + self + " calling itself");
+    }
+    if (local.filter(cell -> isAwaitedBy(cell.pid())).isPresent()) {
+      throw new IllegalStateException(
+          "expected no stop of a process that waits for the caller to start, got: " + to);
+    }
+    var stop = new Signal.Stop(self, reason);
+    Request end = Request.of(this).watch(local.<Destination>map(ProcessCell::pid).orElse(to));
+    if (isHere(to)) {
+      local.ifPresent(cell -> exits.stop(cell, stop));
+    } else {
+      var _ = router.route(self, to, stop);
+    }
+    Optional<ExitReason> ended = end.awaitFor(timeout).flatMap(Exits::reasonOf);
+    end.cancel();
+    ExitReason actual = ended.orElse(reason);
+    return actual instanceof ExitReason.Moved(Pid next) && !actual.equals(reason)
+        ? stop(next, reason, timeout.minusNanos(System.nanoTime() - startNanos))
+        : ended;
+  }
+
+  @Override
+  public ExitWatch watchExit(Pid pid) {
+    return new Exits.RequestWatch(this, pid, Request.of(this).watch(pid));
+  }
+
+  @Override
+  public boolean isAlive(Pid pid) {
+    return find(pid).isPresent();
+  }
+
+  @Override
+  public boolean onExit(Pid pid, ExitHook hook) {
+    return find(pid).map(cell -> cell.update(it -> it.addHook(hook))).orElse(false);
+  }
+
+  @Override
+  public void removeOnExit(Pid pid, ExitHook hook) {
+    find(pid).ifPresent(cell -> cell.withRelations(it -> it.hooks().remove(hook) != null));
+  }
+
+  @Override
+  public NameRegistry names() {
+    return names;
+  }
+
+  @Override
+  public boolean dropIfExpired(Signal.Message call) {
+    Ref monitor = call.monitor();
+    return drop(call.isExpired() || (monitor != null && !isWaiting(monitor)));
+  }
+
+  private boolean isWaiting(Ref monitor) {
+    return monitor.node().equals(node())
+        ? aliases.isActive(new Alias(monitor.node(), monitor.id()))
+        : gateway.isActive(monitor);
+  }
+
+  boolean dropIfOver(Request request) {
+    return drop(request.isDone());
+  }
+
+  private boolean drop(boolean isOver) {
+    if (isOver) {
+      expired.increment();
+    }
+    return isOver;
+  }
+
+  @Override
+  public Optional<ProcessInfo> info(Pid pid) {
+    return find(pid).map(ProcessCell::info);
+  }
+
+  @Override
+  public Optional<Object> label(Pid pid) {
+    return find(pid).flatMap(ProcessCell::ownLabel);
+  }
+
+  @Override
+  public List<Pid> processes() {
+    return processes.all().stream()
+        .filter(ProcessCell::isAlive)
+        .map(ProcessCell::pid)
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public SystemStats stats() {
+    return new SystemStats(
+        processes.size(),
+        names.names().size(),
+        aliases.size(),
+        gateway.size() + remoteLinks.size(),
+        exits.zombies(),
+        refused.sum(),
+        expired.sum());
+  }
+
+  @Override
+  public <T> T extension(Class<T> type, Supplier<T> factory) {
+    return type.cast(extensions.computeIfAbsent(type, _ -> factory.get()));
+  }
+
+  @Override
+  public List<String> audit() {
+    return new Audit(this).run();
+  }
+
+  @Override
+  public Optional<Object> state(Pid pid, Duration timeout) {
+    return find(pid).flatMap(cell -> Request.of(this).readState(cell, timeout));
+  }
+
+  @Override
+  public boolean trace(Pid pid, Consumer<TraceEvent> tracer) {
+    Optional<ProcessCell> cell = find(pid);
+    cell.ifPresent(found -> found.traceTo(tracer));
+    return cell.isPresent();
+  }
+
+  @Override
+  public void stopTrace(Pid pid) {
+    find(pid).ifPresent(cell -> cell.traceTo(null));
+  }
+
+  @Override
+  public void suspend(Pid pid) {
+    find(pid).ifPresent(ProcessCell::suspend);
+  }
+
+  @Override
+  public void resume(Pid pid) {
+    find(pid).ifPresent(ProcessCell::resume);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    for (ProcessCell cell : processes.all()) {
+      exits.terminate(cell, ExitReason.killed());
+    }
+    dispatcher.close();
+    waits.close();
+  }
+
+  boolean isHere(Destination to) {
+    return switch (to) {
+      case Pid(NodeId of, long _) -> of.name().equals(node.name());
+      case Alias(NodeId of, long _) -> of.name().equals(node.name());
+      case Named(ProcessName _, NodeName of) -> of.equals(node.name());
+    };
+  }
+
+  Optional<ProcessCell> find(Destination to) {
+    return switch (to) {
+      case Pid(NodeId of, long serial) when of.equals(node) -> {
+        ProcessCell cell = processes.get(serial);
+        yield cell != null && cell.isAlive() ? Optional.of(cell) : Optional.empty();
+      }
+      case Named(ProcessName name, NodeName of) when of.equals(node.name()) -> names.find(name);
+      case Pid _, Named _, Alias _ -> Optional.empty();
+    };
+  }
+
+  /**
+   * Like {@link #find}, but may return a dead process, whose closed mailbox then rejects the
+   * message. This saves the sender a cache miss.
+   */
+  @Nullable ProcessCell receiver(Destination to) {
+    return to instanceof Pid(NodeId of, long serial) && of.equals(node)
+        ? processes.get(serial)
+        : find(to).orElse(null);
+  }
+
+  Optional<Pid> movedTo(Destination to) {
+    return to instanceof Pid pid ? forwards.find(pid) : Optional.empty();
+  }
+
+  long nextId() {
+    return ids.incrementAndGet();
+  }
+
+  @Nullable ProcessCell currentCell() {
+    return ThreadContext.currentProcess() instanceof ProcessCell cell && equals(cell.system())
+        ? cell
+        : null;
+  }
+
+  /** Like {@link #currentCell}, but throws if the process is dead. */
+  @Nullable ProcessCell liveCurrentCell() {
+    ProcessCell cell = currentCell();
+    if (cell != null) {
+      cell.requireAlive();
+    }
+    return cell;
+  }
+
+  /** Like {@link #currentCell}, but null on a thread that the process has forked. */
+  @Nullable ProcessCell threadOwner() {
+    ProcessCell cell = currentCell();
+    return cell != null && cell.runsOn(Thread.currentThread()) ? cell : null;
+  }
+
+  @Override
+  public RuntimeException interrupted(String activity) {
+    if (liveCurrentCell() != null) {
+      return new ProcessExit(ExitReason.killed());
+    }
+    Thread.currentThread().interrupt();
+    return new IllegalStateException("interrupted while " + activity);
+  }
+
+  @Override
+  public void guarded(String description, Runnable callback) {
+    try {
+      ThreadContext.runOutsideProcess(callback);
+    } catch (ProcessExited _) {
+      // The process that registered the callback has exited.
+    } catch (RuntimeException thrown) {
+      if (!"reporter".equals(description)) {
+        report(new ProcessReport.CallbackFailed(description, thrown));
+      }
+    }
+  }
+}

@@ -1,0 +1,329 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Mailbox.SystemTask;
+import io.roster.core.internal.process.Reactor.Reaction;
+import io.roster.core.internal.scheduler.AdaptiveSpin;
+import io.roster.core.internal.scheduler.Dispatcher;
+import io.roster.core.internal.scheduler.ThreadContext;
+import io.roster.core.process.RunsOn;
+import io.roster.core.process.StartOptions.StartRelations;
+import io.roster.core.process.TraceEvent;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a {@link Reactor} in turns. A turn borrows a thread until the mailbox is empty. */
+final class ReactorRunner implements Runner {
+
+  /** A busy server checks its time slice after this many messages. */
+  private static final int BATCH = 256;
+
+  /** Long enough for a fast server to keep up with several senders on its carrier. */
+  private static final long SLICE_NANOS = 100_000;
+
+  private static final int SPIN_PAUSES = 32;
+
+  private static final int CLOCK_CHECK_INTERVAL = 32;
+
+  /** How long consecutive turns may keep a JDK carrier before other threads get it. */
+  private static final long STREAK_NANOS = 2_000_000;
+
+  private final Reactor reactor;
+  private final RunsOn runsOn;
+
+  /** Acts as the parent of a server that another node started. */
+  private final @Nullable Pid partner;
+
+  private final AdaptiveSpin spin = new AdaptiveSpin();
+
+  private volatile @Nullable Request current;
+
+  /** The remote call being handled. */
+  private Signal.@Nullable Message call;
+
+  private boolean begun;
+
+  /** Also read by the processes that this one starts during its init. */
+  private boolean awaited;
+
+  private long handled;
+  private long busyNanos;
+
+  /*
+   * One thread at a time accesses these times. A streak is a series of turns without a pause. A
+   * pause does not count if the last turn began late, because it was then probably caused by load.
+   */
+
+  private long streakBegan;
+  private long scheduledAt;
+  private long turnBegan;
+  private long turnEnded;
+
+  ReactorRunner(Reactor reactor, RunsOn runsOn, StartRelations relations) {
+    this.partner = relations.partner().orElse(null);
+    this.reactor = reactor;
+    this.runsOn = runsOn;
+    this.awaited = relations.awaited();
+  }
+
+  @Override
+  public void schedule(ProcessCell cell, boolean callerParks) {
+    Dispatcher dispatcher = cell.system().dispatcher;
+    if (!Dispatcher.ON_CARRIERS && isStreakOver()) {
+      dispatcher.runBehindOthers(runsOn, cell);
+    } else if (callerParks) {
+      dispatcher.runForCaller(runsOn, cell);
+    } else {
+      dispatcher.run(runsOn, cell);
+    }
+  }
+
+  private boolean isStreakOver() {
+    long now = System.nanoTime();
+    boolean wasLate = turnBegan - scheduledAt > STREAK_NANOS;
+    if (!begun || (now - turnEnded > STREAK_NANOS && !wasLate)) {
+      streakBegan = now;
+    }
+    scheduledAt = now;
+    if (now - streakBegan <= STREAK_NANOS) {
+      return false;
+    }
+    streakBegan = now;
+    return true;
+  }
+
+  @Override
+  public void run(ProcessCell cell, ThreadContext context) {
+    do {
+      turn(cell, context);
+      if (!Dispatcher.ON_CARRIERS
+          && turnEnded - streakBegan > STREAK_NANOS
+          && cell.isAlive()
+          && !cell.mailbox().isEmpty()) {
+        schedule(cell, false);
+        return;
+      }
+    } while (cell.isAlive() && !cell.tryIdle());
+  }
+
+  @Override
+  public void ended(ProcessCell cell, ExitReason reason) {
+    cell.system().guarded("ended", () -> reactor.ended(reason));
+  }
+
+  @Override
+  public String label() {
+    return reactor.label();
+  }
+
+  @Override
+  public Object state() {
+    return reactor.state();
+  }
+
+  @Override
+  public long handled() {
+    return handled;
+  }
+
+  @Override
+  public long busyNanos() {
+    return busyNanos;
+  }
+
+  @Override
+  public boolean isAwaited() {
+    return awaited;
+  }
+
+  @Override
+  public void started() {
+    awaited = false;
+  }
+
+  @Override
+  public @Nullable Request current() {
+    return current;
+  }
+
+  @Override
+  public Signal.Message envelope(Object message) {
+    Request request = current;
+    if (request != null) {
+      return request.envelope(message);
+    }
+    Signal.Message known = call;
+    return known == null
+        ? new Signal.Message(message)
+        : new Signal.Message(message, known.deadlineNanos(), known.monitor(), known.traceparent());
+  }
+
+  @Override
+  public List<Pid> callers() {
+    Request request = current;
+    return request == null ? List.of() : List.of(request.from());
+  }
+
+  private void turn(ProcessCell cell, ThreadContext context) {
+    turnBegan = System.nanoTime();
+    cell.enter(Thread.currentThread());
+    try {
+      drain(cell, context);
+    } finally {
+      turnEnded = System.nanoTime();
+      busyNanos += turnEnded - turnBegan;
+      leave(cell);
+    }
+  }
+
+  private static void leave(ProcessCell cell) {
+    cell.leave();
+    // Clear the interrupt, because the thread may run another process next.
+    Thread.interrupted();
+    if (!cell.isAlive()) {
+      cell.system().exits.codeReturned(cell);
+    }
+  }
+
+  private void drain(ProcessCell cell, ThreadContext context) {
+    if (!begun && cell.isAlive()) {
+      begun = true;
+      if (!perform(cell, () -> reactor.begin(new LocalContext(cell)))) {
+        return;
+      }
+    }
+    int taken = 0;
+    boolean wasCall = false;
+    long sliceBegan = turnBegan;
+    while (cell.isAlive() && !cell.isSuspended()) {
+      Object item = cell.mailbox().poll();
+      if (item == null && taken > 0 && maySpin(cell, context)) {
+        item = spin.await(() -> next(cell), wasCall ? 1 : SPIN_PAUSES);
+      }
+      if (item == null) {
+        break;
+      }
+      taken++;
+      handled++;
+      wasCall = item instanceof Request;
+      if (!handle(cell, item)) {
+        break;
+      }
+      if (!Dispatcher.ON_CARRIERS
+          && taken % CLOCK_CHECK_INTERVAL == 0
+          && System.nanoTime() - streakBegan > STREAK_NANOS) {
+        break;
+      }
+      if (taken % BATCH == 0 && System.nanoTime() - sliceBegan > SLICE_NANOS) {
+        yieldCarrier();
+        sliceBegan = System.nanoTime();
+      }
+    }
+  }
+
+  /** Spinning must not delay queued work or a thread that this turn has woken. */
+  private static boolean maySpin(ProcessCell cell, ThreadContext context) {
+    return !context.hasWoken() && cell.system().dispatcher.maySpin();
+  }
+
+  private static @Nullable Object next(ProcessCell cell) {
+    return cell.isAlive() && !cell.isSuspended() ? cell.mailbox().poll() : null;
+  }
+
+  /** Virtual threads are not preempted, so a busy server must yield. */
+  @SuppressWarnings("ThreadPriorityCheck") // only fairness depends on it
+  private static void yieldCarrier() {
+    Thread.yield();
+  }
+
+  private boolean handle(ProcessCell cell, Object item) {
+    return switch (item) {
+      case Request request -> cell.system().dropIfOver(request) || handleRequest(cell, request);
+      case Signal.Message call -> cell.system().dropIfExpired(call) || handleCall(cell, call);
+      case Signal.Exit exit when cell.isParent(exit.from()) || exit.from().equals(partner) ->
+          perform(cell, () -> new Reaction.Stop(exit.reason()));
+      case Signal.Stop(Pid _, ExitReason reason) -> perform(cell, () -> new Reaction.Stop(reason));
+      case SystemTask task -> {
+        task.run();
+        yield true;
+      }
+      default -> perform(cell, () -> react(cell, item));
+    };
+  }
+
+  private boolean handleRequest(ProcessCell cell, Request request) {
+    // Write before checking liveness: either Exits sees the request, or this sees the exit.
+    current = request;
+    if (!cell.isAlive()) {
+      request.serverEnded(cell.pid(), cell.reasonForLate());
+      return false;
+    }
+    Object body = request.body();
+    try {
+      return body == null || perform(cell, () -> react(cell, body, request.traceparent()));
+    } finally {
+      if (!request.isDone()) {
+        request.watch(cell);
+      }
+      current = null;
+    }
+  }
+
+  private boolean handleCall(ProcessCell cell, Signal.Message call) {
+    this.call = call;
+    try {
+      return perform(cell, () -> react(cell, call.body(), call.traceparent()));
+    } finally {
+      this.call = null;
+    }
+  }
+
+  private Reaction react(ProcessCell cell, Object item, String traceparent) throws Exception {
+    return traceparent.isEmpty()
+        ? react(cell, item)
+        : cell.system().tracing().handle(item, traceparent, () -> react(cell, item));
+  }
+
+  private Reaction react(ProcessCell cell, Object item) throws Exception {
+    if (!cell.isTraced()) {
+      return reactor.on(item);
+    }
+    cell.trace(new TraceEvent.Took(cell.pid(), item));
+    long begunAt = System.nanoTime();
+    try {
+      return reactor.on(item);
+    } finally {
+      cell.trace(new TraceEvent.Handled(cell.pid(), item, System.nanoTime() - begunAt));
+    }
+  }
+
+  private boolean perform(ProcessCell cell, Callable<Reaction> code) {
+    ExitReason reason;
+    try {
+      Reaction reaction = code.call();
+      if (reaction instanceof Reaction.Stop(ExitReason requested)) {
+        reason = requested;
+      } else {
+        return true;
+      }
+    } catch (Throwable thrown) {
+      reason = Exits.reasonFor(cell, thrown);
+    }
+    if (cell.isAlive()) {
+      cell.system().exits.terminate(cell, terminate(cell, reason));
+    }
+    return false;
+  }
+
+  private ExitReason terminate(ProcessCell cell, ExitReason reason) {
+    try {
+      reactor.end(reason);
+      return reason;
+    } catch (Throwable thrown) {
+      return Exits.reasonFor(cell, thrown);
+    }
+  }
+}

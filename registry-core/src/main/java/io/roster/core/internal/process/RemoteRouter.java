@@ -1,0 +1,39 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.process.SendResult;
+import io.roster.core.signal.Signal;
+
+/**
+ * Sends signals to other nodes and preserves the order of each sender. Thread-safe and
+ * non-blocking. If a link or monitor cannot be sent, it fires with {@code NoConnection}.
+ */
+public interface RemoteRouter {
+
+  RemoteRouter NONE =
+      new RemoteRouter() {
+        @Override
+        public SendResult route(Pid from, Destination to, Signal signal) {
+          return new SendResult.ConnectionLost(to.nodeName());
+        }
+
+        @Override
+        public SendResult route(Pid from, NodeName to, Signal signal) {
+          return new SendResult.ConnectionLost(to);
+        }
+      };
+
+  SendResult route(Pid from, Destination to, Signal signal);
+
+  /** Sends a call together with the caller's monitor of {@code to}. */
+  default SendResult call(Pid from, Destination to, Ref monitor, Signal.Message call) {
+    SendResult watched = route(from, to, new Signal.Monitor(monitor));
+    return watched instanceof SendResult.Delivered ? route(from, to, call) : watched;
+  }
+
+  /** Sends a signal that is addressed to a node, such as {@link Signal.Down}. */
+  SendResult route(Pid from, NodeName to, Signal signal);
+}

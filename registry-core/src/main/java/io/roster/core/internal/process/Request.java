@@ -1,0 +1,499 @@
+package io.roster.core.internal.process;
+
+import static java.lang.invoke.ConstantBootstraps.fieldVarHandle;
+import static java.lang.invoke.MethodHandles.lookup;
+import static java.util.Objects.requireNonNull;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.collection.PidChain;
+import io.roster.core.internal.process.Mailbox.SystemTask;
+import io.roster.core.internal.scheduler.Deadlines;
+import io.roster.core.internal.scheduler.Dispatcher;
+import io.roster.core.internal.scheduler.ThreadContext;
+import io.roster.core.process.ProcessBody;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
+import io.roster.core.process.StartOptions.StartRelations;
+import io.roster.core.process.Startable;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.core.time.Timers.Scheduled;
+import java.lang.invoke.VarHandle;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to a process and its outcome. Calls and tasks are built on it. Thread-safe.
+ *
+ * @see <a
+ *     href="https://www.erlang.org/doc/apps/stdlib/gen_server.html#send_request/2">send_request</a>
+ */
+public final class Request {
+
+  /*
+   * A local request is itself the mailbox item, so a typical call takes no lock (ADR 10). When a
+   * server exits, its queued and current requests fail. A request that is still pending after its
+   * handler returns becomes a watcher of the server. Only remote requests need an alias and a
+   * monitor. The first outcome wins.
+   */
+
+  public sealed interface Outcome {
+
+    record Replied(@Nullable Object value) implements Outcome {}
+
+    /** The server exited before it replied, or did not exist. */
+    record ServerEnded(Destination server, ExitReason reason) implements Outcome {}
+
+    /** The request could not be sent, or the connection was lost. */
+    record Refused(SendResult why) implements Outcome {}
+
+    /** The request may have run, or may still run. */
+    record TimedOut(Duration waited) implements Outcome {}
+
+    record Cancelled() implements Outcome {}
+  }
+
+  private static final VarHandle OUTCOME =
+      fieldVarHandle(lookup(), "outcome", VarHandle.class, Request.class, Outcome.class);
+  private static final VarHandle LISTENER =
+      fieldVarHandle(lookup(), "listener", VarHandle.class, Request.class, Consumer.class);
+
+  private final ProcessRuntime system;
+  private final @Nullable ProcessCell caller;
+  private @Nullable Object body;
+
+  @SuppressWarnings("unused") // through OUTCOME
+  private volatile @Nullable Outcome outcome;
+
+  /** The next four fields are written before the request is sent. */
+  private long deadlineNanos = Signal.Message.NO_DEADLINE;
+
+  private @Nullable Scheduled expiry;
+
+  private boolean endsWithMove;
+
+  private String traceparent;
+
+  /** The last move that the request followed. The server may have handled it before moving. */
+  private volatile ExitReason.@Nullable Moved lastMove;
+
+  private volatile @Nullable Thread waiter;
+  private volatile @Nullable ProcessCell watched;
+  private volatile @Nullable Ref remoteRef;
+  private volatile @Nullable Alias alias;
+
+  /** Cleared atomically by the thread that calls it. */
+  private volatile @Nullable Consumer<Outcome> listener;
+
+  private Request(ProcessRuntime system) {
+    this.system = system;
+    this.caller = system.liveCurrentCell();
+    this.traceparent = system.tracing().current();
+  }
+
+  /** Creates a request on behalf of the calling process, if any. */
+  public static Request of(ProcessSystem system) {
+    return new Request(ProcessRuntime.of(system));
+  }
+
+  /** The address for a remote reply. Revoked when the request completes. */
+  public synchronized Alias alias() {
+    Alias current = alias;
+    if (current == null) {
+      Ref ref = remoteRef;
+      current = new Alias(system.node(), ref == null ? system.nextId() : ref.id());
+      alias = current;
+      if (outcome == null) {
+        system.aliases.put(current, this);
+      }
+      if (outcome != null) {
+        system.aliases.remove(current);
+      }
+    }
+    return current;
+  }
+
+  /**
+   * Sets the deadline after which the server drops the request. Call it before {@link #send}. The
+   * caller must still time out the request.
+   */
+  public Request within(Duration timeout) {
+    deadlineNanos = Deadlines.after(Deadlines.saturatedNanos(timeout));
+    return this;
+  }
+
+  /** Overrides the trace context. Call it before {@link #send}. */
+  public Request withTrace(String parent) {
+    traceparent = parent;
+    return this;
+  }
+
+  String traceparent() {
+    return traceparent;
+  }
+
+  /** Like {@link #within}, and also times out the request automatically. */
+  public Request expiringAfter(Duration timeout) {
+    expiry = system.waits.after(timeout, () -> timeOut(timeout));
+    return within(timeout);
+  }
+
+  /** Sends {@code body} to {@code to} and waits for the outcome. */
+  public Outcome call(Destination to, Object body, Duration timeout) {
+    var _ = within(timeout).send(to, body);
+    return (timeout.isPositive() ? awaitUntil(deadlineNanos) : outcome())
+        .orElseGet(() -> timedOut(timeout));
+  }
+
+  /** Sends the request. Call it only once. */
+  public Request send(Destination to, Object body) {
+    this.body = body;
+    if (!system.isHere(to)) {
+      sendRemotely(to, body);
+      return this;
+    }
+    ProcessCell local = system.receiver(to);
+    if (local == null) {
+      sendToMoved(to);
+    } else {
+      sendLocally(local, to);
+    }
+    return this;
+  }
+
+  private void sendToMoved(Destination to) {
+    Object message = body;
+    Optional<Pid> moved = system.movedTo(to);
+    if (moved.isPresent() && message != null) {
+      send(moved.get(), message);
+    } else {
+      complete(new Outcome.ServerEnded(to, ExitReason.noProcess()));
+    }
+  }
+
+  private void sendLocally(ProcessCell cell, Destination to) {
+    boolean callerParks =
+        caller != null && caller.runsOn(Thread.currentThread()) && !maySpin(caller);
+    switch (cell.offerUser(this, callerParks)) {
+      case TAKEN -> {}
+      case FULL -> complete(new Outcome.Refused(cell.refuse(to)));
+      case CLOSED -> sendToMoved(to);
+    }
+  }
+
+  private static boolean maySpin(ProcessCell caller) {
+    return !Dispatcher.ON_CARRIERS && caller.spin().isWorthwhile();
+  }
+
+  void sendRemotely(Destination to, Object body) {
+    Ref ref = newRemoteRef();
+    var call = new Signal.Message(body, deadlineNanos, ref, traceparent);
+    afterSend(
+        system.gateway.watch(
+            ref, to, from(), this, () -> system.router.call(from(), to, ref, call)));
+  }
+
+  private void watchRemotely(Destination to) {
+    afterSend(system.gateway.watch(newRemoteRef(), to, from(), this));
+  }
+
+  /** Uses the id of the reply alias, so that the server can find the caller's monitor. */
+  private Ref newRemoteRef() {
+    Alias current = alias;
+    Ref ref = new Ref(system.node(), current == null ? system.nextId() : current.id());
+    remoteRef = ref;
+    return ref;
+  }
+
+  private void afterSend(SendResult sent) {
+    if (!(sent instanceof SendResult.Delivered)) {
+      complete(new Outcome.Refused(sent));
+    } else if (outcome != null) {
+      stopRemoteWatch();
+    }
+  }
+
+  /** Completes this request when {@code process} exits or moves. */
+  Request watch(Destination process) {
+    endsWithMove = true;
+    if (!system.isHere(process)) {
+      watchRemotely(process);
+      return this;
+    }
+    system
+        .find(process)
+        .ifPresentOrElse(
+            this::watch,
+            () ->
+                complete(new Outcome.ServerEnded(process, system.linker.reasonForAbsent(process))));
+    return this;
+  }
+
+  /**
+   * Starts a task that will {@link #reply}, optionally linked to the calling process. The request
+   * fails if the task exits first.
+   */
+  public Pid spawn(ProcessBody work, boolean linked) {
+    ProcessCell cell =
+        system.createPlain(
+            work, system.currentCell(), linked ? StartRelations.LINK : StartRelations.NONE);
+    cell.runFor(callers());
+    endsWithMove = true;
+    watch(cell);
+    return system.runPlain(cell);
+  }
+
+  /** Like {@link #spawn}, for a supervisor to start. The task also links to {@code linkedTo}. */
+  public Startable<Pid> task(ProcessBody body, @Nullable Pid linkedTo) {
+    Consumer<ProcessCell> prepare =
+        cell -> {
+          cell.runFor(callers());
+          watch(cell);
+          if (linkedTo != null && linkedTo.serial() != 0) {
+            system.linker.link(cell, linkedTo);
+          }
+        };
+    return (_, options) -> PlainRunner.start(system, body, options, prepare);
+  }
+
+  /** A task that does not reply. It may outlive the caller, so it retains only the caller's pid. */
+  public Supplier<Startable<Pid>> detachedTask(ProcessBody body) {
+    PidChain callers = callers();
+    Startable<Pid> task =
+        (on, options) ->
+            PlainRunner.start(ProcessRuntime.of(on), body, options, cell -> cell.runFor(callers));
+    return () -> task;
+  }
+
+  /** Reads a server's state between two messages. Returns empty on timeout. */
+  Optional<Object> readState(ProcessCell cell, Duration timeout) {
+    if (!(cell.runner() instanceof ReactorRunner)) {
+      return Optional.empty();
+    }
+    endsWithMove = true;
+    watch(cell);
+    cell.offerSystem((SystemTask) () -> reply(cell.runner().state()));
+    return await(timeout) instanceof Outcome.Replied(Object state)
+        ? Optional.ofNullable(state)
+        : Optional.empty();
+  }
+
+  @Nullable PidChain callers() {
+    if (caller == null) {
+      return null;
+    }
+    PidChain before = caller.runner() instanceof PlainRunner own ? own.callerChain() : null;
+    return PidChain.prepend(caller.pid(), before);
+  }
+
+  /** Forwards a queued request to the new pid of a moved process. */
+  void follow(Pid to) {
+    Object message = body;
+    if (message != null && outcome == null) {
+      send(to, message);
+    }
+  }
+
+  /** Waits for the outcome, or times out the request. An interrupt kills a waiting process. */
+  public Outcome await(Duration timeout) {
+    return awaitFor(timeout).orElseGet(() -> timedOut(timeout));
+  }
+
+  private Outcome timedOut(Duration timeout) {
+    timeOut(timeout);
+    return requireNonNull(outcome);
+  }
+
+  /** Like {@link #await}, but the request stays pending after the timeout. */
+  public Optional<Outcome> awaitFor(Duration timeout) {
+    return timeout.isPositive()
+        ? awaitUntil(Deadlines.after(Deadlines.saturatedNanos(timeout)))
+        : outcome();
+  }
+
+  private Optional<Outcome> awaitUntil(long deadline) {
+    if (outcome != null) {
+      return outcome();
+    }
+    Thread current = Thread.currentThread();
+    ProcessCell owner = caller != null && caller.runsOn(current) ? caller : system.threadOwner();
+    if (owner != null && !Dispatcher.ON_CARRIERS && owner.spin().await(() -> outcome, 1) != null) {
+      return outcome();
+    }
+    waiter = current;
+    while (outcome == null) {
+      ProcessCell.park(owner, this, deadline);
+      if (outcome == null && Thread.interrupted()) {
+        complete(new Outcome.Cancelled());
+        throw system.interrupted("waiting for a reply");
+      }
+      if (outcome == null && Deadlines.hasPassed(deadline)) {
+        break;
+      }
+    }
+    return outcome();
+  }
+
+  public Optional<Outcome> outcome() {
+    return Optional.ofNullable(outcome);
+  }
+
+  /** Sets the only listener. It runs once, on the completing thread or now, and must not block. */
+  public void whenDone(Consumer<Outcome> action) {
+    listener = action;
+    Outcome current = outcome;
+    if (current != null) {
+      notifyListener(current);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // the field's type
+  private void notifyListener(Outcome result) {
+    var action = (Consumer<Outcome>) LISTENER.getAndSet(this, (Consumer<Outcome>) null);
+    if (action != null) {
+      system.guarded("request listener", () -> action.accept(result));
+    }
+  }
+
+  public void cancel() {
+    complete(new Outcome.Cancelled());
+  }
+
+  public void timeOut(Duration waited) {
+    complete(new Outcome.TimedOut(waited));
+  }
+
+  public void killWorker(Pid worker) {
+    stopWorker(worker, ExitReason.killed());
+  }
+
+  /**
+   * Unlinks the caller from a task and sends the task an exit signal. The signal is sent even if
+   * the caller dies in between, because no link would stop the task then.
+   */
+  public void stopWorker(Pid worker, ExitReason reason) {
+    if (caller != null) {
+      system.linker.unlink(caller, worker);
+    }
+    system.exit(from(), worker, reason);
+  }
+
+  /**
+   * Replies through the calling process's {@link ProcessContext#sendThrough} executor, if any.
+   * Returns {@code NoSuchProcess} if a direct reply is too late.
+   */
+  public SendResult answer(@Nullable Object value) {
+    return system.sender.reply(this, value);
+  }
+
+  /** Replies directly. Returns false if the request has already completed. */
+  public boolean reply(@Nullable Object value) {
+    return complete(new Outcome.Replied(value));
+  }
+
+  public boolean isDone() {
+    return outcome != null;
+  }
+
+  boolean complete(Outcome result) {
+    if (!OUTCOME.compareAndSet(this, (Outcome) null, result)) {
+      return false;
+    }
+    release();
+    Thread waiting = waiter;
+    if (waiting != null) {
+      ThreadContext.unpark(waiting);
+    }
+    if (listener != null) {
+      notifyListener(result);
+    }
+    return true;
+  }
+
+  private void release() {
+    Scheduled timer = expiry;
+    if (timer != null) {
+      timer.cancel();
+    }
+    ProcessCell cell = watched;
+    if (cell != null) {
+      cell.removeWatcher(this);
+    }
+    stopRemoteWatch();
+    Alias current = alias;
+    if (current != null) {
+      system.aliases.remove(current);
+    }
+  }
+
+  private void stopRemoteWatch() {
+    Ref ref = remoteRef;
+    if (ref != null) {
+      system.gateway.unwatch(ref, from());
+    }
+  }
+
+  @Nullable Object body() {
+    return body;
+  }
+
+  /** Wraps {@code message} in the same form as a remote call. */
+  Signal.Message envelope(Object message) {
+    return new Signal.Message(
+        message, deadlineNanos, new Ref(system.node(), alias().id()), traceparent);
+  }
+
+  public Pid from() {
+    return caller == null ? system.outside : caller.pid();
+  }
+
+  /** Fails this request when {@code cell} exits. */
+  void watch(ProcessCell cell) {
+    watched = cell;
+    if (outcome == null) {
+      Optional<ExitReason> late = cell.addWatcher(this, this);
+      // Report the actual reason, not NoProcess: the handler has seen the request.
+      late.ifPresent(reason -> serverEnded(cell.pid(), cell.exited().orElse(reason)));
+    }
+    if (outcome != null) {
+      cell.removeWatcher(this);
+    }
+  }
+
+  /**
+   * Fails the request, or keeps waiting if the server moved. After a move it never reports {@code
+   * NoProcess}, because the request may already have run.
+   */
+  void serverEnded(Destination server, ExitReason reason) {
+    switch (reason) {
+      case ExitReason.Moved moved when !endsWithMove -> {
+        watched = null;
+        stopRemoteWatch();
+        lastMove = moved;
+        Pid to = moved.to();
+        if (system.isHere(to)) {
+          system
+              .find(to)
+              .ifPresentOrElse(this::watch, () -> serverEnded(to, ExitReason.noProcess()));
+        } else {
+          watchRemotely(to);
+        }
+      }
+      case ExitReason.NoConnection(NodeName node) ->
+          complete(new Outcome.Refused(new SendResult.ConnectionLost(node)));
+      case ExitReason.NoProcess none -> {
+        ExitReason.Moved before = lastMove;
+        complete(new Outcome.ServerEnded(server, before == null ? none : before));
+      }
+      default -> complete(new Outcome.ServerEnded(server, reason));
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.roster.core.internal.process;
+
+import static java.util.Objects.requireNonNull;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.process.Limits;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.Report;
+import io.roster.core.process.Tracing;
+import io.roster.core.time.Ticker;
+import io.roster.core.time.Timers;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The service that {@link ProcessSystem#builder} loads. */
+public final class RuntimeBuilder implements ProcessSystem.Builder {
+
+  private static final Logger LOG = LoggerFactory.getLogger("io.roster.reports");
+
+  private @Nullable NodeId node;
+  Ticker ticker = Ticker.SYSTEM;
+  @Nullable Timers timers;
+  Consumer<Report> reporter = RuntimeBuilder::log;
+  Tracing tracing = Tracing.NONE;
+  Limits limits = Limits.DEFAULT;
+
+  @Override
+  public RuntimeBuilder node(NodeId node) {
+    this.node = node;
+    return this;
+  }
+
+  @Override
+  public RuntimeBuilder ticker(Ticker ticker) {
+    this.ticker = ticker;
+    return this;
+  }
+
+  @Override
+  public RuntimeBuilder timers(Timers timers) {
+    this.timers = timers;
+    return this;
+  }
+
+  @Override
+  public RuntimeBuilder reporter(Consumer<Report> reporter) {
+    this.reporter = reporter;
+    return this;
+  }
+
+  @Override
+  public RuntimeBuilder tracing(Tracing tracing) {
+    this.tracing = tracing;
+    return this;
+  }
+
+  @Override
+  public RuntimeBuilder limits(Limits limits) {
+    this.limits = limits;
+    return this;
+  }
+
+  @Override
+  public ProcessSystem build() {
+    return new ProcessRuntime(requireNonNull(node), this);
+  }
+
+  private static void log(Report report) {
+    switch (report.severity()) {
+      case INFO -> LOG.info("{}", report);
+      case WARNING -> LOG.warn("{}", report);
+      case ERROR -> LOG.atError().setCause(report.cause().orElse(null)).log("{}", report);
+    }
+  }
+}

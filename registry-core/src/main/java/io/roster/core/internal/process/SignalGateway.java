@@ -1,0 +1,230 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Relations.Watcher;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives signals from the network layer and tracks monitors between nodes. Thread-safe: the
+ * thread that removes a monitor from its map acts on it.
+ */
+public final class SignalGateway {
+
+  private final ProcessRuntime system;
+
+  /** Monitors of remote processes. The watcher is a {@link ProcessCell} or a {@link Request}. */
+  private final ConcurrentHashMap<Ref, Outgoing> outgoing = new ConcurrentHashMap<>();
+
+  /** Monitors that remote processes have on local ones. */
+  private final ConcurrentHashMap<Ref, ProcessCell> incoming = new ConcurrentHashMap<>();
+
+  private record Outgoing(Destination to, Object watcher) {}
+
+  SignalGateway(ProcessRuntime system) {
+    this.system = system;
+  }
+
+  public static SignalGateway of(ProcessSystem system) {
+    return ProcessRuntime.of(system).gateway;
+  }
+
+  /** Sets the router for outgoing signals. */
+  public void connect(RemoteRouter router) {
+    system.router = router;
+  }
+
+  /** Delivers a signal on behalf of {@code from}, regardless of the calling process. */
+  public SendResult deliver(Pid from, Destination to, Signal signal) {
+    switch (signal) {
+      case Signal.Message message -> {
+        return system.sender.sendNow(from, to, content(to, message));
+      }
+      case Signal.Link(Pid peer) -> {
+        return system.remoteLinks.linkArrived(peer, to);
+      }
+      case Signal.Monitor(Ref ref) -> {
+        return acceptMonitor(ref, to);
+      }
+      case Signal.Exit exit -> system.find(to).ifPresent(cell -> acceptExit(cell, exit));
+      case Signal.Stop stop -> system.find(to).ifPresent(cell -> system.exits.stop(cell, stop));
+      case Signal.Unlink(Pid peer, long id) when to instanceof Pid pid ->
+          system.remoteLinks.unlinkArrived(peer, pid, id);
+      case Signal.Unlinked(Pid peer, long id) when to instanceof Pid pid ->
+          system.remoteLinks.unlinkedArrived(peer, pid, id);
+      case Signal.Unlink _, Signal.Unlinked _ -> {}
+      case Signal.Demonitor(Ref ref) -> demonitor(ref);
+      case Signal.Down down -> deliver(down);
+    }
+    return SendResult.delivered();
+  }
+
+  public void deliver(Signal.Down down) {
+    down(down.ref(), down.reason());
+  }
+
+  /**
+   * Removes a remote caller's monitor before the reply to {@code alias} is sent. If this returns
+   * true, the caller's node must call {@link #forgetMonitor}.
+   */
+  public boolean endMonitor(Alias alias) {
+    return demonitor(new Ref(alias.node(), alias.id())) != null;
+  }
+
+  public void forgetMonitor(Alias alias) {
+    outgoing.remove(new Ref(alias.node(), alias.id()));
+  }
+
+  /** The body of the request that waits for a reply to {@code alias}. */
+  public Optional<Object> requestBody(Alias alias) {
+    return system.aliases.request(alias).map(Request::body);
+  }
+
+  /** Fails a request that another node rejected. Returns whether it was still pending. */
+  public boolean refuse(Alias alias, SendResult why) {
+    Request request = system.aliases.request(alias).orElse(null);
+    return request != null && request.complete(new Request.Outcome.Refused(why));
+  }
+
+  /** Fails a request that may have run, but whose reply cannot be delivered. */
+  public void replyLost(Alias alias, String why) {
+    var reason = new ExitReason.Crashed(why);
+    system.aliases.request(alias).ifPresent(request -> request.serverEnded(alias, reason));
+  }
+
+  private void acceptExit(ProcessCell cell, Signal.Exit exit) {
+    if (exit.byLink()) {
+      system.remoteLinks.forget(cell.pid(), exit.from());
+      system.exits.linkBroken(cell, exit.from(), exit.reason());
+    } else {
+      system.exits.signal(cell, exit.from(), exit.reason());
+    }
+  }
+
+  /** Keeps the envelope of a call, so that the call can expire. Unwraps other messages. */
+  private Object content(Destination to, Signal.Message message) {
+    if (to instanceof Alias) {
+      return message.body();
+    }
+    // Ignore a monitor of a different process: the reply handle was passed on in a message.
+    Ref monitor = message.monitor();
+    ProcessCell monitored = monitor == null ? null : incoming.get(monitor);
+    boolean isMonitored = monitored != null && monitored.equals(system.receiver(to));
+    Signal.Message known = isMonitored ? message : message.withMonitor(null);
+    return isMonitored || message.hasDeadline() || message.isTraced() ? known : message.body();
+  }
+
+  private SendResult acceptMonitor(Ref ref, Destination to) {
+    ProcessCell cell = system.linker.resolve(to).orElse(null);
+    if (cell != null) {
+      incoming.put(ref, cell);
+      if (cell.addWatcher(ref, new Watcher(null, to)).isEmpty()) {
+        return SendResult.delivered();
+      }
+      incoming.remove(ref);
+    }
+    ExitReason reason = system.linker.reasonForAbsent(to);
+    Pid from = to instanceof Pid pid ? pid : system.outside;
+    return system.router.route(from, ref.node().name(), new Signal.Down(ref, to, reason));
+  }
+
+  private @Nullable ProcessCell demonitor(Ref ref) {
+    ProcessCell cell = incoming.remove(ref);
+    if (cell != null) {
+      cell.removeWatcher(ref);
+    }
+    return cell;
+  }
+
+  /** Fires a remote caller's monitor although the server keeps running. */
+  void failCall(Ref ref, ExitReason reason) {
+    ProcessCell cell = demonitor(ref);
+    if (cell != null) {
+      sendDown(cell.pid(), new Signal.Down(ref, cell.pid(), reason));
+    }
+  }
+
+  void sendDown(Pid from, Signal.Down down) {
+    incoming.remove(down.ref());
+    var _ = system.router.route(from, down.ref().node().name(), down);
+  }
+
+  private void down(Ref ref, ExitReason reason) {
+    Outgoing monitor = outgoing.remove(ref);
+    if (monitor == null) {
+      return;
+    }
+    if (monitor.watcher instanceof Request request) {
+      request.serverEnded(monitor.to, reason);
+    } else {
+      system.linker.monitorFired((ProcessCell) monitor.watcher, ref, reason);
+    }
+  }
+
+  void unwatch(Ref ref, Pid from) {
+    Outgoing monitor = outgoing.remove(ref);
+    if (monitor != null) {
+      var _ = system.router.route(from, monitor.to, new Signal.Demonitor(ref));
+    }
+  }
+
+  SendResult watch(Ref ref, Destination to, Pid from, Object watcher) {
+    return watch(
+        ref, to, from, watcher, () -> system.router.route(from, to, new Signal.Monitor(ref)));
+  }
+
+  /** Records a monitor of a remote process. {@code send} sends it, alone or with a call. */
+  SendResult watch(Ref ref, Destination to, Pid from, Object watcher, Supplier<SendResult> send) {
+    outgoing.put(ref, new Outgoing(to, watcher));
+    SendResult sent = send.get();
+    if (!(sent instanceof SendResult.Delivered)) {
+      outgoing.remove(ref);
+    } else if (!outgoing.containsKey(ref)) {
+      // A concurrent Demonitor may have been sent before the Monitor.
+      var _ = system.router.route(from, to, new Signal.Demonitor(ref));
+    }
+    return sent;
+  }
+
+  boolean isActive(Ref ref) {
+    return incoming.containsKey(ref);
+  }
+
+  /** Fires all links and monitors to {@code node} with {@code NoConnection}. */
+  public void nodeDown(NodeId node) {
+    var reason = new ExitReason.NoConnection(node.name());
+    incoming.forEach(
+        (ref, cell) -> {
+          if (ref.node().equals(node) && incoming.remove(ref, cell)) {
+            cell.removeWatcher(ref);
+          }
+        });
+    outgoing.forEach(
+        (ref, known) -> {
+          if (leadsTo(known.to, node)) {
+            down(ref, reason);
+          }
+        });
+    system.remoteLinks.nodeDown(node, reason);
+  }
+
+  private static boolean leadsTo(Destination to, NodeId node) {
+    return to instanceof Pid(NodeId of, long _)
+        ? of.equals(node)
+        : to.nodeName().equals(node.name());
+  }
+
+  int size() {
+    return outgoing.size() + incoming.size();
+  }
+}

@@ -1,0 +1,100 @@
+package io.roster.core.internal.scheduler;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.internal.carrier.Carriers;
+import io.roster.core.internal.carrier.JdkCarrierMonitor;
+import io.roster.core.process.RunsOn;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assigns threads to processes. Thread-safe.
+ *
+ * <p>A plain process keeps its thread until it exits, a server until its mailbox is empty. Threads
+ * are reused, so thread locals do not belong to a process.
+ */
+public final class Dispatcher implements AutoCloseable {
+
+  /**
+   * Whether Roster's carriers are in use. They schedule fairly and run a woken thread on the
+   * waker's core, so spinning would only delay that thread.
+   */
+  public static final boolean ON_CARRIERS = Carriers.arePresent();
+
+  private final ThreadFactory virtual;
+  private final VirtualThreadPool pool;
+  private final CallThreads callThreads;
+  private final JdkCarrierMonitor.@Nullable Lease monitor;
+  private final ExecutorService platform;
+
+  public Dispatcher(NodeName node) {
+    virtual =
+        Carriers.threads().name("process@" + node).inheritInheritableThreadLocals(false).factory();
+    pool = new VirtualThreadPool(virtual);
+    callThreads = new CallThreads(virtual);
+    monitor = ON_CARRIERS ? null : JdkCarrierMonitor.ofJvm().acquire();
+    platform =
+        Executors.newCachedThreadPool(
+            Thread.ofPlatform()
+                .name("server@" + node)
+                .daemon(true)
+                .inheritInheritableThreadLocals(false)
+                .factory());
+  }
+
+  public void run(RunsOn runsOn, Schedulable turn) {
+    switch (runsOn) {
+      case VIRTUAL -> pool.run(turn);
+      case PLATFORM -> runOnPlatform(turn);
+    }
+  }
+
+  /** Like {@link #run}, for a calling thread that is about to wait for the result. */
+  public void runForCaller(RunsOn runsOn, Schedulable turn) {
+    if (runsOn != RunsOn.VIRTUAL || !callThreads.run(turn)) {
+      run(runsOn, turn);
+    }
+  }
+
+  /** Like {@link #run}, but threads that already wait for a carrier go first. */
+  public void runBehindOthers(RunsOn runsOn, Schedulable turn) {
+    switch (runsOn) {
+      case VIRTUAL -> pool.runBehindOthers(turn);
+      case PLATFORM -> runOnPlatform(turn);
+    }
+  }
+
+  private void runOnPlatform(Schedulable turn) {
+    platform.execute(
+        () -> {
+          var context = new ThreadContext();
+          context.bindWhile(() -> turn.run(context));
+        });
+  }
+
+  /** Whether a thread can spin without delaying other work. */
+  public boolean maySpin() {
+    return !ON_CARRIERS && pool.isIdle();
+  }
+
+  public void wakeBehindOthers(Thread parked) {
+    if (parked.isVirtual() && !ON_CARRIERS) {
+      virtual.newThread(() -> LockSupport.unpark(parked)).start();
+    } else {
+      LockSupport.unpark(parked);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (monitor != null) {
+      monitor.close();
+    }
+    pool.close();
+    callThreads.close();
+    platform.shutdown();
+  }
+}

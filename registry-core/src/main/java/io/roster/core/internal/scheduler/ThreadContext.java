@@ -1,0 +1,73 @@
+package io.roster.core.internal.scheduler;
+
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records which process a thread is running. Bound once per thread and written only by that thread.
+ * Threads that a process forks inherit it.
+ */
+public class ThreadContext {
+
+  private static final ScopedValue<ThreadContext> CURRENT = ScopedValue.newInstance();
+
+  /** The context outside processes. Never modified. */
+  private static final ThreadContext NONE = new ThreadContext();
+
+  private @Nullable Thread thread;
+  private @Nullable Schedulable process;
+  private boolean hasWoken;
+
+  ThreadContext() {}
+
+  public static @Nullable Schedulable currentProcess() {
+    return CURRENT.orElse(NONE).process;
+  }
+
+  public static void runOutsideProcess(Runnable code) {
+    ThreadContext context = CURRENT.orElse(NONE);
+    if (!Thread.currentThread().equals(context.thread)) {
+      ScopedValue.where(CURRENT, NONE).run(code);
+      return;
+    }
+    // Cheaper than a new binding.
+    Schedulable previous = context.process;
+    context.process = null;
+    try {
+      code.run();
+    } finally {
+      context.process = previous;
+    }
+  }
+
+  /** Unparks {@code other} and records it for {@link #hasWoken}. */
+  public static void unpark(Thread other) {
+    ThreadContext context = CURRENT.orElse(NONE);
+    if (Thread.currentThread().equals(context.thread)) {
+      context.hasWoken = true;
+    }
+    LockSupport.unpark(other);
+  }
+
+  /** Whether the current work has woken a thread, which then probably waits for this carrier. */
+  public final boolean hasWoken() {
+    return hasWoken;
+  }
+
+  public final void setProcess(@Nullable Schedulable process) {
+    this.process = process;
+  }
+
+  final void bindWhile(Runnable code) {
+    thread = Thread.currentThread();
+    ScopedValue.where(CURRENT, this).run(code);
+  }
+
+  final void beginWork() {
+    hasWoken = false;
+  }
+
+  final @Nullable Thread thread() {
+    return thread;
+  }
+}

@@ -1,0 +1,5 @@
+/** Assigns threads to processes, and parks and wakes them. */
+@NullMarked
+package io.roster.core.internal.scheduler;
+
+import org.jspecify.annotations.NullMarked;

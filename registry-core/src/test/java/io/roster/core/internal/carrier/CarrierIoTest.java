@@ -1,0 +1,218 @@
+package io.roster.core.internal.carrier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.support.Probe;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+@SuppressWarnings("ThreadPriorityCheck") // to give way is what is tested
+class CarrierIoTest {
+
+  private final Wire wire = new Wire();
+  private final AtomicBoolean over = new AtomicBoolean();
+
+  @AfterEach
+  void end() {
+    over.set(true);
+  }
+
+  @Test
+  void a_thread_that_io_wakes_runs_on_the_carrier_that_did_the_io() {
+    var carriers = new Carriers(4);
+    carriers.begin(wire);
+    var ran = new Probe<Thread>();
+    for (int i = 0; i < 100; i++) {
+      wire.arrives(
+          () -> {
+            ran.put(Thread.currentThread());
+            start(carriers, () -> ran.put(VirtualThreads.currentCarrier()));
+          });
+
+      var threads = ran.next(2);
+      assertThat(threads.get(0)).isInstanceOf(Carrier.class).isSameAs(threads.get(1));
+    }
+  }
+
+  @Test
+  void a_carrier_that_computes_does_not_keep_io_waiting() {
+    var carriers = new Carriers(2);
+    carriers.startBalancer();
+    carriers.begin(wire);
+    var ran = new Probe<String>();
+    wire.arrives(
+        () ->
+            start(
+                carriers,
+                () -> {
+                  ran.put("computes");
+                  while (!over.get()) {
+                    Thread.onSpinWait();
+                  }
+                }));
+    assertThat(ran.next()).isEqualTo("computes");
+
+    wire.arrives(() -> ran.put("came"));
+
+    assertThat(ran.next()).isEqualTo("came");
+  }
+
+  @Test
+  void io_is_done_while_more_threads_compute_than_there_can_be_carriers()
+      throws InterruptedException {
+    // Not a probe: a thread could park in its lock.
+    var computing = new CountDownLatch(ScalingRule.of(1).max());
+    var carriers = new Carriers(1);
+    carriers.startBalancer();
+    carriers.begin(wire);
+    var ran = new Probe<String>();
+    for (int i = 0; i < 20; i++) {
+      start(
+          carriers,
+          () -> {
+            computing.countDown();
+            while (!over.get()) {
+              Thread.onSpinWait();
+            }
+          });
+    }
+    computing.await();
+
+    wire.arrives(() -> ran.put("came"));
+
+    assertThat(ran.next()).isEqualTo("came");
+  }
+
+  @Test
+  void a_thread_that_the_last_io_of_an_ending_carrier_wakes_runs_on_another()
+      throws InterruptedException {
+    var computing = new CountDownLatch(2);
+    var carriers = new Carriers(2);
+    var ran = new Probe<String>();
+    var second = new AtomicBoolean();
+    for (var until : List.of(over, second)) {
+      start(
+          carriers,
+          () -> {
+            computing.countDown();
+            while (!until.get()) {
+              Thread.onSpinWait();
+            }
+          });
+    }
+    computing.await();
+    carriers.begin(wire);
+    carriers.resize(1);
+    wire.arrives(
+        () -> {
+          start(carriers, () -> ran.put("woken"));
+          over.set(true);
+        });
+
+    second.set(true);
+
+    assertThat(ran.next()).isEqualTo("woken");
+  }
+
+  @Test
+  void threads_that_always_have_something_to_do_let_io_be_done() {
+    var carriers = new Carriers(1);
+    carriers.begin(wire);
+    var ran = new Probe<String>();
+    for (int i = 0; i < 2; i++) {
+      start(
+          carriers,
+          () -> {
+            while (!over.get()) {
+              Thread.yield();
+            }
+          });
+    }
+
+    wire.arrives(() -> ran.put("came"));
+
+    assertThat(ran.next()).isEqualTo("came");
+  }
+
+  @Test
+  void no_wake_up_of_a_carrier_that_waits_for_io_is_lost() throws InterruptedException {
+    var carriers = new Carriers(1);
+    carriers.begin(wire);
+    for (int i = 0; i < 10_000; i++) {
+      var ran = new CountDownLatch(1);
+      start(carriers, ran::countDown);
+      assertThat(ran.await(20, TimeUnit.SECONDS)).as("round %s", i).isTrue();
+    }
+  }
+
+  private static void start(Carriers carriers, Runnable code) {
+    try {
+      var _ = VirtualThreads.builder(carriers).start(code);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("expected virtual threads to take a scheduler", e);
+    }
+  }
+
+  /** What arrives is a task. */
+  private static final class Wire implements CarrierIo {
+
+    private final LinkedBlockingQueue<Runnable> arrived = new LinkedBlockingQueue<>();
+    private final ReentrantLock held = new ReentrantLock();
+    private final AtomicBoolean hasRun = new AtomicBoolean();
+
+    void arrives(Runnable task) {
+      arrived.add(task);
+    }
+
+    @Override
+    public boolean poll() {
+      return await(() -> false);
+    }
+
+    @Override
+    public boolean await(BooleanSupplier mayWait) {
+      if (!held.tryLock()) {
+        return false;
+      }
+      try {
+        hasRun.set(true);
+        var task = arrived.poll();
+        if (task == null && mayWait.getAsBoolean()) {
+          task = arrived.take();
+        }
+        if (task != null) {
+          task.run();
+        }
+        return true;
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      } finally {
+        held.unlock();
+      }
+    }
+
+    @Override
+    public void wake() {
+      arrived.add(() -> {});
+    }
+
+    @Override
+    public boolean isDue() {
+      return !arrived.isEmpty();
+    }
+
+    @Override
+    public boolean isNeglected() {
+      return !hasRun.getAndSet(false) && !held.isLocked();
+    }
+  }
+}

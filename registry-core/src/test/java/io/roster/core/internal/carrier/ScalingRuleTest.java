@@ -1,0 +1,50 @@
+package io.roster.core.internal.carrier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.internal.carrier.ScalingRule.Check;
+import org.junit.jupiter.api.Test;
+
+class ScalingRuleTest {
+
+  private final ScalingRule start = ScalingRule.of(2);
+
+  private static ScalingRule checks(ScalingRule rule, Check check, int times) {
+    ScalingRule now = rule;
+    for (int i = 0; i < times; i++) {
+      now = now.after(check, now.current());
+    }
+    return now;
+  }
+
+  @Test
+  void a_thread_left_waiting_doubles_the_carriers_up_to_the_most() {
+    assertThat(checks(start, Check.WAITING, 1).current()).isEqualTo(4);
+    assertThat(checks(start, Check.WAITING, 2).current()).isEqualTo(8);
+    assertThat(checks(start, Check.WAITING, 9).current()).isEqualTo(16);
+  }
+
+  @Test
+  void a_late_look_proves_nothing() {
+    assertThat(checks(start, Check.LATE, 3)).isEqualTo(start);
+  }
+
+  @Test
+  void the_carriers_are_given_back_after_a_calm_while_and_not_before() {
+    ScalingRule raised = checks(start, Check.WAITING, 2);
+
+    ScalingRule almost = checks(raised, Check.PROMPT, ScalingRule.QUIET_CHECKS - 1);
+
+    assertThat(almost.current()).isEqualTo(8);
+    assertThat(almost.after(Check.PROMPT, 8).current()).isEqualTo(2);
+    ScalingRule disturbed = almost.after(Check.WAITING, 8);
+    assertThat(checks(disturbed, Check.PROMPT, ScalingRule.QUIET_CHECKS - 1).current())
+        .isEqualTo(16);
+  }
+
+  @Test
+  void what_others_have_set_is_built_on() {
+    assertThat(start.after(Check.WAITING, 8).current()).isEqualTo(16);
+    assertThat(start.after(Check.PROMPT, 8).current()).isEqualTo(8);
+  }
+}

@@ -1,0 +1,3 @@
+/** Tests of {@code core.internal.scheduler}. */
+@org.jspecify.annotations.NullMarked
+package io.roster.core.internal.scheduler;
