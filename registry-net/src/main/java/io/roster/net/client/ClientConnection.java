@@ -6,8 +6,8 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.transport.Backoff;
 import io.roster.net.transport.ClientDialer;
-import io.roster.net.transport.ClientDialer.NodeLine;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.ClientDialer.NodeConnection;
+import io.roster.net.transport.Sent;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Request;
@@ -73,7 +73,7 @@ final class ClientConnection implements AutoCloseable {
   private final Set<Dial> dialing = new HashSet<>();
   private final List<InetSocketAddress> untried = new ArrayList<>();
   private volatile List<InetSocketAddress> members = List.of();
-  private volatile @Nullable NodeLine line;
+  private volatile @Nullable NodeConnection line;
 
   /** The dial that opened {@link #line}. */
   private @Nullable Dial current;
@@ -152,7 +152,7 @@ final class ClientConnection implements AutoCloseable {
   }
 
   Optional<NodeId> node() {
-    return Optional.ofNullable(line).map(NodeLine::node);
+    return Optional.ofNullable(line).map(NodeConnection::node);
   }
 
   Optional<String> refusal() {
@@ -201,11 +201,12 @@ final class ClientConnection implements AutoCloseable {
         Math.max(1, TimeUnit.NANOSECONDS.toMillis(pending.deadlineNanos - System.nanoTime()));
     var request = new Request(pending.id, pending.operation, millis, pending.traceparent);
     switch (line.send(ClientWire.encode(request))) {
-      case Offered.Taken() -> sent.put(pending.id, pending);
+      case Sent.Queued() -> sent.put(pending.id, pending);
       // onClosed follows. The request waits for the next connection.
-      case Offered.Closed() -> unsent.put(pending.id, pending);
-      case Offered.Full(long buffered) -> fail(pending, new CallFailure.Overloaded(null, buffered));
-      case Offered.TooLarge(long bytes, long bytesMax) ->
+      case Sent.NotConnected() -> unsent.put(pending.id, pending);
+      case Sent.Overloaded(long buffered) ->
+          fail(pending, new CallFailure.Overloaded(null, buffered));
+      case Sent.TooLarge(long bytes, long bytesMax) ->
           fail(pending, new CallFailure.TooLarge(bytes, bytesMax));
     }
   }
@@ -274,7 +275,7 @@ final class ClientConnection implements AutoCloseable {
     dialer.dial(dial.address, dial);
   }
 
-  private void opened(Dial dial, NodeLine opened) {
+  private void opened(Dial dial, NodeConnection opened) {
     if (closed || !dialing.contains(dial)) {
       opened.close();
       return;
@@ -378,7 +379,7 @@ final class ClientConnection implements AutoCloseable {
     }
 
     @Override
-    public void onOpen(NodeLine opened) {
+    public void onOpen(NodeConnection opened) {
       locked(() -> opened(this, opened));
     }
 

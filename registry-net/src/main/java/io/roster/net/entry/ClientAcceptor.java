@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.ClientGate;
-import io.roster.net.transport.ClientGate.ClientSession;
+import io.roster.net.transport.ClientPort;
+import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
@@ -41,7 +41,7 @@ public final class ClientAcceptor {
   }
 
   public static ClientAcceptor start(
-      ProcessSystem system, ClientGate gate, MessageTypes types, NameResolver names) {
+      ProcessSystem system, ClientPort gate, MessageTypes types, NameResolver names) {
     var acceptor = new ClientAcceptor(system, types, names);
     // A crash may have interrupted an announcement. Repeating one is harmless.
     acceptor.part.onRestart(acceptor::announceToAll);
@@ -82,7 +82,7 @@ public final class ClientAcceptor {
     return ClientWire.encode(new Response(0, result));
   }
 
-  private final class Sessions implements ClientGate.ClientListener {
+  private final class Sessions implements ClientPort.ClientListener {
     @Override
     public void onOpen(ClientSession session) {
       var conversation = new ClientConversation(session, ClientAcceptor.this);

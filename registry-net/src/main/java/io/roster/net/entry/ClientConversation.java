@@ -3,8 +3,8 @@ package io.roster.net.entry;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
-import io.roster.net.transport.ClientGate.ClientSession;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.ClientPort.ClientSession;
+import io.roster.net.transport.Sent;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Request;
@@ -44,7 +44,7 @@ final class ClientConversation {
   }
 
   void send(ByteString frame) {
-    if (session.send(frame) instanceof Offered.Full(long bufferedBytes)) {
+    if (session.send(frame) instanceof Sent.Overloaded(long bufferedBytes)) {
       session.close("client is too slow: " + bufferedBytes + " bytes are buffered");
     }
   }

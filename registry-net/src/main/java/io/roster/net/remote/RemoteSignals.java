@@ -215,8 +215,8 @@ public final class RemoteSignals implements RemoteRouter {
         orBreak ? transport.sendOrBreak(node, lane, frame) : transport.send(node, lane, frame);
     return switch (sent) {
       case Sent.Queued() -> SendResult.delivered();
-      case Sent.NotConnected(NodeName peer) -> new SendResult.ConnectionLost(peer);
-      case Sent.Overloaded(var _, long buffered) ->
+      case Sent.NotConnected() -> new SendResult.ConnectionLost(node);
+      case Sent.Overloaded(long buffered) ->
           envelope
               .to()
               .<SendResult>map(whom -> new SendResult.Overloaded(whom, buffered))

@@ -21,7 +21,7 @@ public interface ClientDialer extends AutoCloseable {
   interface Listener {
 
     /** The node took the connection. */
-    void onOpen(NodeLine line);
+    void onOpen(NodeConnection line);
 
     /** The node sent a message. */
     void onFrame(ByteString payload);
@@ -44,13 +44,13 @@ public interface ClientDialer extends AutoCloseable {
   }
 
   /** A client's connection to a node. Thread-safe; nothing here blocks. */
-  interface NodeLine {
+  interface NodeConnection {
 
     /** Who answered. */
     NodeId node();
 
     /** Sends one message, after all that were sent before. */
-    Offered send(ByteString payload);
+    Sent send(ByteString payload);
 
     /** Ends the connection. */
     void close();

@@ -191,7 +191,7 @@ public final class LoopbackNetwork implements AutoCloseable {
       }
       var to = linked.get(peer);
       if (to == null) {
-        return new Sent.NotConnected(peer);
+        return new Sent.NotConnected();
       }
       to.run(() -> to.take(self, frame));
       return new Sent.Queued();

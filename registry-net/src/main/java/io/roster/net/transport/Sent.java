@@ -1,33 +1,15 @@
 package io.roster.net.transport;
 
-import io.roster.core.identity.NodeName;
-
-/** What became of a frame on the sending side. Immutable. */
+/** The result of queuing a frame. Only {@link Queued} has added it to the send buffer. */
 public sealed interface Sent {
 
-  /** It waits its turn on an established link. */
+  /** The frame is in the send buffer. It is lost if the connection breaks. */
   record Queued() implements Sent {}
 
-  /**
-   * There is no link to the peer.
-   *
-   * @param peer who could not be reached
-   */
-  record NotConnected(NodeName peer) implements Sent {}
+  record NotConnected() implements Sent {}
 
-  /**
-   * The link's buffer is full.
-   *
-   * @param peer who is too slow
-   * @param bufferedBytes what waits already
-   */
-  record Overloaded(NodeName peer, long bufferedBytes) implements Sent {}
+  /** The send buffer is full. */
+  record Overloaded(long bufferedBytes) implements Sent {}
 
-  /**
-   * The frame is larger than frames may be; nothing was queued.
-   *
-   * @param bytes its size
-   * @param bytesMax the limit
-   */
   record TooLarge(long bytes, long bytesMax) implements Sent {}
 }

@@ -15,7 +15,7 @@ public sealed interface LinkMessage {
    * @param protocolMax the newest
    * @param cluster the cluster that it wants to talk to
    * @param dialler a node or a client
-   * @param seat which connection of which link this is
+   * @param laneInfo which connection of which link this is
    * @param nonce random bytes that the proofs cover
    * @param route how the connection reaches its node
    */
@@ -24,7 +24,7 @@ public sealed interface LinkMessage {
       int protocolMax,
       String cluster,
       Dialler dialler,
-      Seat seat,
+      LaneInfo laneInfo,
       ByteString nonce,
       Route route)
       implements LinkMessage {
@@ -35,9 +35,9 @@ public sealed interface LinkMessage {
         int protocolMax,
         String cluster,
         Dialler dialler,
-        Seat seat,
+        LaneInfo laneInfo,
         ByteString nonce) {
-      this(protocolMin, protocolMax, cluster, dialler, seat, nonce, new Route.Direct());
+      this(protocolMin, protocolMax, cluster, dialler, laneInfo, nonce, new Route.Direct());
     }
   }
 
@@ -137,7 +137,7 @@ public sealed interface LinkMessage {
    * @param lanes how many lanes the link has, the control lane among them
    * @param lostLink the last link between the two that the dialler has given up
    */
-  record Seat(long link, int lane, int lanes, Optional<Long> lostLink) {
+  record LaneInfo(long link, int lane, int lanes, Optional<Long> lostLink) {
 
     /** Whether user traffic goes this way. */
     public boolean isData() {

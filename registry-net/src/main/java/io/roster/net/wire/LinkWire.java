@@ -11,10 +11,10 @@ import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Goodbye;
 import io.roster.net.wire.LinkMessage.Heartbeat;
 import io.roster.net.wire.LinkMessage.Hello;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Proof;
 import io.roster.net.wire.LinkMessage.Refused;
 import io.roster.net.wire.LinkMessage.Route;
-import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.proto.link.LinkFrame;
 import io.roster.proto.link.Role;
 import java.util.Optional;
@@ -69,16 +69,16 @@ public final class LinkWire {
   }
 
   private static io.roster.proto.link.Hello encode(Hello hello) {
-    var seat = hello.seat();
+    var laneInfo = hello.laneInfo();
     var proto =
         io.roster.proto.link.Hello.newBuilder()
             .setProtocolMin(hello.protocolMin())
             .setProtocolMax(hello.protocolMax())
             .setCluster(hello.cluster())
-            .setLink(seat.link())
-            .setLane(seat.lane())
-            .setLanes(seat.lanes())
-            .setLostLink(seat.lostLink().orElse(0L))
+            .setLink(laneInfo.link())
+            .setLane(laneInfo.lane())
+            .setLanes(laneInfo.lanes())
+            .setLostLink(laneInfo.lostLink().orElse(0L))
             .setNonce(hello.nonce());
     switch (hello.dialler()) {
       case Dialler.Node(var id) -> proto.setRole(Role.ROLE_NODE).setNode(IdentityWire.toProto(id));
@@ -196,7 +196,7 @@ public final class LinkWire {
         hello.getProtocolMax(),
         hello.getCluster(),
         dialler,
-        new Seat(
+        new LaneInfo(
             hello.getLink(),
             hello.getLane(),
             hello.getLanes(),

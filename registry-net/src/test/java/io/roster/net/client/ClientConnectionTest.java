@@ -7,7 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.time.Timers;
 import io.roster.net.transport.ClientDialer;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.Sent;
 import io.roster.net.transport.netty.Cookie;
 import io.roster.net.transport.netty.LinkOptions;
 import java.net.InetAddress;
@@ -92,7 +92,7 @@ class ClientConnectionTest {
     }
   }
 
-  private final class Line implements ClientDialer.NodeLine {
+  private final class Line implements ClientDialer.NodeConnection {
     private final NodeId node;
 
     Line(String name) {
@@ -105,8 +105,8 @@ class ClientConnectionTest {
     }
 
     @Override
-    public Offered send(ByteString payload) {
-      return new Offered.Taken();
+    public Sent send(ByteString payload) {
+      return new Sent.Queued();
     }
 
     @Override

@@ -70,7 +70,7 @@ class DeafNodeIT {
   private final class RecordingListener implements ClientDialer.Listener {
 
     @Override
-    public void onOpen(ClientDialer.NodeLine line) {
+    public void onOpen(ClientDialer.NodeConnection line) {
       events.add("open");
     }
 

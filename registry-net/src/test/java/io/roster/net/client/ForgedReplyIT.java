@@ -30,7 +30,7 @@ class ForgedReplyIT {
 
   private final SharedNames names = new SharedNames();
   private final BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
-  private final BlockingQueue<ClientDialer.NodeLine> lines = new LinkedBlockingQueue<>();
+  private final BlockingQueue<ClientDialer.NodeConnection> lines = new LinkedBlockingQueue<>();
   private final BlockingQueue<Request.Outcome> outcomes = new LinkedBlockingQueue<>();
   private final NettyClientDialer dialer = new NettyClientDialer("forger", ClientNode.OPTIONS);
 
@@ -94,7 +94,7 @@ class ForgedReplyIT {
   private final class RecordingListener implements ClientDialer.Listener {
 
     @Override
-    public void onOpen(ClientDialer.NodeLine line) {
+    public void onOpen(ClientDialer.NodeConnection line) {
       lines.add(line);
     }
 

@@ -10,8 +10,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.ClientGate;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.ClientPort;
+import io.roster.net.transport.Sent;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Request;
@@ -37,7 +37,7 @@ class ClientAcceptorTest {
       ProcessSystem.builder(new NodeId(new NodeName("a"), 1)).reporter(_ -> {}).build();
   private final MessageTypes types = MessageTypes.standard();
   private final CompletableFuture<Optional<Pid>> lookup = new CompletableFuture<>();
-  private final CompletableFuture<ClientGate.ClientListener> listener = new CompletableFuture<>();
+  private final CompletableFuture<ClientPort.ClientListener> listener = new CompletableFuture<>();
   private final ClientAcceptor acceptor =
       ClientAcceptor.start(system, listener::complete, types, new SlowResolver());
   private final FakeSession session = new FakeSession();
@@ -96,7 +96,7 @@ class ClientAcceptorTest {
     }
   }
 
-  private static final class FakeSession implements ClientGate.ClientSession {
+  private static final class FakeSession implements ClientPort.ClientSession {
     final BlockingQueue<ByteString> frames = new LinkedBlockingQueue<>();
     final AtomicBoolean failOnce = new AtomicBoolean();
     volatile String thread = "";
@@ -116,13 +116,13 @@ class ClientAcceptorTest {
     }
 
     @Override
-    public Offered send(ByteString payload) {
+    public Sent send(ByteString payload) {
       if (failOnce.getAndSet(false)) {
         throw new IllegalStateException("injected");
       }
       thread = Thread.currentThread().getName();
       frames.add(payload);
-      return new Offered.Taken();
+      return new Sent.Queued();
     }
 
     @Override

@@ -19,7 +19,7 @@ import io.roster.net.wire.ClientMessage.Request;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.LinkMessage.Dialler;
-import io.roster.net.wire.LinkMessage.Seat;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.SignalEnvelope.CallMonitor;
 import io.roster.net.wire.SignalEnvelope.Content;
 import java.net.InetSocketAddress;
@@ -45,11 +45,11 @@ class WireFuzzTest {
 
   @Test
   void frames_of_a_link() {
-    var seat = new Seat(5, 1, 4, Optional.of(3L));
+    var laneInfo = new LaneInfo(5, 1, 4, Optional.of(3L));
     var samples =
         Stream.of(
-            new LinkMessage.Hello(1, 2, "test", new Dialler.Node(NODE), seat, BYTES),
-            new LinkMessage.Hello(1, 2, "test", new Dialler.Client("shop"), seat, BYTES),
+            new LinkMessage.Hello(1, 2, "test", new Dialler.Node(NODE), laneInfo, BYTES),
+            new LinkMessage.Hello(1, 2, "test", new Dialler.Client("shop"), laneInfo, BYTES),
             new LinkMessage.Challenge(1, "test", NODE, BYTES),
             new LinkMessage.Proof(BYTES),
             new LinkMessage.Accepted(BYTES),

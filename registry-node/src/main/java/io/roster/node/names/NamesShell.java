@@ -365,7 +365,7 @@ final class NamesShell implements AutoCloseable {
             .filter(known -> known.id().equals(to) ? !known.isUp() : known.id().compareTo(to) > 0)
             .isPresent();
     return gone || !ports.transport().peers().contains(to)
-        ? new Sent.NotConnected(to.name())
+        ? new Sent.NotConnected()
         : questions.sendOnce(to, message);
   }
 

@@ -223,7 +223,7 @@ public final class InMemoryCluster implements AutoCloseable {
       public Sent send(NodeName peer, Lane lane, Frame frame) {
         var to = reachable(Node.this, peer);
         if (to.isEmpty()) {
-          return new Sent.NotConnected(peer);
+          return new Sent.NotConnected();
         }
         var node = to.get();
         node.tell(

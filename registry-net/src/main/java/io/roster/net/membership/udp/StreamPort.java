@@ -12,7 +12,7 @@ import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.wire.KeyCodec;
 import io.roster.net.membership.wire.KeyOrder;
 import io.roster.net.membership.wire.KeyReport;
-import io.roster.net.transport.Newcomers;
+import io.roster.net.transport.PendingHandshakes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -54,7 +54,8 @@ final class StreamPort {
   private final Traffic traffic;
   private final Receiver receiver;
   private final Map<Long, Channel> channels = new HashMap<>();
-  private final Newcomers<Long> newcomers = new Newcomers<>(NEWCOMERS_PER_ADDRESS_MAX);
+  private final PendingHandshakes<Long> newcomers =
+      new PendingHandshakes<>(NEWCOMERS_PER_ADDRESS_MAX);
   private final Map<Object, Integer> unanswered = new HashMap<>();
   private long lastAccepted;
   private int accepted;
@@ -223,9 +224,9 @@ final class StreamPort {
 
   /* Streams of strangers must not keep members out; streams of members are never ended for others. */
   private boolean makeRoom(InetAddress from) {
-    newcomers.inTheWayOf(from).ifPresent(this::close);
+    newcomers.evictionFor(from).ifPresent(this::close);
     if (accepted >= ACCEPTED_MAX) {
-      newcomers.eldest().ifPresent(this::close);
+      newcomers.oldest().ifPresent(this::close);
     }
     return accepted < ACCEPTED_MAX;
   }

@@ -156,7 +156,7 @@ final class AcceptHandshake extends ChannelInboundHandlerAdapter {
                 lane,
                 refusal ->
                     context.executor().execute(() -> conclude(context, lane, accepted, refusal)));
-    if (isNode && hello.seat().isData()) {
+    if (isNode && hello.laneInfo().isData()) {
       context.channel().config().setAutoRead(false);
       CarrierLoop.take(context.channel(), ask);
     } else {

@@ -2,10 +2,10 @@ package io.roster.net.transport.netty;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
-import io.roster.net.transport.ClientGate.ClientListener;
-import io.roster.net.transport.ClientGate.ClientSession;
+import io.roster.net.transport.ClientPort.ClientListener;
+import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.transport.Feature;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.Sent;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Heartbeat;
@@ -116,7 +116,7 @@ final class ClientDoor implements AcceptHandshake.Door {
     }
 
     @Override
-    public Offered send(ByteString payload) {
+    public Sent send(ByteString payload) {
       return lane.offer(Feature.CLIENT.number(), payload, 0);
     }
 

@@ -12,9 +12,9 @@ import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Challenge;
 import io.roster.net.wire.LinkMessage.Hello;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Proof;
 import io.roster.net.wire.LinkMessage.Refused;
-import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.RefusalCode;
 import io.roster.net.wire.WireException;
@@ -29,7 +29,7 @@ final class DialHandshake extends ChannelInboundHandlerAdapter {
   private final LinkOptions options;
   private final Optional<NodeId> expected;
   private final Outcome outcome;
-  private final Seat seat;
+  private final LaneInfo laneInfo;
   private final ByteString hello;
   private @Nullable ByteString challengeBytes;
   private @Nullable Challenge challenge;
@@ -42,7 +42,7 @@ final class DialHandshake extends ChannelInboundHandlerAdapter {
     this.options = options;
     this.expected = expected;
     this.outcome = outcome;
-    this.seat = hello.seat();
+    this.laneInfo = hello.laneInfo();
     this.hello = LinkWire.encode(hello);
   }
 
@@ -136,7 +136,7 @@ final class DialHandshake extends ChannelInboundHandlerAdapter {
     context.pipeline().replace(this, "lane", lane);
     var peer = challenge.node();
     Runnable open = () -> outcome.onOpen(lane, peer);
-    if (seat.isData()) {
+    if (laneInfo.isData()) {
       CarrierLoop.take(context.channel(), open);
     } else {
       open.run();

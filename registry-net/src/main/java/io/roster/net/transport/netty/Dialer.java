@@ -5,9 +5,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.roster.core.identity.NodeId;
 import io.roster.net.wire.LinkMessage.Hello;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Refused;
 import io.roster.net.wire.LinkMessage.Route;
-import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.RefusalCode;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -25,7 +25,7 @@ final class Dialer implements Connector {
   /** Shorter than a handshake may take, so that the dialler can try another relay. */
   private static final Duration ONWARD_CONNECT = Duration.ofSeconds(1);
 
-  private static final Seat NO_LINK = new Seat(0, 0, 1, Optional.empty());
+  private static final LaneInfo NO_LINK = new LaneInfo(0, 0, 1, Optional.empty());
 
   private final NodeId self;
   private final LinkOptions options;

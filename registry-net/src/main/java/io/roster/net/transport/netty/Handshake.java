@@ -48,13 +48,17 @@ final class Handshake {
 
   /** The hello of a node. */
   static Hello hello(
-      NodeId self, String cluster, LinkMessage.Seat seat, Route route, SecureRandom random) {
+      NodeId self,
+      String cluster,
+      LinkMessage.LaneInfo laneInfo,
+      Route route,
+      SecureRandom random) {
     return new Hello(
         PROTOCOL_MIN,
         PROTOCOL_MAX,
         cluster,
         new LinkMessage.Dialler.Node(self),
-        seat,
+        laneInfo,
         nonce(random),
         route);
   }
@@ -77,16 +81,17 @@ final class Handshake {
           RefusalCode.CLUSTER,
           "expected cluster \"%s\", got: \"%s\"".formatted(cluster, hello.cluster()));
     }
-    var seat = hello.seat();
+    var laneInfo = hello.laneInfo();
     if (hello.nonce().size() != NONCE_BYTES
-        || seat.lanes() < 1
-        || seat.lanes() > LANES_MAX
-        || seat.lane() < 0
-        || seat.lane() >= seat.lanes()) {
+        || laneInfo.lanes() < 1
+        || laneInfo.lanes() > LANES_MAX
+        || laneInfo.lane() < 0
+        || laneInfo.lane() >= laneInfo.lanes()) {
       return refused(
           RefusalCode.MALFORMED,
           "expected a nonce of %d bytes and a lane below at most %d, got: %d bytes, lane %d of %d"
-              .formatted(NONCE_BYTES, LANES_MAX, hello.nonce().size(), seat.lane(), seat.lanes()));
+              .formatted(
+                  NONCE_BYTES, LANES_MAX, hello.nonce().size(), laneInfo.lane(), laneInfo.lanes()));
     }
     return Optional.empty();
   }

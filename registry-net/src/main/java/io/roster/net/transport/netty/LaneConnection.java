@@ -9,7 +9,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.Sent;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Goodbye;
@@ -203,9 +203,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
    *
    * @param reserveBytes how far beyond the limit the queue may grow for it
    */
-  Offered offer(int feature, ByteString payload, long reserveBytes) {
+  Sent offer(int feature, ByteString payload, long reserveBytes) {
     if (payload.size() > limits.frameBytesMax()) {
-      return new Offered.TooLarge(payload.size(), limits.frameBytesMax());
+      return new Sent.TooLarge(payload.size(), limits.frameBytesMax());
     }
     return buffer.offer(feature, payload, limits.bufferBytesMax() + reserveBytes);
   }

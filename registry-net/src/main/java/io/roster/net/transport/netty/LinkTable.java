@@ -10,9 +10,9 @@ import io.roster.net.transport.netty.OfferRule.Decision;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Refused;
 import io.roster.net.wire.LinkMessage.Route;
-import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.RefusalCode;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -319,11 +319,11 @@ final class LinkTable implements AcceptHandshake.Door {
         slot.whenSettled(
             () -> {
               if (hello.route() instanceof Route.Shortcut) {
-                judgeShortcut(slot, hello.seat(), lane, answer);
-              } else if (hello.seat().lane() == 0) {
+                judgeShortcut(slot, hello.laneInfo(), lane, answer);
+              } else if (hello.laneInfo().lane() == 0) {
                 judgeOffer(slot, peer, hello, lane, answer);
               } else {
-                judgeLane(slot, peer, hello.seat(), lane, answer);
+                judgeLane(slot, peer, hello.laneInfo(), lane, answer);
               }
             });
       }
@@ -333,14 +333,15 @@ final class LinkTable implements AcceptHandshake.Door {
   }
 
   private void judgeShortcut(
-      PeerSlot slot, Seat seat, LaneConnection lane, Consumer<Optional<Refused>> answer) {
-    var link = slot.link().filter(up -> up.id() == seat.link() && up.takesShortcut(seat.lane()));
+      PeerSlot slot, LaneInfo laneInfo, LaneConnection lane, Consumer<Optional<Refused>> answer) {
+    var link =
+        slot.link().filter(up -> up.id() == laneInfo.link() && up.takesShortcut(laneInfo.lane()));
     if (link.isEmpty()) {
       refuse(answer, RefusalCode.CROSSED, "the lane that this connection replaces is gone");
       return;
     }
     answer.accept(Optional.empty());
-    useShortcut(link.get(), seat.lane(), lane);
+    useShortcut(link.get(), laneInfo.lane(), lane);
   }
 
   private void judgeOffer(
@@ -349,13 +350,13 @@ final class LinkTable implements AcceptHandshake.Door {
       Hello hello,
       LaneConnection lane,
       Consumer<Optional<Refused>> answer) {
-    var seat = hello.seat();
+    var laneInfo = hello.laneInfo();
     if (closing) {
       refuse(answer, RefusalCode.CLOSING, self + " is closing");
       return;
     }
-    if (seat.lanes() < 2) {
-      refuse(answer, RefusalCode.MALFORMED, "expected at least 2 lanes, got: " + seat.lanes());
+    if (laneInfo.lanes() < 2) {
+      refuse(answer, RefusalCode.MALFORMED, "expected at least 2 lanes, got: " + laneInfo.lanes());
       return;
     }
     if (slot.isStale(peer)) {
@@ -363,9 +364,13 @@ final class LinkTable implements AcceptHandshake.Door {
       return;
     }
     var present = slot.link().flatMap(Link::present);
-    switch (OfferRule.decide(self, peer, seat.lostLink(), present)) {
+    switch (OfferRule.decide(self, peer, laneInfo.lostLink(), present)) {
       case Decision.Take() ->
-          take(slot, Link.taken(seat.link(), peer, seat.lanes(), hello.route()), lane, answer);
+          take(
+              slot,
+              Link.taken(laneInfo.link(), peer, laneInfo.lanes(), hello.route()),
+              lane,
+              answer);
       case Decision.Refuse(RefusalCode code, String detail) -> refuse(answer, code, detail);
       case Decision.Replace(String reason) -> {
         slot.link().ifPresent(link -> close(link, reason));
@@ -396,14 +401,14 @@ final class LinkTable implements AcceptHandshake.Door {
   private void judgeLane(
       PeerSlot slot,
       NodeId peer,
-      Seat seat,
+      LaneInfo laneInfo,
       LaneConnection lane,
       Consumer<Optional<Refused>> answer) {
-    var link = slot.link().filter(found -> found.id() == seat.link());
+    var link = slot.link().filter(found -> found.id() == laneInfo.link());
     if (link.isEmpty()
         || !link.get().peer().equals(peer)
         || link.get().dialledHere()
-        || !link.get().add(seat.lane(), lane)) {
+        || !link.get().add(laneInfo.lane(), lane)) {
       refuse(answer, RefusalCode.CROSSED, "the link that this lane belongs to is gone");
       return;
     }
@@ -553,14 +558,14 @@ final class LinkTable implements AcceptHandshake.Door {
     }
 
     void begin() {
-      var seat = new Seat(link.id(), index, link.laneCount(), slot.lostLink());
+      var laneInfo = new LaneInfo(link.id(), index, link.laneCount(), slot.lostLink());
       var times = options.times();
       connector.dial(
           address,
           route instanceof Route.Shortcut
               ? times.redialMax()
               : Backoff.bound(CONNECT_MIN, times.handshake(), slot.failures()),
-          Handshake.hello(self, options.cluster(), seat, route, random),
+          Handshake.hello(self, options.cluster(), laneInfo, route, random),
           Optional.of(link.peer()),
           this);
     }

@@ -5,12 +5,12 @@ import io.netty.bootstrap.Bootstrap;
 import io.roster.core.identity.NodeId;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Feature;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.Sent;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Heartbeat;
 import io.roster.net.wire.LinkMessage.Hello;
-import io.roster.net.wire.LinkMessage.Seat;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.RefusalCode;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -50,7 +50,7 @@ public final class NettyClientDialer implements ClientDialer {
             Handshake.PROTOCOL_MAX,
             options.cluster(),
             new Dialler.Client(label),
-            new Seat(0, 0, 1, Optional.empty()),
+            new LaneInfo(0, 0, 1, Optional.empty()),
             Handshake.nonce(random));
     var outcome =
         new DialHandshake.Outcome() {
@@ -81,7 +81,7 @@ public final class NettyClientDialer implements ClientDialer {
     var _ = loops.group().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  private final class Line implements NodeLine, LaneConnection.Owner {
+  private final class Line implements NodeConnection, LaneConnection.Owner {
 
     private final NodeId node;
     private final LaneConnection lane;
@@ -120,7 +120,7 @@ public final class NettyClientDialer implements ClientDialer {
     }
 
     @Override
-    public Offered send(ByteString payload) {
+    public Sent send(ByteString payload) {
       return lane.offer(Feature.CLIENT.number(), payload, 0);
     }
 

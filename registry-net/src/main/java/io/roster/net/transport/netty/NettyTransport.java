@@ -6,12 +6,11 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.transport.ClientGate;
+import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
-import io.roster.net.transport.Newcomers;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.PendingHandshakes;
 import io.roster.net.transport.RefusalLog;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
@@ -45,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * dials is taken whether it is named or not. Close it with {@link #close}, which blocks until all
  * links have ended.
  */
-public final class NettyTransport implements Transport, ClientGate, AutoCloseable {
+public final class NettyTransport implements Transport, ClientPort, AutoCloseable {
 
   /** The oldest version of the protocol that this end speaks. */
   public static final int PROTOCOL_OLDEST = Handshake.PROTOCOL_MIN;
@@ -73,7 +72,8 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
   private final SecureRandom random = new SecureRandom();
 
   /** Guarded by itself. */
-  private final Newcomers<Channel> newcomers = new Newcomers<>(NEWCOMERS_PER_ADDRESS_MAX);
+  private final PendingHandshakes<Channel> newcomers =
+      new PendingHandshakes<>(NEWCOMERS_PER_ADDRESS_MAX);
 
   /** By the number of their feature. */
   private final AtomicReferenceArray<@Nullable Handler> handlers =
@@ -213,7 +213,7 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
       Consumer<Optional<Refused>> answer) {
     switch (hello.dialler()) {
       case Dialler.Node _
-          when hello.route() instanceof Route.Onward onward && !hello.seat().isData() ->
+          when hello.route() instanceof Route.Onward onward && !hello.laneInfo().isData() ->
           dialer.relay(lane.channel(), onward, table.routes(), answer);
       case Dialler.Node _ -> table.onProven(hello, lane, answer);
       case Dialler.Client _ -> clients.onProven(hello, lane, answer);
@@ -304,35 +304,26 @@ public final class NettyTransport implements Transport, ClientGate, AutoCloseabl
   public Sent send(NodeName peer, Lane lane, Frame frame) {
     var link = table.up(peer);
     if (link.isEmpty()) {
-      return new Sent.NotConnected(peer);
+      return new Sent.NotConnected();
     }
-    return sent(peer, link.get().lane(lane).offer(frame.feature().number(), frame.payload(), 0));
+    return link.get().lane(lane).offer(frame.feature().number(), frame.payload(), 0);
   }
 
   @Override
   public Sent sendOrBreak(NodeName peer, Lane lane, Frame frame) {
     var link = table.up(peer);
     if (link.isEmpty()) {
-      return new Sent.NotConnected(peer);
+      return new Sent.NotConnected();
     }
     var offered =
         link.get()
             .lane(lane)
             .offer(frame.feature().number(), frame.payload(), options.limits().bufferBytesMax());
-    if (offered instanceof Offered.Full(long buffered)) {
+    if (offered instanceof Sent.Overloaded(long buffered)) {
       table.breakLink(link.get(), "too slow: " + buffered + " bytes wait");
-      return new Sent.NotConnected(peer);
+      return new Sent.NotConnected();
     }
-    return sent(peer, offered);
-  }
-
-  private static Sent sent(NodeName peer, Offered offered) {
-    return switch (offered) {
-      case Offered.Taken() -> new Sent.Queued();
-      case Offered.Closed() -> new Sent.NotConnected(peer);
-      case Offered.Full(long buffered) -> new Sent.Overloaded(peer, buffered);
-      case Offered.TooLarge(long bytes, long bytesMax) -> new Sent.TooLarge(bytes, bytesMax);
-    };
+    return offered;
   }
 
   @Override

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.roster.net.transport.Offered;
+import io.roster.net.transport.Sent;
 import io.roster.net.wire.LinkWire;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -67,15 +67,15 @@ final class SendBuffer {
   }
 
   /** Queues a data frame unless more than {@code bytesMax} would wait. */
-  Offered offer(int feature, ByteString payload, long bytesMax) {
+  Sent offer(int feature, ByteString payload, long bytesMax) {
     boolean wasIdle;
     lock();
     try {
       if (closed) {
-        return new Offered.Closed();
+        return new Sent.NotConnected();
       }
       if (bufferedBytes + payload.size() > bytesMax) {
-        return new Offered.Full(bufferedBytes);
+        return new Sent.Overloaded(bufferedBytes);
       }
       makeRoom(payload);
       wasIdle =
@@ -88,7 +88,7 @@ final class SendBuffer {
     if (wasIdle) {
       writer.run();
     }
-    return new Offered.Taken();
+    return new Sent.Queued();
   }
 
   /** Queues an encoded frame, however much waits. */

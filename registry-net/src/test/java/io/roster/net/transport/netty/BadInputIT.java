@@ -11,9 +11,9 @@ import io.roster.net.wire.LinkMessage.Challenge;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Proof;
 import io.roster.net.wire.LinkMessage.Refused;
-import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.RefusalCode;
 import java.io.DataInputStream;
@@ -63,12 +63,12 @@ class BadInputIT {
     return socket;
   }
 
-  private static Hello hello(String cluster, Dialler dialler, Seat seat) {
-    return new Hello(1, 1, cluster, dialler, seat, Handshake.nonce(new SecureRandom()));
+  private static Hello hello(String cluster, Dialler dialler, LaneInfo laneInfo) {
+    return new Hello(1, 1, cluster, dialler, laneInfo, Handshake.nonce(new SecureRandom()));
   }
 
   private static Hello client() {
-    return hello("test", new Dialler.Client("raw"), new Seat(0, 0, 1, Optional.empty()));
+    return hello("test", new Dialler.Client("raw"), new LaneInfo(0, 0, 1, Optional.empty()));
   }
 
   private static void write(Socket socket, ByteString frame) throws IOException {
@@ -108,7 +108,7 @@ class BadInputIT {
       var stranger = new Dialler.Node(new NodeId(new NodeName("x"), 1));
       write(
           socket,
-          LinkWire.encode(hello("elsewhere", stranger, new Seat(1, 0, 3, Optional.empty()))));
+          LinkWire.encode(hello("elsewhere", stranger, new LaneInfo(1, 0, 3, Optional.empty()))));
 
       assertThat(refusal(socket))
           .isEqualTo(
@@ -125,7 +125,7 @@ class BadInputIT {
               9,
               "test",
               new Dialler.Client("raw"),
-              new Seat(0, 0, 1, Optional.empty()),
+              new LaneInfo(0, 0, 1, Optional.empty()),
               Handshake.nonce(new SecureRandom()));
       write(socket, LinkWire.encode(future));
 
@@ -147,7 +147,7 @@ class BadInputIT {
   void the_cookie_of_clients_makes_no_node() throws Exception {
     try (var socket = dial()) {
       var node = new Dialler.Node(new NodeId(new NodeName("x"), 1));
-      var hello = LinkWire.encode(hello("test", node, new Seat(1, 0, 3, Optional.empty())));
+      var hello = LinkWire.encode(hello("test", node, new LaneInfo(1, 0, 3, Optional.empty())));
       prove(socket, hello, LinkProbe.CLIENT_COOKIE, Handshake.DIALLER);
 
       assertThat(refusal(socket).code()).isEqualTo(RefusalCode.COOKIE);

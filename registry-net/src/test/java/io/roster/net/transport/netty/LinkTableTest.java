@@ -12,8 +12,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Refused;
-import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.RefusalCode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -74,8 +74,8 @@ class LinkTableTest {
             (address, patience, hello, expected, outcome) -> hellos.add(hello),
             (from, data) -> {});
     try {
-      offer(table, loops, new Seat(7, 0, 2, Optional.empty()));
-      offer(table, loops, new Seat(7, 1, 2, Optional.empty()));
+      offer(table, loops, new LaneInfo(7, 0, 2, Optional.empty()));
+      offer(table, loops, new LaneInfo(7, 1, 2, Optional.empty()));
 
       var down = new CountDownLatch(1);
       table.listen(
@@ -92,19 +92,19 @@ class LinkTableTest {
       assertThat(down.await(5, TimeUnit.SECONDS)).isTrue();
       table.want(PEER, ADDRESS);
 
-      assertThat(hellos.poll(5, TimeUnit.SECONDS).seat().lostLink()).contains(7L);
+      assertThat(hellos.poll(5, TimeUnit.SECONDS).laneInfo().lostLink()).contains(7L);
     } finally {
       table.close().orTimeout(5, TimeUnit.SECONDS).join();
       loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
     }
   }
 
-  private static void offer(LinkTable table, EventLoopGroup loops, Seat seat)
+  private static void offer(LinkTable table, EventLoopGroup loops, LaneInfo laneInfo)
       throws InterruptedException {
     var channel = new NioSocketChannel();
     loops.register(channel).sync();
     var refusal = new CompletableFuture<Optional<Refused>>();
-    var hello = new Hello(1, 1, "test", new Dialler.Node(PEER), seat, ByteString.EMPTY);
+    var hello = new Hello(1, 1, "test", new Dialler.Node(PEER), laneInfo, ByteString.EMPTY);
     table.onProven(
         hello, new LaneConnection(channel, LinkOptions.Limits.DEFAULT, 1), refusal::complete);
     assertThat(refusal.join()).isEmpty();

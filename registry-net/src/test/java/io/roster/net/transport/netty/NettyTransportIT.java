@@ -206,7 +206,7 @@ class NettyTransportIT {
     b.close();
 
     assertThat(a.next()).isEqualTo("down b#1");
-    assertThat(a.send(b, "anybody?")).isEqualTo(new Sent.NotConnected(new NodeName("b")));
+    assertThat(a.send(b, "anybody?")).isEqualTo(new Sent.NotConnected());
   }
 
   @Test
@@ -271,7 +271,7 @@ class NettyTransportIT {
     Sent sent = flood(frame -> a.transport.sendOrBreak(b.id().name(), Lane.data(1), frame));
     reading.countDown();
 
-    assertThat(sent).isEqualTo(new Sent.NotConnected(b.id().name()));
+    assertThat(sent).isEqualTo(new Sent.NotConnected());
     assertThat(a.next()).isEqualTo("down b#1");
   }
 

@@ -1,8 +1,8 @@
 package io.roster.net.transport.netty;
 
 import com.google.protobuf.ByteString;
-import io.roster.net.transport.ClientGate.ClientListener;
-import io.roster.net.transport.ClientGate.ClientSession;
+import io.roster.net.transport.ClientPort.ClientListener;
+import io.roster.net.transport.ClientPort.ClientSession;
 import java.util.Queue;
 
 /** Notes what clients say. */

@@ -10,8 +10,8 @@ import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Heartbeat;
 import io.roster.net.wire.LinkMessage.Hello;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Proof;
-import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.LinkWire;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -47,7 +47,7 @@ class SilentPeerIT {
                 1,
                 "test",
                 new Dialler.Node(new NodeId(new NodeName("frozen"), 9)),
-                new Seat(77, lane, 2, Optional.empty()),
+                new LaneInfo(77, lane, 2, Optional.empty()),
                 Handshake.nonce(new SecureRandom())));
     write(socket, hello);
     var challenge = read(socket);

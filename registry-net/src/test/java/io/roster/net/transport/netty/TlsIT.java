@@ -144,7 +144,7 @@ class TlsIT {
           a.transport.localAddress(),
           new ClientDialer.Listener() {
             @Override
-            public void onOpen(ClientDialer.NodeLine line) {
+            public void onOpen(ClientDialer.NodeConnection line) {
               outcome.add("connected to " + line.node());
             }
 

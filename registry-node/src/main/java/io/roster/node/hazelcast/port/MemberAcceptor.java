@@ -1,7 +1,7 @@
 package io.roster.node.hazelcast.port;
 
 import com.hazelcast.internal.server.tcp.TcpServer;
-import io.roster.net.transport.Newcomers;
+import io.roster.net.transport.PendingHandshakes;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
@@ -37,7 +37,8 @@ final class MemberAcceptor {
   private final MemberPort members;
 
   /** Guarded by this. */
-  private final Newcomers<SocketChannel> newcomers = new Newcomers<>(NEWCOMERS_PER_ADDRESS_MAX);
+  private final PendingHandshakes<SocketChannel> newcomers =
+      new PendingHandshakes<>(NEWCOMERS_PER_ADDRESS_MAX);
 
   private MemberAcceptor(ServerSocketChannel port, TcpServer server, MemberPort members) {
     this.port = port;
@@ -76,7 +77,7 @@ final class MemberAcceptor {
 
   private synchronized void closeEldest() {
     newcomers
-        .eldest()
+        .oldest()
         .ifPresent(
             peer -> {
               newcomers.remove(peer);

@@ -320,7 +320,7 @@ final class FleetCluster implements AutoCloseable {
       public Sent send(NodeName to, Lane lane, Frame frame) {
         Optional<Node> peer = peer(to);
         if (peer.isEmpty()) {
-          return new Sent.NotConnected(to);
+          return new Sent.NotConnected();
         }
         if (!loses.test(Node.this, frame)) {
           Node receiver = peer.get();

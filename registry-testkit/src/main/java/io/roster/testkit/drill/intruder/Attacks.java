@@ -12,9 +12,9 @@ import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Challenge;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
+import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Proof;
 import io.roster.net.wire.LinkMessage.Refused;
-import io.roster.net.wire.LinkMessage.Seat;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.RefusalCode;
 import io.roster.testkit.cluster.JvmLaunch;
@@ -189,9 +189,9 @@ final class Attacks {
     try (var socket = sockets.createSocket(links.host(), links.port())) {
       socket.setSoTimeout((int) REFUSED_WITHIN.toMillis());
       var self = new Dialler.Node(new NodeId(new NodeName("intruder"), 1));
-      var seat = new Seat(1, 0, 3, Optional.empty());
+      var laneInfo = new LaneInfo(1, 0, 3, Optional.empty());
       var random = ByteString.copyFrom(new SecureRandom().generateSeed(32));
-      var answer = ask(socket, new Hello(1, 1, IntruderCluster.NAME, self, seat, random));
+      var answer = ask(socket, new Hello(1, 1, IntruderCluster.NAME, self, laneInfo, random));
       if (answer instanceof Challenge) {
         answer = ask(socket, new Proof(random));
       }

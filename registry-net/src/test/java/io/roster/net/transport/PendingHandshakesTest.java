@@ -6,12 +6,12 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.junit.jupiter.api.Test;
 
-class NewcomersTest {
+class PendingHandshakesTest {
 
   private static final InetAddress HERE = address(1);
   private static final InetAddress THERE = address(2);
 
-  private final Newcomers<Integer> newcomers = new Newcomers<>(2);
+  private final PendingHandshakes<Integer> newcomers = new PendingHandshakes<>(2);
 
   @Test
   void one_too_many_from_an_address_sends_away_its_eldest() {
@@ -19,9 +19,9 @@ class NewcomersTest {
     newcomers.add(-2, HERE);
     newcomers.add(-3, HERE);
 
-    assertThat(newcomers.inTheWayOf(HERE)).contains(-2);
-    assertThat(newcomers.inTheWayOf(THERE)).isEmpty();
-    assertThat(newcomers.eldest()).contains(-1);
+    assertThat(newcomers.evictionFor(HERE)).contains(-2);
+    assertThat(newcomers.evictionFor(THERE)).isEmpty();
+    assertThat(newcomers.oldest()).contains(-1);
   }
 
   @Test
@@ -31,8 +31,8 @@ class NewcomersTest {
 
     newcomers.remove(-1);
 
-    assertThat(newcomers.inTheWayOf(HERE)).isEmpty();
-    assertThat(newcomers.eldest()).contains(-2);
+    assertThat(newcomers.evictionFor(HERE)).isEmpty();
+    assertThat(newcomers.oldest()).contains(-2);
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.roster.net.transport;
 import com.google.protobuf.ByteString;
 
 /** Where clients that are no members come in. Thread-safe. */
-public interface ClientGate {
+public interface ClientPort {
 
   /**
    * Hands clients to {@code listener}. Before there is one, clients are refused; a second one is
@@ -34,7 +34,7 @@ public interface ClientGate {
     String label();
 
     /** Sends one message to the client, after all that were sent before. */
-    Offered send(ByteString payload);
+    Sent send(ByteString payload);
 
     /**
      * Ends the connection.

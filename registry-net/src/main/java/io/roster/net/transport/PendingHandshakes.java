@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param <C> a connection
  */
-public final class Newcomers<C> {
+public final class PendingHandshakes<C> {
 
   private final int perAddressMax;
 
@@ -27,7 +27,7 @@ public final class Newcomers<C> {
    *
    * @param perAddressMax how many may wait that come from one address
    */
-  public Newcomers(int perAddressMax) {
+  public PendingHandshakes(int perAddressMax) {
     this.perAddressMax = perAddressMax;
   }
 
@@ -48,20 +48,20 @@ public final class Newcomers<C> {
    * @return the connection to close for it
    */
   public Optional<C> admit(C connection, InetAddress from, int max) {
-    var eldest = inTheWayOf(from).or(() -> waiting.size() < max ? Optional.empty() : eldest());
+    var eldest = evictionFor(from).or(() -> waiting.size() < max ? Optional.empty() : oldest());
     eldest.ifPresent(waiting::remove);
     waiting.put(connection, from);
     return eldest;
   }
 
   /** Which connection must be closed so that one more from this address may be accepted. */
-  public Optional<C> inTheWayOf(InetAddress from) {
+  public Optional<C> evictionFor(InetAddress from) {
     var same = waiting.entrySet().stream().filter(each -> each.getValue().equals(from)).toList();
     return same.size() < perAddressMax ? Optional.empty() : Optional.of(same.getFirst().getKey());
   }
 
   /** Which connection must be closed so that one more from anywhere may be accepted. */
-  public Optional<C> eldest() {
+  public Optional<C> oldest() {
     return waiting.keySet().stream().findFirst();
   }
 }
