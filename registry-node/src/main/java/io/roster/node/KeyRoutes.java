@@ -1,9 +1,9 @@
 package io.roster.node;
 
-import io.roster.net.membership.udp.GossipKey;
-import io.roster.net.membership.udp.KeyRotation;
-import io.roster.net.membership.udp.KeyRotation.Despite;
-import io.roster.net.membership.udp.KeyTable;
+import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.crypto.KeyRotation;
+import io.roster.net.membership.crypto.KeyRotation.Despite;
+import io.roster.net.membership.crypto.KeyTable;
 import io.roster.node.admin.AdminRoutes;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;

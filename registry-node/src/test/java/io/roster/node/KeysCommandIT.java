@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
-import io.roster.net.membership.udp.GossipKey;
+import io.roster.net.membership.crypto.GossipKey;
 import io.roster.node.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,9 +55,9 @@ class KeysCommandIT {
     var listed = keys(a, "list", "--json");
 
     assertThat(needed.code()).as(needed.text()).isEqualTo(1);
-    assertThat(needed.text()).contains("expected a key that nobody seals with, got: " + old);
+    assertThat(needed.text()).contains(old + " is used for encryption");
     assertThat(unknown.code()).as(unknown.text()).isEqualTo(1);
-    assertThat(unknown.text()).contains("expected a key that every member has, got: " + next);
+    assertThat(unknown.text()).contains(next + " is missing");
     assertThat(malformed.code()).as(malformed.text()).isEqualTo(2);
     assertThat(malformed.text()).contains("expected the id of a key", "nonsense");
     for (var step : List.of(installed, used, removed)) {
@@ -112,7 +112,7 @@ class KeysCommandIT {
     assertThat(lost.text()).contains("would have again after a restart", "got: " + id);
     assertThat(used.code()).as(used.text()).isZero();
     assertThat(needed.code()).as(needed.text()).isEqualTo(1);
-    assertThat(needed.text()).contains("would seal with again after a restart", "got: " + old);
+    assertThat(needed.text()).contains("after a restart", old + " is used for encryption");
     assertThat(usedAgain.code()).as(usedAgain.text()).isZero();
     assertThat(removed.code()).as(removed.text()).isZero();
   }

@@ -2,13 +2,13 @@ package io.roster.net.membership;
 
 import java.net.InetSocketAddress;
 
-/** Which addresses a node can have. Stateless. */
+/** Checks gossip addresses. */
 public final class GossipAddress {
 
   private GossipAddress() {}
 
-  /** Whether one node can be reached there: it is resolved, no wildcard, and no group's. */
-  public static boolean isOfOneNode(InetSocketAddress address) {
+  /** Whether the address is resolved and is neither a wildcard nor a multicast address. */
+  public static boolean isUnicast(InetSocketAddress address) {
     return !address.isUnresolved()
         && !address.getAddress().isAnyLocalAddress()
         && !address.getAddress().isMulticastAddress();

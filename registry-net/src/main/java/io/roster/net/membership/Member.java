@@ -4,13 +4,9 @@ import io.roster.core.identity.NodeId;
 import java.net.InetSocketAddress;
 
 /**
- * One start of a node, as gossip knows it. Immutable.
+ * One incarnation of a node, as gossip sees it.
  *
- * @param id name and incarnation
- * @param gossipAddress where its datagrams come from and go to
- * @param state what is believed of it
- * @param version what the member raises to refute a suspicion or to publish metadata
- * @param metadata what it says of itself
+ * @param version raised by the member itself, to refute a suspicion or to publish metadata
  */
 public record Member(
     NodeId id,
@@ -19,12 +15,11 @@ public record Member(
     long version,
     NodeMetadata metadata) {
 
-  /** Whether it may be sent to and may own names: alive or merely suspected. */
+  /** Whether it is alive or suspected. Such a member can receive messages and own names. */
   public boolean isUp() {
     return state == MemberState.ALIVE || state == MemberState.SUSPECT;
   }
 
-  /** The same start in another state and of another version. */
   public Member with(MemberState otherState, long otherVersion) {
     return new Member(id, gossipAddress, otherState, otherVersion, metadata);
   }

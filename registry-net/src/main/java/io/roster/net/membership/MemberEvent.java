@@ -1,26 +1,26 @@
 package io.roster.net.membership;
 
 /**
- * A change of the view. For each name and incarnation up and down alternate, and the down of an
- * earlier incarnation comes before the up of a later one. Immutable.
+ * A membership change. Up and Down alternate for each incarnation. The Down of an earlier
+ * incarnation precedes the Up of a later one.
  */
 public sealed interface MemberEvent {
 
-  /** Who it is about, as known after the change. */
+  /** The member after the change. */
   Member member();
 
-  /** The member joined, or came back from the dead. */
+  /** The member joined, or returned after it was declared dead. */
   record Up(Member member) implements MemberEvent {}
 
-  /** The member failed, left, or was replaced by a later start: see its state. */
+  /** The member failed, left or was replaced by a later incarnation. */
   record Down(Member member) implements MemberEvent {}
 
   /** The member is suspected to have failed; it still counts as up. */
   record Suspected(Member member) implements MemberEvent {}
 
-  /** The suspicion is gone. */
+  /** The member refuted the suspicion. */
   record Refuted(Member member) implements MemberEvent {}
 
-  /** The member says something new of itself. */
+  /** The member's metadata changed. */
   record Updated(Member member) implements MemberEvent {}
 }

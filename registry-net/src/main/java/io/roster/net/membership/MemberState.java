@@ -1,13 +1,12 @@
 package io.roster.net.membership;
 
-/** What is believed of a member. */
+/** The state of a member in this node's view. */
 public enum MemberState {
-  /** It answers. */
   ALIVE,
-  /** It did not answer lately and has some time left to say so. */
+  /** Failed a probe, and can still refute the suspicion. */
   SUSPECT,
-  /** It is taken to have failed, and is tried again for a day. */
+  /** Considered failed. Retried until it is forgotten, by default after a day. */
   DEAD,
-  /** It said goodbye. Only a higher incarnation brings it back. */
+  /** Left gracefully. Only a later incarnation can rejoin. */
   LEFT
 }

@@ -5,48 +5,48 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Who is in the cluster, as this node sees it. The one authority on who is up. Thread-safe. */
+/** The cluster members as this node sees them. The only authority on which are up. Thread-safe. */
 public interface Membership {
 
   /** This node. */
   Member self();
 
-  /** All members that are known and not forgotten, this node among them, sorted by name. */
+  /** All known members in any state, including this node, sorted by name. */
   List<Member> members();
 
-  /** The latest known start of {@code name}. */
+  /** The latest known incarnation of {@code name}. */
   Optional<Member> member(NodeName name);
 
   /**
-   * Whether another member has answered since this process last stood still for a second or more.
-   * Until then the view may be out of date: others may have declared this node dead. True if no
-   * other member is up.
+   * Whether another member has replied since this process last paused for a second or more. Until
+   * then the view may be stale: others may have declared this node dead. True if no other member is
+   * up.
    */
   default boolean isInContact() {
     return true;
   }
 
   /**
-   * Tells {@code listener} of every change from now on, one at a time, on the membership thread; it
-   * must not block. The members known at this moment are told first, each as {@link
-   * MemberEvent.Up}.
+   * Passes {@code listener} an {@link MemberEvent.Up} for each member that is up, including this
+   * node, and then every change in order.
+   *
+   * <p>Each listener has its own thread and an unbounded queue. There is no order between
+   * listeners. {@link #members} is at least as recent as the event, and may be more recent.
    */
   void subscribe(Listener listener);
 
   /**
-   * Changes what this node says of itself; it spreads with the gossip.
+   * Changes and publishes this node's metadata.
    *
    * @param change a pure function; it may be called more than once
-   * @throws IllegalArgumentException if the result would be larger than 512 bytes, or makes no
-   *     sense; nothing has changed then
+   * @throws IllegalArgumentException if the result is invalid or exceeds 512 bytes
    */
   void updateMetadata(UnaryOperator<NodeMetadata> change);
 
-  /** Hears of changes. */
+  /** Receives membership changes one at a time. */
   @FunctionalInterface
   interface Listener {
 
-    /** Called once for each change, in order. */
     void on(MemberEvent event);
   }
 }

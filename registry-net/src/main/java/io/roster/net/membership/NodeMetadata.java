@@ -7,19 +7,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What a node says of itself. At most 512 bytes on the wire, and nothing that changes with every
- * registration. Immutable; begin with {@link #PLAIN} and change what should differ.
+ * What a node publishes about itself. It should change rarely. Start with {@link #PLAIN}.
  *
- * @param linkAddress where it takes links from other nodes and clients
- * @param arbiterAddress where its Hazelcast member listens, or is to listen once it may start; none
- *     while it cannot start one
+ * @param linkAddress where it accepts links from nodes and clients
+ * @param arbiterAddress where its Hazelcast member listens or will listen; empty if it cannot start
  * @param arbiterReady whether that member has joined
- * @param leaving whether it is handing its workers off and takes no new ones
- * @param weight its share of the workers, one for an ordinary node
- * @param roles what it is for; free words
- * @param protocols the versions of the link protocol that it speaks
- * @param load how much of its machine's processor time is in use, in quarters: from 0 to {@link
- *     #LOAD_MAX}, 0 also where it does not tell
+ * @param leaving whether it is handing off its workers and accepts no new ones
+ * @param weight its relative share of the workers
  * @param arbiterOutnumbered whether its Hazelcast cluster has at most half of the nodes
  */
 public record NodeMetadata(
@@ -33,10 +27,12 @@ public record NodeMetadata(
     int load,
     boolean arbiterOutnumbered) {
 
-  /** All processor time is in use. */
+  /** The limit of the encoded size. */
+  public static final int BYTES_MAX = 512;
+
   public static final int LOAD_MAX = 4;
 
-  /** An ordinary node of which nothing else is known: weight one, no addresses, no roles. */
+  /** Weight one, no addresses, no roles. */
   public static final NodeMetadata PLAIN =
       new NodeMetadata(
           Optional.empty(),
@@ -49,7 +45,6 @@ public record NodeMetadata(
           0,
           false);
 
-  /** The same of a node whose links are taken at {@code address}. */
   public NodeMetadata withLink(InetSocketAddress address) {
     return new NodeMetadata(
         Optional.of(address),
@@ -63,7 +58,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same of a node whose Hazelcast member listens at {@code address}. */
   public NodeMetadata withArbiter(InetSocketAddress address) {
     return new NodeMetadata(
         linkAddress,
@@ -77,7 +71,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same of a node that has no Hazelcast member to speak of. */
   public NodeMetadata withoutArbiter() {
     return new NodeMetadata(
         linkAddress,
@@ -91,7 +84,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same of a node whose Hazelcast member has joined, or has not. */
   public NodeMetadata withArbiterReady(boolean ready) {
     return new NodeMetadata(
         linkAddress,
@@ -105,7 +97,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same of a node that hands its workers over and takes no new ones. */
   public NodeMetadata asLeaving() {
     return new NodeMetadata(
         linkAddress,
@@ -119,7 +110,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same with another share of the workers. */
   public NodeMetadata withWeight(int share) {
     return new NodeMetadata(
         linkAddress,
@@ -133,7 +123,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same of a node that is for something else. */
   public NodeMetadata withRoles(SortedSet<String> words) {
     return new NodeMetadata(
         linkAddress,
@@ -147,7 +136,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same of a node that speaks other versions of the link protocol. */
   public NodeMetadata withProtocols(ProtocolVersions spoken) {
     return new NodeMetadata(
         linkAddress,
@@ -161,7 +149,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same of a node whose machine is as busy as that. */
   public NodeMetadata withLoad(int quarters) {
     return new NodeMetadata(
         linkAddress,
@@ -175,7 +162,6 @@ public record NodeMetadata(
         arbiterOutnumbered);
   }
 
-  /** The same with another {@link #arbiterOutnumbered}. */
   public NodeMetadata withArbiterOutnumbered(boolean outnumbered) {
     return new NodeMetadata(
         linkAddress,

@@ -1,21 +1,13 @@
 package io.roster.net.membership;
 
-/**
- * The versions of the link protocol that a node speaks, all from the oldest to the newest.
- * Immutable.
- *
- * @param oldest one or more
- * @param newest no less than the oldest
- */
+/** The inclusive range of link protocol versions that a node supports. */
 public record ProtocolVersions(int oldest, int newest) {
 
-  /** The highest number that a version may have. */
   public static final int MAX = 65_535;
 
-  /** The first version alone: what a node speaks that does not tell. */
+  /** The default for a node that publishes no range. */
   public static final ProtocolVersions FIRST = new ProtocolVersions(1, 1);
 
-  /** Checks the order. */
   public ProtocolVersions {
     if (oldest < 1 || newest < oldest || newest > MAX) {
       throw new IllegalArgumentException(
@@ -24,7 +16,7 @@ public record ProtocolVersions(int oldest, int newest) {
     }
   }
 
-  /** Whether two such nodes have a version in common. */
+  /** Whether the ranges overlap. */
   public boolean meets(ProtocolVersions other) {
     return oldest <= other.newest && other.oldest <= newest;
   }

@@ -1,4 +1,4 @@
-/** Who is in the cluster: SWIM with Lifeguard as a pure state machine, and the view it gives. */
+/** Cluster membership: members, their events and the gossip options. */
 @NullMarked
 package io.roster.net.membership;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class GossipOptionsTest {
 
   @Test
-  void the_preset_for_comparison_is_what_memberlist_runs_on_a_lan() {
+  void the_memberlist_preset_has_the_lan_defaults_of_memberlist() {
     var options = GossipOptions.memberlistLan();
 
     assertThat(options.probeInterval()).hasSeconds(1);
@@ -44,14 +44,14 @@ class GossipOptionsTest {
   }
 
   @Test
-  void a_preset_that_is_none_is_refused_by_name() {
+  void an_unknown_preset_is_rejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> GossipOptions.preset("moon"))
         .withMessage("expected a preset of loopback, lan, wan or memberlist-lan, got: \"moon\"");
   }
 
   @Test
-  void a_change_of_one_option_leaves_the_others() {
+  void changing_one_option_keeps_the_others() {
     var lan = GossipOptions.lan();
 
     var changed = lan.withConfirmations(1);
@@ -62,7 +62,7 @@ class GossipOptionsTest {
   }
 
   @Test
-  void a_bad_option_is_refused_with_its_name_and_value() {
+  void an_invalid_option_is_rejected_with_its_name_and_value() {
     refuses(
         lan -> lan.withForgetAfter(Duration.ZERO), "expected a positive forgetAfter, got: PT0S");
     refuses(lan -> lan.withMembersMax(-1), "expected a positive membersMax, got: -1");

@@ -28,28 +28,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Asks DNS servers themselves, with nothing remembered in between: each question sees the records
- * of that moment. Each question blocks for six seconds at most. Thread-safe.
- */
+/** Queries DNS servers without a cache. A lookup blocks for up to six seconds. Thread-safe. */
 final class DnsLookup implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int QUERIES_MAX = 4;
 
-  /** For one question, with all that it leads to: a retry or two. */
-  private static final Duration PATIENCE = TIMEOUT.multipliedBy(3);
+  /** Includes retries and follow-up queries. */
+  private static final Duration LOOKUP_TIMEOUT = TIMEOUT.multipliedBy(3);
 
   private static final int TARGETS_MAX = 64;
 
   private final MultiThreadIoEventLoopGroup threads;
   private final DnsNameResolver resolver;
 
-  /**
-   * Asks {@code server}, or those that the machine is set up with.
-   *
-   * @param node whose thread it is
-   */
+  /** Uses the system's DNS servers if {@code server} is empty. */
   DnsLookup(NodeName node, Optional<InetSocketAddress> server) {
     this.threads =
         new MultiThreadIoEventLoopGroup(
@@ -59,7 +52,7 @@ final class DnsLookup implements AutoCloseable {
     var builder =
         new DnsNameResolverBuilder(threads.next())
             .datagramChannelType(NioDatagramChannel.class)
-            // Many records do not fit into a datagram.
+            // Long responses need TCP.
             .socketChannelType(NioSocketChannel.class)
             .queryTimeoutMillis(TIMEOUT.toMillis())
             .maxQueriesPerResolve(QUERIES_MAX)
@@ -72,19 +65,17 @@ final class DnsLookup implements AutoCloseable {
     this.resolver = builder.build();
   }
 
-  /** A target of an SRV record. */
   record Target(int priority, String host, int port) {}
 
-  /** All addresses of a host. */
   List<InetAddress> addresses(String host) throws IOException {
-    return get(host, ask(host), deadline());
+    return get(host, resolve(host), deadline());
   }
 
   /**
-   * The targets of all SRV records of a name, those of the lowest priority value first. Records
-   * that cannot be read and targets whose addresses are not there in time are left out.
+   * The targets of the SRV records, lowest priority value first. Skips malformed records and
+   * targets that do not resolve in time.
    *
-   * @throws IOException if none is left
+   * @throws IOException if no target remains
    */
   List<InetSocketAddress> targets(String name) throws IOException {
     long deadline = deadline();
@@ -107,8 +98,8 @@ final class DnsLookup implements AutoCloseable {
     }
     targets.sort(Comparator.comparingInt(Target::priority));
     var tried = targets.subList(0, Math.min(TARGETS_MAX, targets.size()));
-    // All at once, so that those that nobody answers for cost the time of one.
-    var answers = tried.stream().map(target -> ask(target.host())).toList();
+    // In parallel, so that timeouts do not add up.
+    var answers = tried.stream().map(target -> resolve(target.host())).toList();
     var found = new ArrayList<InetSocketAddress>();
     for (int i = 0; i < tried.size(); i++) {
       var target = tried.get(i);
@@ -125,8 +116,10 @@ final class DnsLookup implements AutoCloseable {
     return found;
   }
 
-  /* A record may name what is no host at all, which some checks of the resolver throw for. */
-  private Future<List<InetAddress>> ask(String host) {
+  /*
+   * The resolver throws for some invalid host names, which an SRV record may contain.
+   */
+  private Future<List<InetAddress>> resolve(String host) {
     try {
       return resolver.resolveAll(host);
     } catch (RuntimeException e) {
@@ -150,7 +143,7 @@ final class DnsLookup implements AutoCloseable {
   }
 
   private static long deadline() {
-    return System.nanoTime() + PATIENCE.toNanos();
+    return System.nanoTime() + LOOKUP_TIMEOUT.toNanos();
   }
 
   private static <T> T get(String name, Future<T> answer, long deadline) throws IOException {
@@ -158,11 +151,11 @@ final class DnsLookup implements AutoCloseable {
       long left = Math.max(0, deadline - System.nanoTime());
       if (!answer.await(left, TimeUnit.NANOSECONDS)) {
         answer.cancel(false);
-        throw new IOException("expected an answer about " + name + ", got none in time");
+        throw new IOException("the lookup of " + name + " timed out");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("expected an answer about " + name + ", got interrupted", e);
+      throw new IOException("the lookup of " + name + " was interrupted", e);
     }
     if (!answer.isSuccess()) {
       throw new IOException(String.valueOf(answer.cause().getMessage()), answer.cause());

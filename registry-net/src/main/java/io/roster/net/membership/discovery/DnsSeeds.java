@@ -5,7 +5,6 @@ import io.roster.net.membership.udp.SeedDiscovery;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Seeds by names, looked up anew each time. While a name cannot be looked up, because its server is
- * away or knows it no more, it stands for what it last stood for: a seed too many costs a datagram
- * now and then, one too few may cost the cluster. All names are looked up at once, which blocks for
- * six seconds at most where DNS servers are asked, and otherwise for as long as this machine takes
- * for a name. Thread-safe.
+ * Resolves seed names in parallel. If a lookup fails, the name keeps its previous addresses: a
+ * stale seed costs a few datagrams, but a missing one can prevent a split from healing.
+ * Thread-safe.
  */
 public final class DnsSeeds implements SeedDiscovery, AutoCloseable {
 
@@ -34,12 +31,7 @@ public final class DnsSeeds implements SeedDiscovery, AutoCloseable {
   private final Map<SeedName, List<InetSocketAddress>> last = new ConcurrentHashMap<>();
   private final Map<SeedName, String> failing = new ConcurrentHashMap<>();
 
-  /**
-   * Seeds by {@code names}.
-   *
-   * @param server whom to ask; if there is none, hosts are looked up as this machine looks up any
-   *     name, and SRV records at the servers that it is set up with
-   */
+  /** Uses the system resolver if {@code server} is empty. */
   public DnsSeeds(NodeName node, List<SeedName> names, Optional<InetSocketAddress> server) {
     this.node = node;
     this.names = List.copyOf(names);
@@ -73,10 +65,10 @@ public final class DnsSeeds implements SeedDiscovery, AutoCloseable {
       return now;
     } catch (IOException e) {
       var before = last.getOrDefault(name, List.of());
-      // Once for each reason, not every ten seconds.
+      // Log each cause once.
       var reason = String.valueOf(e.getMessage());
       if (!reason.equals(failing.put(name, reason))) {
-        LOG.info("seeds: {} cannot be looked up now, taking {}: {}", name, before, reason);
+        LOG.info("seeds: cannot resolve {}, using {}: {}", name, before, reason);
       }
       return before;
     }
@@ -84,13 +76,8 @@ public final class DnsSeeds implements SeedDiscovery, AutoCloseable {
 
   private List<InetSocketAddress> resolve(SeedName name) throws IOException {
     return switch (name) {
-      case SeedName.Host(String host, int port) -> {
-        var addresses = new ArrayList<InetSocketAddress>();
-        for (InetAddress address : addresses(host)) {
-          addresses.add(new InetSocketAddress(address, port));
-        }
-        yield addresses;
-      }
+      case SeedName.Host(String host, int port) ->
+          addresses(host).stream().map(ip -> new InetSocketAddress(ip, port)).toList();
       case SeedName.Srv(String srv) -> lookup.orElseThrow().targets(srv);
     };
   }

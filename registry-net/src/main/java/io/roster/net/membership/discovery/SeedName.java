@@ -1,14 +1,10 @@
 package io.roster.net.membership.discovery;
 
-/** A name in the DNS that stands for seeds. */
+/** A DNS name that resolves to seeds. */
 public sealed interface SeedName {
 
   /**
-   * A host name or a literal address; every address that it has is a seed, as with a headless
-   * service of Kubernetes.
-   *
-   * @param host the name
-   * @param port the gossip port there
+   * A host name or literal. Each of its addresses is a seed, as in a Kubernetes headless service.
    */
   record Host(String host, int port) implements SeedName {
 
@@ -18,14 +14,9 @@ public sealed interface SeedName {
     }
   }
 
-  /**
-   * A name with SRV records, which tell hosts and ports.
-   *
-   * @param name such as {@code _gossip._udp.roster.example.org}
-   */
+  /** The name of SRV records, such as {@code _gossip._udp.roster.example.org}. */
   record Srv(String name) implements SeedName {
 
-    /** Refuses what is no name, so that nothing else is ever looked up. */
     public Srv {
       if (!name.matches("[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63})*\\.?")
           || name.length() > 253) {

@@ -1,4 +1,4 @@
-/** Where seeds are found: DNS names and SRV records, and for development multicast. */
+/** Finds seeds through DNS host names and SRV records. */
 @NullMarked
 package io.roster.net.membership.discovery;
 

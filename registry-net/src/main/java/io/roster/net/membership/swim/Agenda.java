@@ -1,57 +1,24 @@
 package io.roster.net.membership.swim;
 
-import io.roster.core.identity.NodeName;
-import java.util.Optional;
+import io.roster.core.machine.Machine;
 import java.util.PriorityQueue;
 
-/** What is due when. Alarms of one moment come in the order they were set. */
+/** The machine's timers. Timers with the same deadline run in the order of creation. */
 final class Agenda {
 
-  static final long NEVER = Long.MAX_VALUE;
-
-  /** What an alarm is for; whoever set it knows whether it still matters. */
-  sealed interface Alarm {
-    record ProbeNext() implements Alarm {}
-
-    record ProbeSlow(long sequence) implements Alarm {}
-
-    record ProbeAgain(long sequence) implements Alarm {}
-
-    record ProbeOver(long sequence) implements Alarm {}
-
-    record RelayLate(long sequence) implements Alarm {}
-
-    record RelayOver(long sequence) implements Alarm {}
-
-    record SuspicionOver(NodeName name) implements Alarm {}
-
-    record GossipNow() implements Alarm {}
-
-    record SyncNow() implements Alarm {}
-
-    record SyncSettled() implements Alarm {}
-
-    record ReconnectNow() implements Alarm {}
-
-    record ForgetNow() implements Alarm {}
-
-    record LeaveOver() implements Alarm {}
-  }
-
-  /** One alarm that was set. */
   static final class Entry implements Comparable<Entry> {
     private final long atNanos;
     private final long order;
-    private final Alarm alarm;
+    private final Runnable task;
     private boolean cancelled;
 
-    private Entry(long atNanos, long order, Alarm alarm) {
+    private Entry(long atNanos, long order, Runnable task) {
       this.atNanos = atNanos;
       this.order = order;
-      this.alarm = alarm;
+      this.task = task;
     }
 
-    /** Lets it pass unheard. It costs its place in the queue until its time comes. */
+    /** The entry stays in the queue until it reaches the head. */
     void cancel() {
       cancelled = true;
     }
@@ -66,28 +33,28 @@ final class Agenda {
   private final PriorityQueue<Entry> entries = new PriorityQueue<>();
   private long order;
 
-  Entry at(long atNanos, Alarm alarm) {
-    var entry = new Entry(atNanos, order++, alarm);
+  Entry at(long atNanos, Runnable task) {
+    var entry = new Entry(atNanos, order++, task);
     entries.add(entry);
     return entry;
   }
 
-  /** When the next alarm is due, or {@link #NEVER}. */
   long nextAtNanos() {
     var next = entries.peek();
     while (next != null && next.cancelled) {
       entries.remove();
       next = entries.peek();
     }
-    return next == null ? NEVER : next.atNanos;
+    return next == null ? Machine.NEVER : next.atNanos;
   }
 
-  /** Takes the next alarm if it is due. */
-  Optional<Alarm> takeDue(long nowNanos) {
+  /** Runs the first timer if it has expired, and returns whether it had. */
+  boolean runNext(long nowNanos) {
     if (nextAtNanos() > nowNanos) {
-      return Optional.empty();
+      return false;
     }
-    return Optional.of(entries.remove().alarm);
+    entries.remove().task.run();
+    return true;
   }
 
   void clear() {

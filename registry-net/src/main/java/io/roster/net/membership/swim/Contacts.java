@@ -6,32 +6,31 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** When something authentic last came from each member, and how long answers take. */
+/** The time of the last packet from each member, and its smoothed round trip. */
 final class Contacts {
 
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   private static final class Contact {
-    long heardAtNanos = NEVER;
+    long receivedAtNanos = NEVER;
     long answeredAtNanos = NEVER;
     long roundTripNanos;
   }
 
   private final Map<NodeName, Contact> byName = new HashMap<>();
 
-  /** When the latest probe was sent that has been answered. */
+  /** When the most recent acknowledged probe was sent. */
   private long lastAskedNanos = NEVER;
 
-  void heard(NodeName from, long nowNanos) {
-    of(from).heardAtNanos = nowNanos;
+  void received(NodeName from, long nowNanos) {
+    of(from).receivedAtNanos = nowNanos;
   }
 
-  boolean heardSince(NodeName name, long sinceNanos) {
+  boolean receivedSince(NodeName name, long sinceNanos) {
     var contact = byName.get(name);
-    return contact != null && contact.heardAtNanos >= sinceNanos;
+    return contact != null && contact.receivedAtNanos >= sinceNanos;
   }
 
-  /** A probe was answered after {@code tookNanos}. */
   void answered(NodeName name, long nowNanos, long tookNanos) {
     var contact = of(name);
     contact.answeredAtNanos = nowNanos;
@@ -45,12 +44,10 @@ final class Contacts {
     return contact != null && contact.answeredAtNanos >= sinceNanos;
   }
 
-  /** Whether a probe that was sent after that moment has been answered. */
   boolean hasAnswerToProbeAfter(long nanos) {
     return lastAskedNanos > nanos;
   }
 
-  /** The smoothed round trip to a member, if one was measured. */
   Optional<Duration> roundTrip(NodeName name) {
     return Optional.ofNullable(byName.get(name))
         .filter(contact -> contact.roundTripNanos > 0)

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** What the parts of one machine share. Confined to whoever steps the machine. */
+/** The state that the parts of one {@link Swim} share, and the sending of rumors. */
 final class Context {
 
-  /** Room for the envelope around a packet. */
+  /** Bytes reserved for encryption. */
   private static final int ENVELOPE = 64;
 
-  /** About as many news as one packet takes. */
+  /** About the number of rumors in one packet. */
   private static final int PORTION = 32;
 
   private static final int PORTIONS_MAX = 12;
@@ -34,21 +34,21 @@ final class Context {
   final Agenda agenda = new Agenda();
   final Rumors rumors = new Rumors();
   final LocalHealth health;
+  final Contacts contacts = new Contacts();
 
-  /** Time awake: moments when the machine was paused do not count. */
+  /** Excludes the time in which this process was paused. */
   long nowNanos;
 
-  /** Whether this node has said goodbye. */
   boolean leaving;
 
   private final List<GossipEffect> effects = new ArrayList<>();
   private long gossipedAtNanos = Long.MIN_VALUE / 2;
   private long gossipDueNanos;
-  private Optional<Agenda.Entry> gossipPlanned = Optional.empty();
+  private Optional<Agenda.Entry> gossipTimer = Optional.empty();
   private long sequence;
-  private boolean silent;
+  private boolean stopped;
 
-  /** Where in an interval this node speaks if it does so by the interval alone. */
+  /** The offset into the gossip interval; used only without {@link Extension#PORTIONS}. */
   private final long phaseNanos;
 
   private int neighbour;
@@ -67,19 +67,19 @@ final class Context {
     return table.get(self.name()).orElseThrow();
   }
 
-  /** Does nothing any more, whatever else the rest of the step would do; {@code last} says why. */
-  void fallSilent(GossipEffect last) {
+  /** Stops the machine for good. Effects after {@code last} are dropped. */
+  void stop(GossipEffect last) {
     emit(last);
-    silent = true;
+    stopped = true;
     agenda.clear();
   }
 
   boolean isSilent() {
-    return silent;
+    return stopped;
   }
 
   void emit(GossipEffect effect) {
-    if (!silent) {
+    if (!stopped) {
       effects.add(effect);
     }
   }
@@ -98,35 +98,32 @@ final class Context {
     return ++sequence;
   }
 
-  Agenda.Entry after(Duration delay, Agenda.Alarm alarm) {
-    return agenda.at(nowNanos + delay.toNanos(), alarm);
+  Agenda.Entry after(Duration delay, Runnable task) {
+    return agenda.at(nowNanos + delay.toNanos(), task);
   }
 
-  /** An interval with up to a quarter more or less, so that nodes do not march in step. */
-  void afterAbout(Duration delay, Agenda.Alarm alarm) {
+  /** Adds up to 25 % jitter in either direction, so that nodes do not synchronize. */
+  void afterAbout(Duration delay, Runnable task) {
     long nanos = delay.toNanos();
-    agenda.at(nowNanos + nanos - nanos / 4 + random.nextLong(nanos / 2 + 1), alarm);
+    agenda.at(nowNanos + nanos - nanos / 4 + random.nextLong(nanos / 2 + 1), task);
   }
 
-  /** Passes a rumor on: at once if nothing was sent lately, else with the next gossip. */
+  /** Queues a rumor. It is sent at once if this node was idle. */
   void spread(Rumor rumor) {
     rumors.add(rumor);
-    planGossip();
+    scheduleGossip();
   }
 
-  /**
-   * Much to tell is told in portions, spread over the interval, each to other members: so what has
-   * just been heard goes on sooner than if all went at once.
-   */
-  void planGossip() {
+  /** Sends a backlog in portions, each to different members, so that new rumors spread sooner. */
+  void scheduleGossip() {
     if (rumors.isEmpty()) {
       return;
     }
     long due = gossipDue();
-    if (gossipPlanned.isEmpty() || due < gossipDueNanos) {
-      gossipPlanned.ifPresent(Agenda.Entry::cancel);
+    if (gossipTimer.isEmpty() || due < gossipDueNanos) {
+      gossipTimer.ifPresent(Agenda.Entry::cancel);
       gossipDueNanos = due;
-      gossipPlanned = Optional.of(agenda.at(due, new Agenda.Alarm.GossipNow()));
+      gossipTimer = Optional.of(agenda.at(due, this::gossip));
     }
   }
 
@@ -139,26 +136,24 @@ final class Context {
     return Math.max(nowNanos, gossipedAtNanos + interval / portions);
   }
 
-  /** Sends what is new to a few members. */
   void gossip() {
-    gossipPlanned = Optional.empty();
+    gossipTimer = Optional.empty();
     gossipedAtNanos = nowNanos;
     var peers = gossipPeers();
     for (Member peer : peers) {
       if (!rumors.isEmpty()) {
-        send(peer.gossipAddress(), new Packet.News());
+        send(peer.gossipAddress(), new Packet.News(), List.of());
       }
     }
     if (!peers.isEmpty()) {
-      // With nobody to tell, whoever comes back has news that plan the next one.
-      planGossip();
+      // Without peers, the next join restarts the timer.
+      scheduleGossip();
     }
   }
 
   /*
-   * One of them is a neighbour, the others are random. Chance is fast but misses somebody: of a
-   * hundred that each tell eight, one in thirty times. That everybody tells its next two as well makes
-   * sure.
+   * One neighbour and some random members. Random choice alone misses one of a hundred members in
+   * one case out of thirty.
    */
   private List<Member> gossipPeers() {
     int fanout = options.fanout();
@@ -179,22 +174,16 @@ final class Context {
     return table.neighbour(neighbour);
   }
 
-  /**
-   * Sends to a member with as many news as fit; to a suspect with what is held against it alone,
-   * since each news is sent a limited number of times and must not be spent on the unreachable.
-   */
+  /** A suspect gets only its accusation, so that the limited sends of rumors are not wasted. */
   void sendToMember(Member peer, Packet.Body body) {
     if (peer.state() == MemberState.ALIVE) {
-      send(peer.gossipAddress(), body);
+      send(peer.gossipAddress(), body, List.of());
     } else {
-      sendBare(peer.gossipAddress(), body, about(peer.id().name()));
+      sendBare(peer.gossipAddress(), body, buddyAccusation(peer.id().name()));
     }
   }
 
-  /**
-   * Sends to an address that is said to be {@code name}'s: as to a member where it is known to be
-   * one's, else with nothing, for nobody to have this node flood an address of his choice.
-   */
+  /** Adds rumors only if {@code to} is the member's known address. This prevents amplification. */
   void sendTo(NodeName name, InetSocketAddress to, Packet.Body body) {
     if (isAt(name, to)) {
       sendToMember(table.get(name).orElseThrow(), body);
@@ -203,16 +192,11 @@ final class Context {
     }
   }
 
-  /** Whether {@code name} is known to be at that address. */
   boolean isAt(NodeName name, InetSocketAddress address) {
-    return table.get(name).filter(held -> held.gossipAddress().equals(address)).isPresent();
+    return table.get(name).filter(entry -> entry.gossipAddress().equals(address)).isPresent();
   }
 
-  void send(InetSocketAddress to, Packet.Body body) {
-    send(to, body, List.of());
-  }
-
-  /** Sends to an address with the given news first and, after them, as many others as fit. */
+  /** Sends {@code first}, followed by as many queued rumors as fit. */
   void send(InetSocketAddress to, Packet.Body body, List<Rumor> first) {
     int room = GossipOptions.PACKET_BYTES_MAX - ENVELOPE - Sizes.PACKET;
     for (Rumor rumor : first) {
@@ -220,39 +204,35 @@ final class Context {
     }
     var further = rumors.take(room, sendsMax());
     if (first.isEmpty()) {
-      emit(new GossipEffect.Send(to, new Packet(self, body, further)));
+      sendBare(to, body, further);
       return;
     }
-    var news = new ArrayList<Rumor>(first);
+    var all = new ArrayList<Rumor>(first);
     for (Rumor rumor : further) {
       if (!first.contains(rumor)) {
-        news.add(rumor);
+        all.add(rumor);
       }
     }
-    emit(new GossipEffect.Send(to, new Packet(self, body, news)));
+    sendBare(to, body, all);
   }
 
-  /** Sends to an address that is not known to be a member's: nothing travels with it. */
+  /** Sends without queued rumors. */
   void sendBare(InetSocketAddress to, Packet.Body body, List<Rumor> only) {
     emit(new GossipEffect.Send(to, new Packet(self, body, only)));
   }
 
-  /** What is held against {@code name}, if anything and if suspects are told. */
-  List<Rumor> about(NodeName name) {
-    return options.has(Extension.BUDDY) ? charge(name) : List.of();
+  List<Rumor> buddyAccusation(NodeName name) {
+    return options.has(Extension.BUDDY) ? accusation(name) : List.of();
   }
 
-  /** What is held against {@code name}, if anything: it can refute only what it has heard. */
-  List<Rumor> charge(NodeName name) {
-    return table
-        .get(name)
-        .filter(held -> held.state() == MemberState.SUSPECT || held.state() == MemberState.DEAD)
-        .<List<Rumor>>map(
-            held ->
-                List.of(
-                    new Rumor.Accused(
-                        held.id(), held.version(), held.state(), List.of(self.name()))))
-        .orElse(List.of());
+  /** The accusation of {@code name} if it is suspected or dead; otherwise empty. */
+  List<Rumor> accusation(NodeName name) {
+    var entry = table.get(name).orElse(null);
+    if (entry == null || entry.state() == MemberState.ALIVE || entry.state() == MemberState.LEFT) {
+      return List.of();
+    }
+    return List.of(
+        new Rumor.Accused(entry.id(), entry.version(), entry.state(), List.of(self.name())));
   }
 
   private int sendsMax() {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** The members that are dead, any of whom can be drawn in constant time. */
+/** The dead members, with random selection in constant time. */
 final class DeadList {
 
   private final List<NodeName> names = new ArrayList<>();
@@ -22,7 +22,6 @@ final class DeadList {
   void remove(NodeName name) {
     var place = places.remove(name);
     if (place != null) {
-      // The last one takes the free place.
       var last = names.removeLast();
       if (!last.equals(name)) {
         put(place, last);
@@ -34,7 +33,7 @@ final class DeadList {
     return names.size();
   }
 
-  /** So many of them, or all if they are fewer; nobody twice. */
+  /** Up to {@code count} distinct random members. */
   List<NodeName> draw(int count, RandomGenerator random) {
     int drawn = Math.min(count, names.size());
     for (int i = 0; i < drawn; i++) {

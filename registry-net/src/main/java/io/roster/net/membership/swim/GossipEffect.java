@@ -5,42 +5,34 @@ import io.roster.net.membership.MemberEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** What a {@link Swim} wants done. Immutable. */
+/** An effect of {@link Swim}. */
 public sealed interface GossipEffect {
 
-  /** Send one datagram. */
   record Send(InetSocketAddress to, Packet packet) implements GossipEffect {}
 
-  /**
-   * Send one datagram to this node itself, by the way that stays on its host: a ping of that
-   * sequence for its own name.
-   */
+  /** Ping this node through its own socket, without leaving the host. */
   record Echo(long sequence) implements GossipEffect {}
 
   /** Open a stream and send the first message. {@code stream} is positive and new. */
   record Open(long stream, InetSocketAddress to, StreamMessage first) implements GossipEffect {}
 
-  /** Send over a stream; close it afterwards if this was the last. */
+  /** Write to a stream, and close it if {@code last} is set. */
   record Say(long stream, StreamMessage message, boolean last) implements GossipEffect {}
 
-  /** Close a stream; nothing more of it matters. */
   record Close(long stream) implements GossipEffect {}
 
-  /** Tell the listeners. */
+  /** Notify the listeners. */
   record Announce(MemberEvent event) implements GossipEffect {}
 
-  /** This node did not run for {@code time}. */
+  /** This process was paused. */
   record Paused(Duration time) implements GossipEffect {}
 
-  /** Another node declared this one dead, which shortly before did not run for {@code paused}. */
+  /** Another node declared this one dead shortly after a pause. */
   record DeclaredDead(Duration paused) implements GossipEffect {}
 
-  /** The goodbye has been said often enough. */
+  /** The leave has been sent and the machine has stopped. */
   record Left() implements GossipEffect {}
 
-  /**
-   * A later start of this node's own name is in the cluster: this one has been replaced and falls
-   * silent.
-   */
+  /** Another process has taken this node's name, and the machine has stopped. */
   record Superseded(NodeId by) implements GossipEffect {}
 }

@@ -1,9 +1,6 @@
 package io.roster.net.membership.swim;
 
-/**
- * How much this node doubts itself (Lifeguard's local health multiplier): a slow node sees
- * everybody else fail, so whoever sees failures slows its own probes down before it accuses.
- */
+/** Lifeguard's local health multiplier: a node whose probes fail may be slow itself. */
 final class LocalHealth {
 
   private final int max;
@@ -13,7 +10,7 @@ final class LocalHealth {
     this.max = max;
   }
 
-  /** By how much probe intervals and timeouts are multiplied now: one when all is well. */
+  /** The factor for probe intervals and timeouts; one if healthy. */
   int scale() {
     return score + 1;
   }

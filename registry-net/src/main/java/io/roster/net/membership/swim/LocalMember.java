@@ -8,29 +8,25 @@ import io.roster.net.membership.NodeMetadata;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 
-/**
- * What this node says of itself, and what it does about what others say of it: it alone raises its
- * version, above whatever accuses it, and gives way to a start that goes before it.
- */
+/** This node's own entry. Refutes accusations, and stops the machine if it is superseded. */
 final class LocalMember {
 
   private static final long NEW_NANOS = Duration.ofSeconds(5).toNanos();
-  private static final int FAREWELLS_MAX = 32;
+  private static final int LEAVE_PEERS_MAX = 32;
 
   /** Shorter pauses do not explain why others declared this node dead. */
   private static final long PAUSE_NANOS_MIN = Duration.ofSeconds(1).toNanos();
 
-  /** Nor do pauses that ended longer ago: others tell this node at once when it is back. */
+  /** Nor do older pauses: others notify this node as soon as it resumes. */
   private static final long PAUSE_KEPT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Context context;
-  private final Consumer<NodeId> superseded;
-  private long saidVersion;
-  private long saidAtNanos;
 
-  /** In the last pause and those shortly before it; zero once a death was put down to it. */
+  private long metadataVersion;
+  private long publishedAtNanos;
+
+  /** The total of recent pauses; reset once they have explained a death. */
   private long pausedNanos;
 
   private long pauseEndedAtNanos;
@@ -38,52 +34,38 @@ final class LocalMember {
   /** The last step before a pause in which others may have declared this node dead. */
   private long beforeLongPauseNanos = Long.MIN_VALUE;
 
-  /**
-   * This node as a member.
-   *
-   * @param superseded takes a later start of this node's name, or of the same start a twin that
-   *     goes before it, once one is known to be in the cluster
-   */
-  LocalMember(Context context, Consumer<NodeId> superseded) {
+  LocalMember(Context context) {
     this.context = context;
-    this.superseded = superseded;
   }
 
-  /** This node is there. */
-  void began() {
-    said();
-  }
-
-  /** This node says something new of itself. */
   void publish(NodeMetadata metadata) {
     var own = context.own();
     if (!metadata.equals(own.metadata())) {
       var next =
           new Member(own.id(), own.gossipAddress(), own.state(), own.version() + 1, metadata);
       context.table.put(next, 0);
-      said();
+      markPublished();
       context.spread(new Rumor.Told(next));
       context.announce(new MemberEvent.Updated(next));
     }
   }
 
-  /** This node says goodbye, and to some directly: it does not stay for long. */
+  /** Notifies some members directly, because this node will stop soon. */
   void leave() {
     if (context.leaving) {
       return;
     }
     context.leaving = true;
-    var goodbye = goodbye();
-    for (Member peer : context.table.pick(FAREWELLS_MAX, _ -> true)) {
-      context.sendBare(peer.gossipAddress(), new Packet.News(), List.of(goodbye));
+    var rumor = markLeft();
+    for (Member peer : context.table.pick(LEAVE_PEERS_MAX, _ -> true)) {
+      context.sendBare(peer.gossipAddress(), new Packet.News(), List.of(rumor));
     }
     boolean alone = context.table.upCount() == 1;
     context.after(
         alone ? Duration.ZERO : context.options.gossipInterval().multipliedBy(3),
-        new Agenda.Alarm.LeaveOver());
+        () -> context.stop(new GossipEffect.Left()));
   }
 
-  /** This node did not run for so long. */
   void paused(long nanos) {
     pausedNanos = pausedLately() + nanos;
     pauseEndedAtNanos = context.nowNanos;
@@ -100,86 +82,84 @@ final class LocalMember {
     return context.nowNanos - pauseEndedAtNanos < PAUSE_KEPT_NANOS ? pausedNanos : 0;
   }
 
-  /**
-   * What this node says against accusations: all of it while that is new, and only that it is there
-   * once everybody has heard the rest, which is a quarter as long.
-   */
-  Rumor word() {
+  /** The full entry while the metadata is new, and the much shorter refutation afterwards. */
+  Rumor refutation() {
     var own = context.own();
-    return context.nowNanos - saidAtNanos < NEW_NANOS
+    return context.nowNanos - publishedAtNanos < NEW_NANOS
         ? new Rumor.Told(own)
-        : new Rumor.Refuted(own.id(), own.version(), saidVersion);
+        : new Rumor.Refuted(own.id(), own.version(), metadataVersion);
   }
 
-  /** Hears all that somebody holds about it. */
-  void told(Member news) {
-    if (news.id().incarnation() > context.self.incarnation()) {
-      superseded.accept(news.id());
+  void merge(Member update) {
+    if (update.id().incarnation() > context.self.incarnation()) {
+      supersede(update.id());
       return;
     }
-    if (!news.id().equals(context.self)) {
+    if (!update.id().equals(context.self)) {
       return;
     }
-    if (news.state() == MemberState.LEFT) {
+    if (update.state() == MemberState.LEFT) {
       twinLeft();
       return;
     }
     var own = context.own();
-    if (!news.gossipAddress().equals(own.gossipAddress())) {
-      if (Precedence.goesBefore(news, own)) {
-        superseded.accept(news.id());
+    if (!update.gossipAddress().equals(own.gossipAddress())) {
+      if (Precedence.outranks(update, own)) {
+        supersede(update.id());
       } else {
-        refute(Math.max(own.version(), news.version()));
+        refute(Math.max(own.version(), update.version()));
       }
-    } else if (news.state() == MemberState.SUSPECT || news.state() == MemberState.DEAD) {
-      explain(news.state());
-      answer(news.version());
-    } else if (news.version() > own.version()) {
-      // A version that only this node could have given out, and did not: go above it.
-      refute(news.version());
+    } else if (update.state() == MemberState.SUSPECT || update.state() == MemberState.DEAD) {
+      reportPause(update.state());
+      onAccusation(update.version());
+    } else if (update.version() > own.version()) {
+      // This node never issued that version, but must override it.
+      refute(update.version());
     }
   }
 
-  /** Hears an accusation or a goodbye of its name. */
-  void accused(Rumor.Accused news) {
-    if (news.about().incarnation() > context.self.incarnation()) {
-      superseded.accept(news.about());
-    } else if (news.about().equals(context.self) && news.state() == MemberState.LEFT) {
+  void accused(Rumor.Accused update) {
+    if (update.about().incarnation() > context.self.incarnation()) {
+      supersede(update.about());
+    } else if (update.about().equals(context.self) && update.state() == MemberState.LEFT) {
       twinLeft();
-    } else if (news.about().equals(context.self)) {
-      explain(news.state());
-      answer(news.version());
+    } else if (update.about().equals(context.self)) {
+      reportPause(update.state());
+      onAccusation(update.version());
     }
   }
 
-  /** Hears that its name contradicts: a start of it, if not this one. */
-  void refuted(Rumor.Refuted news) {
-    if (news.about().equals(context.self)) {
-      if (news.version() > context.own().version()) {
-        // A version that only this node could have given out, and did not: go above it.
-        refute(news.version());
+  void refuted(Rumor.Refuted update) {
+    if (update.about().equals(context.self)) {
+      if (update.version() > context.own().version()) {
+        // This node never issued that version, but must override it.
+        refute(update.version());
       }
-    } else if (news.about().incarnation() > context.self.incarnation()) {
-      superseded.accept(news.about());
+    } else if (update.about().incarnation() > context.self.incarnation()) {
+      supersede(update.about());
     }
   }
 
-  /** Another start of its name has sent something. */
-  void heard(NodeId start, InetSocketAddress source) {
-    if (start.incarnation() > context.self.incarnation()) {
-      superseded.accept(start);
+  /** Handles a packet from another incarnation of this node's name. */
+  void received(NodeId sender, InetSocketAddress source) {
+    if (sender.incarnation() > context.self.incarnation()) {
+      supersede(sender);
     } else {
-      // The sender's name alone tells an earlier start that it has been replaced.
+      // The sender ID is enough to stop the earlier incarnation.
       context.sendBare(source, new Packet.News(), List.of());
     }
   }
 
-  private void said() {
-    saidVersion = context.own().version();
-    saidAtNanos = context.nowNanos;
+  private void supersede(NodeId by) {
+    context.stop(new GossipEffect.Superseded(by));
   }
 
-  private Rumor goodbye() {
+  void markPublished() {
+    metadataVersion = context.own().version();
+    publishedAtNanos = context.nowNanos;
+  }
+
+  private Rumor markLeft() {
     var own = context.own();
     var gone = own.with(MemberState.LEFT, own.version() + 1);
     context.table.put(gone, context.nowNanos);
@@ -190,17 +170,14 @@ final class LocalMember {
     return rumor;
   }
 
-  /**
-   * A goodbye is final for a start. Another process with this one's name and incarnation has said
-   * it, so nobody will ever take this one for up: its owner has to start it anew.
-   */
+  /** A leave is final for an incarnation. If a twin has left, no member will accept this node. */
   private void twinLeft() {
     if (!context.leaving) {
-      superseded.accept(context.self);
+      supersede(context.self);
     }
   }
 
-  private void explain(MemberState accusation) {
+  private void reportPause(MemberState accusation) {
     long paused = pausedLately();
     if (accusation == MemberState.DEAD && paused >= PAUSE_NANOS_MIN) {
       pausedNanos = 0;
@@ -208,7 +185,7 @@ final class LocalMember {
     }
   }
 
-  private void answer(long accusedVersion) {
+  private void onAccusation(long accusedVersion) {
     if (context.leaving) {
       return;
     }
@@ -218,7 +195,7 @@ final class LocalMember {
       refute(accusedVersion);
     } else {
       // The accuser missed the refutation.
-      context.spread(word());
+      context.spread(refutation());
     }
   }
 
@@ -228,6 +205,6 @@ final class LocalMember {
     }
     var own = context.own().with(MemberState.ALIVE, above + 1);
     context.table.put(own, 0);
-    context.spread(word());
+    context.spread(refutation());
   }
 }

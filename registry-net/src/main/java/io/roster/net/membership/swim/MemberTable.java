@@ -1,10 +1,12 @@
 package io.roster.net.membership.swim;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,11 +20,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * What one node knows of every name: the newest statement, the ring in which the others are probed,
- * and a digest of it all.
- *
- * <p>A table may begin with rows that it shares with others ({@link Base}); it then holds what
- * differs alone, so that ten thousand simulated nodes do not hold a hundred million rows.
+ * The latest entry of each member, the probe order, and a digest of the entries. Stores only the
+ * differences from a {@link Base}, so that ten thousand simulated nodes fit in memory.
  */
 final class MemberTable {
 
@@ -31,22 +30,17 @@ final class MemberTable {
   private final Base base;
   private final Map<NodeName, Optional<Member>> changes = new HashMap<>();
 
-  /** Names that are dead or gone, with the moment they became so. */
   private final Map<NodeName, Long> downSinceNanos = new LinkedHashMap<>();
 
-  private final DeadList dead = new DeadList();
+  final DeadList dead = new DeadList();
 
-  /** Every name of the table, and this node's. */
   private final NameOrder order;
 
-  /**
-   * The others that are up, in the order they are probed, and those of {@link #passed}; beyond
-   * {@code ringSize} nothing.
-   */
+  /** The other members in probe order; valid up to {@code ringSize}. */
   private NodeName[] ring;
 
-  /** Those in the ring that are not up any more. */
-  private final Set<NodeName> passed = new HashSet<>();
+  /** Members that are down but still in the ring. */
+  private final Set<NodeName> departed = new HashSet<>();
 
   private Consumer<NodeName> watcher = _ -> {};
   private int ringSize;
@@ -55,13 +49,7 @@ final class MemberTable {
   private int suspects;
   private long hash;
 
-  /**
-   * Rows that many tables begin with; all of them alive. Immutable.
-   *
-   * @param rows by name
-   * @param names in order
-   * @param hash their digest
-   */
+  /** Live members that many tables share. The names are sorted. */
   record Base(Map<NodeName, Member> rows, List<NodeName> names, long hash) {
 
     static final Base EMPTY = new Base(Map.of(), List.of(), 0);
@@ -99,12 +87,16 @@ final class MemberTable {
     return change != null ? change : Optional.ofNullable(base.rows().get(name));
   }
 
-  /** Replaces the row of a name. */
+  /** The entry of exactly this incarnation. */
+  Optional<Member> get(NodeId id) {
+    return get(id.name()).filter(entry -> entry.id().equals(id));
+  }
+
   void put(Member member, long downSince) {
     var name = member.id().name();
     var old = get(name);
-    old.ifPresentOrElse(this::unaccount, () -> size++);
-    account(member);
+    old.ifPresent(entry -> account(entry, -1));
+    account(member, 1);
     changes.put(name, Optional.of(member));
     order.add(name);
     if (!name.equals(self)) {
@@ -112,7 +104,7 @@ final class MemberTable {
       if (member.isUp() && !wasUp) {
         join(name);
       } else if (!member.isUp() && wasUp) {
-        quit(name);
+        depart(name);
       }
     }
     if (member.state() == MemberState.DEAD) {
@@ -128,33 +120,30 @@ final class MemberTable {
     watcher.accept(name);
   }
 
-  /** Forgets a name that is down. */
+  /** Does nothing if the member is up. */
   void forget(NodeName name) {
-    get(name)
-        .filter(member -> !member.isUp())
-        .ifPresent(
-            member -> {
-              unaccount(member);
-              size--;
-              downSinceNanos.remove(name);
-              dead.remove(name);
-              order.remove(name);
-              if (base.rows().containsKey(name)) {
-                changes.put(name, Optional.empty());
-              } else {
-                changes.remove(name);
-              }
-              watcher.accept(name);
-            });
+    var member = get(name).orElse(null);
+    if (member == null || member.isUp()) {
+      return;
+    }
+    account(member, -1);
+    downSinceNanos.remove(name);
+    dead.remove(name);
+    order.remove(name);
+    if (base.rows().containsKey(name)) {
+      changes.put(name, Optional.empty());
+    } else {
+      changes.remove(name);
+    }
+    watcher.accept(name);
   }
 
-  /** Tells {@code other} the name of each row that is replaced or forgotten from now on. */
   void watch(Consumer<NodeName> other) {
     watcher = other;
   }
 
   void forEach(Consumer<Member> action) {
-    // By name: an unmodifiable map has another order in each JVM, and equal seeds give equal runs.
+    // Map.copyOf iterates in a different order in each JVM, which would break seeded runs.
     for (NodeName name : base.names()) {
       if (!changes.containsKey(name)) {
         action.accept(Objects.requireNonNull(base.rows().get(name)));
@@ -165,19 +154,13 @@ final class MemberTable {
     }
   }
 
-  /** Names that are dead or gone, with the moment they became so. */
   Map<NodeName, Long> downSinceNanos() {
     return downSinceNanos;
   }
 
-  /** Those that are dead. */
-  DeadList dead() {
-    return dead;
-  }
-
-  /** How many are up, this node among them. */
+  /** Includes this node. */
   int upCount() {
-    return ringSize - passed.size() + 1;
+    return ringSize - departed.size() + 1;
   }
 
   /** How many others are up and not suspected. */
@@ -193,7 +176,7 @@ final class MemberTable {
     return new StreamMessage.Digest(size, hash);
   }
 
-  /** The next one to probe: everybody once in each round, in another order each round. */
+  /** Each round covers every member once, in a new order. */
   Optional<Member> nextToProbe() {
     if (upCount() == 1) {
       return Optional.empty();
@@ -204,16 +187,13 @@ final class MemberTable {
         cursor = 0;
       }
       var name = ring[cursor++];
-      if (!passed.contains(name)) {
+      if (!departed.contains(name)) {
         return get(name);
       }
     }
   }
 
-  /**
-   * The {@code nth} of the others that are alive, in the order of names from this node's on; empty
-   * if there are not so many.
-   */
+  /** The {@code nth} live member after this node in name order. */
   Optional<Member> neighbour(int nth) {
     int left = nth;
     var name = order.after(self);
@@ -227,47 +207,42 @@ final class MemberTable {
     return Optional.empty();
   }
 
-  /** Up to {@code count} different others that are up and pass. */
-  List<Member> pick(int count, Predicate<Member> passes) {
+  /** Up to {@code count} distinct random members that are up and match, excluding this node. */
+  List<Member> pick(int count, Predicate<Member> filter) {
     var picked = new ArrayList<Member>(Math.min(count, ringSize));
     if (ringSize <= 4 * count) {
       var all = new ArrayList<>(Arrays.asList(ring).subList(0, ringSize));
       for (int left = all.size(); left > 0 && picked.size() < count; left--) {
         int at = random.nextInt(left);
-        consider(all.get(at), passes, picked);
+        consider(all.get(at), filter, picked);
         all.set(at, all.get(left - 1));
       }
       return picked;
     }
     for (int tries = 6 * count; tries > 0 && picked.size() < count; tries--) {
-      consider(ring[random.nextInt(ringSize)], passes, picked);
+      consider(ring[random.nextInt(ringSize)], filter, picked);
     }
     return picked;
   }
 
-  private void consider(NodeName name, Predicate<Member> passes, List<Member> picked) {
+  private void consider(NodeName name, Predicate<Member> filter, List<Member> picked) {
     get(name)
-        .filter(member -> member.isUp() && passes.test(member) && !picked.contains(member))
+        .filter(member -> member.isUp() && filter.test(member) && !picked.contains(member))
         .ifPresent(picked::add);
   }
 
-  private void account(Member member) {
+  /** Adds (+1) or removes (-1) an entry in the digest and the counts. */
+  private void account(Member member, int sign) {
     hash ^= hashOf(member);
+    size += sign;
     if (member.state() == MemberState.SUSPECT) {
-      suspects++;
+      suspects += sign;
     }
   }
 
-  private void unaccount(Member member) {
-    hash ^= hashOf(member);
-    if (member.state() == MemberState.SUSPECT) {
-      suspects--;
-    }
-  }
-
-  /** A newcomer takes a random place, so that nobody can tell when it is probed first. */
+  /** A new member gets a random position in the probe order. */
   private void join(NodeName name) {
-    if (passed.remove(name)) {
+    if (departed.remove(name)) {
       return;
     }
     if (ringSize == ring.length) {
@@ -278,16 +253,16 @@ final class MemberTable {
     ring[at] = name;
   }
 
-  /** Those that went are taken out of the ring together, so that each costs little. */
-  private void quit(NodeName name) {
-    passed.add(name);
-    if (passed.size() * 4 < ringSize) {
+  /** Compacts the ring in batches, to keep the cost per member constant. */
+  private void depart(NodeName name) {
+    departed.add(name);
+    if (departed.size() * 4 < ringSize) {
       return;
     }
     int kept = 0;
     int probed = 0;
     for (int i = 0; i < ringSize; i++) {
-      if (!passed.contains(ring[i])) {
+      if (!departed.contains(ring[i])) {
         probed += i < cursor ? 1 : 0;
         ring[kept++] = ring[i];
       }
@@ -295,16 +270,11 @@ final class MemberTable {
     Arrays.fill(ring, kept, ringSize, self);
     ringSize = kept;
     cursor = probed;
-    passed.clear();
+    departed.clear();
   }
 
   private void shuffle() {
-    for (int i = ringSize - 1; i > 0; i--) {
-      int j = random.nextInt(i + 1);
-      var swapped = ring[i];
-      ring[i] = ring[j];
-      ring[j] = swapped;
-    }
+    Collections.shuffle(Arrays.asList(ring).subList(0, ringSize), random);
   }
 
   private static long hashOf(Member member) {

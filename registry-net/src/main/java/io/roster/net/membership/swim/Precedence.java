@@ -1,54 +1,44 @@
 package io.roster.net.membership.swim;
 
-import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
 
 /**
- * Which of two statements about one name is the later one. A total order, so that the newest of any
- * set of statements is the same whatever arrives first.
- *
- * <p>The incarnation counts first; within one start a goodbye is final; then the version, which the
- * member alone raises; of one version, an accusation beats what it accuses. Addresses do not count:
- * they tell twins apart, not statements.
+ * A total order of the entries for one name, so that views converge in any order of arrival.
+ * Compares incarnation, then whether the member left, then version, then state.
  */
 final class Precedence {
+
+  /** By bytes and not by text, because only some nodes may know an address by its host name. */
+  static final Comparator<InetSocketAddress> ADDRESSES =
+      Comparator.<InetSocketAddress>comparingInt(address -> bytes(address).length)
+          .thenComparing(Precedence::bytes, Arrays::compareUnsigned)
+          .thenComparingInt(InetSocketAddress::getPort);
 
   private Precedence() {}
 
   static int compare(Member left, Member right) {
-    return compare(
-        left.id(), left.state(), left.version(), right.id(), right.state(), right.version());
+    return compare(left, new StreamMessage.Row(right.id(), right.state(), right.version()));
   }
 
   static int compare(Member left, StreamMessage.Row right) {
-    return compare(
-        left.id(), left.state(), left.version(), right.id(), right.state(), right.version());
+    int order = Long.compare(left.id().incarnation(), right.id().incarnation());
+    if (order == 0) {
+      order = Boolean.compare(left.state() == MemberState.LEFT, right.state() == MemberState.LEFT);
+    }
+    if (order == 0) {
+      order = Long.compare(left.version(), right.version());
+    }
+    return order != 0 ? order : Integer.compare(weight(left.state()), weight(right.state()));
   }
 
-  @SuppressWarnings("ParameterNumber") // two facts, three fields each
-  private static int compare(
-      NodeId leftId,
-      MemberState leftState,
-      long leftVersion,
-      NodeId rightId,
-      MemberState rightState,
-      long rightVersion) {
-    int byStart = Long.compare(leftId.incarnation(), rightId.incarnation());
-    if (byStart != 0) {
-      return byStart;
-    }
-    int byGoodbye = Boolean.compare(leftState == MemberState.LEFT, rightState == MemberState.LEFT);
-    if (byGoodbye != 0) {
-      return byGoodbye;
-    }
-    int byVersion = Long.compare(leftVersion, rightVersion);
-    return byVersion != 0 ? byVersion : Integer.compare(weight(leftState), weight(rightState));
-  }
-
-  /** Two processes with one name and one incarnation: the greater address goes before. */
-  static boolean goesBefore(Member left, Member right) {
-    return AddressOrder.INSTANCE.compare(left.gossipAddress(), right.gossipAddress()) > 0;
+  /** Of two twins (same name and incarnation), the one with the greater address stays. */
+  static boolean outranks(Member left, Member right) {
+    return ADDRESSES.compare(left.gossipAddress(), right.gossipAddress()) > 0;
   }
 
   static int weight(MemberState state) {
@@ -58,5 +48,11 @@ final class Precedence {
       case DEAD -> 2;
       case LEFT -> 3;
     };
+  }
+
+  private static byte[] bytes(InetSocketAddress address) {
+    return address.isUnresolved()
+        ? address.getHostString().getBytes(StandardCharsets.UTF_8)
+        : address.getAddress().getAddress();
   }
 }

@@ -11,11 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tries failed members again until they are forgotten, and seeds for ever, at a bounded cost, so
- * that a split heals whatever its length.
- *
- * <p>Each tick asks as many failed members as there are for each live one, one at least. The
- * question carries the accusation, so that the answer carries the refutation.
+ * Pings dead members until they are forgotten, and seeds forever, so that any split heals. The ping
+ * carries the accusation, so the ack carries the refutation.
  */
 final class Reconnect {
 
@@ -30,11 +27,7 @@ final class Reconnect {
     this.context = context;
   }
 
-  /**
-   * Replaces the seeds.
-   *
-   * @return those that are new and nobody's yet
-   */
+  /** Replaces the seeds. Returns the new ones that belong to no known member. */
   List<InetSocketAddress> seeds(List<InetSocketAddress> found) {
     var own = context.own().gossipAddress();
     var before = seeds;
@@ -47,7 +40,7 @@ final class Reconnect {
         .toList();
   }
 
-  /** Notes whose address a seed is, so that it is left alone while that member is up. */
+  /** A seed is not pinged while the member at its address is up. */
   void noteOwner(Member member) {
     if (seeds.contains(member.gossipAddress())) {
       seedOwners.put(member.gossipAddress(), member.id().name());
@@ -55,35 +48,33 @@ final class Reconnect {
   }
 
   void tick() {
-    context.afterAbout(context.options.reconnectInterval(), new Agenda.Alarm.ReconnectNow());
-    var dead = context.table.dead();
+    if (context.leaving) {
+      return;
+    }
+    context.afterAbout(context.options.reconnectInterval(), this::tick);
+    var dead = context.table.dead;
     int share = (dead.size() + context.table.upCount() - 1) / context.table.upCount();
     for (NodeName name : dead.draw(Math.min(PER_TICK_MAX, share), context.random)) {
-      context.table.get(name).ifPresent(this::ask);
+      context.table.get(name).ifPresent(this::ping);
     }
     trySeeds();
   }
 
-  private void ask(Member target) {
+  private void ping(Member target) {
     context.sendBare(
         target.gossipAddress(),
         new Packet.Ping(context.nextSequence(), new Packet.Anybody()),
-        context.charge(target.id().name()));
+        context.accusation(target.id().name()));
   }
 
-  /** Drops what has been down for too long. */
+  /** Removes and returns the members that have been down for too long. */
   List<NodeName> forget() {
     long oldest = context.nowNanos - context.options.forgetAfter().toNanos();
-    var old = new ArrayList<NodeName>();
-    context
-        .table
-        .downSinceNanos()
-        .forEach(
-            (name, since) -> {
-              if (since < oldest && !name.equals(context.self.name())) {
-                old.add(name);
-              }
-            });
+    var old =
+        context.table.downSinceNanos().entrySet().stream()
+            .filter(down -> down.getValue() < oldest && !down.getKey().equals(context.self.name()))
+            .map(Map.Entry::getKey)
+            .toList();
     old.forEach(context.table::forget);
     return old;
   }
@@ -92,7 +83,9 @@ final class Reconnect {
     var missing = new ArrayList<InetSocketAddress>();
     for (InetSocketAddress seed : seeds) {
       var owner = seedOwners.get(seed);
-      if (owner == null || !isUpAt(owner, seed)) {
+      if (owner == null
+          || !context.isAt(owner, seed)
+          || !context.table.get(owner).orElseThrow().isUp()) {
         missing.add(seed);
       }
     }
@@ -101,13 +94,5 @@ final class Reconnect {
       context.sendBare(
           seed, new Packet.Ping(context.nextSequence(), new Packet.Anybody()), List.of());
     }
-  }
-
-  private boolean isUpAt(NodeName owner, InetSocketAddress seed) {
-    return context
-        .table
-        .get(owner)
-        .filter(member -> member.isUp() && member.gossipAddress().equals(seed))
-        .isPresent();
   }
 }

@@ -6,14 +6,13 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Questions that this node puts for others, and the answers that it passes back. */
+/** Pings members on behalf of others and relays their acks. */
 final class Relays {
 
   private static final int RELAYS_MAX = 1_024;
 
-  /** A question that was put for somebody else. */
   private record Relay(
-      NodeName asker, InetSocketAddress address, long sequence, Agenda.Entry late) {}
+      NodeName requester, InetSocketAddress address, long sequence, Agenda.Entry late) {}
 
   private final Context context;
   private final Map<Long, Relay> open = new HashMap<>();
@@ -22,42 +21,34 @@ final class Relays {
     this.context = context;
   }
 
-  /** Somebody asks this node to ask somebody. */
-  void ask(NodeName asker, InetSocketAddress address, Packet.PingRequest request) {
+  void ping(NodeName requester, InetSocketAddress address, Packet.PingRequest request) {
     if (open.size() >= RELAYS_MAX) {
       return;
     }
     long own = context.nextSequence();
     var options = context.options;
-    // Four fifths of the asker's patience, so that it hears from its helpers before it judges.
-    var late =
-        context.after(
-            options.probeTimeout().multipliedBy(4).dividedBy(5), new Agenda.Alarm.RelayLate(own));
-    open.put(own, new Relay(asker, address, request.sequence(), late));
+    // The nack must arrive before the requester's probe ends.
+    var late = context.after(options.probeTimeout().multipliedBy(4).dividedBy(5), () -> nack(own));
+    open.put(own, new Relay(requester, address, request.sequence(), late));
     context.sendTo(
         request.target(),
         request.address(),
         new Packet.Ping(own, new Packet.Named(request.target())));
-    context.after(options.probeInterval().multipliedBy(2), new Agenda.Alarm.RelayOver(own));
+    context.after(options.probeInterval().multipliedBy(2), () -> open.remove(own));
   }
 
-  /** The one asked has not answered yet: this node at least is there. */
-  void late(long own) {
+  private void nack(long own) {
     var relay = open.get(own);
     if (relay != null) {
-      context.sendTo(relay.asker(), relay.address(), new Packet.Nack(relay.sequence()));
+      context.sendTo(relay.requester(), relay.address(), new Packet.Nack(relay.sequence()));
     }
-  }
-
-  void over(long own) {
-    open.remove(own);
   }
 
   void answered(long own, NodeId who) {
     var relay = open.remove(own);
     if (relay != null) {
       relay.late().cancel();
-      context.sendTo(relay.asker(), relay.address(), new Packet.Ack(relay.sequence(), who));
+      context.sendTo(relay.requester(), relay.address(), new Packet.Ack(relay.sequence(), who));
     }
   }
 }

@@ -6,14 +6,11 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * What the sender of a datagram gets back: the answer to its question, what it should know of
- * itself, and whole views if it is new here, or back, or may be a twin.
- */
+/** Responds to the sender of a datagram: with an ack, rumors about the sender, or a view sync. */
 final class Replies {
 
-  private static final int BRIDGES = 8;
-  private static final int ELSEWHERE = 16;
+  private static final int HEAL_SYNCS = 8;
+  private static final int PACKETS_PER_LOOKUP = 16;
 
   private final Context context;
   private final LocalMember local;
@@ -25,110 +22,97 @@ final class Replies {
     this.sync = sync;
   }
 
-  /** Answers a question for this node, with what the asker should know of itself. */
-  void ack(InetSocketAddress source, NodeId asker, long sequence, boolean accusing) {
+  void ack(InetSocketAddress source, NodeId requester, long sequence, boolean accusing) {
     var ack = new Packet.Ack(sequence, context.self);
-    if (context.isAt(asker.name(), source)) {
-      var first = new ArrayList<Rumor>(owed(asker));
+    if (context.isAt(requester.name(), source)) {
+      var first = new ArrayList<Rumor>(rumorsFor(requester));
       if (accusing && !context.leaving) {
-        first.add(local.word());
+        first.add(local.refutation());
       }
       context.send(source, ack, first);
     } else {
-      // An address that nobody vouched for gets no more than it sent.
+      // No amplification: an unknown address gets no more than it sent.
       context.sendBare(source, ack, List.of());
     }
   }
 
-  /** Tells a sender what is held against it, and meets it if it is new here. */
-  void settle(InetSocketAddress source, NodeId from, boolean answered, boolean accusing) {
+  /** Syncs with a new sender. Notifies a known one if it is accused or superseded. */
+  void followUp(InetSocketAddress source, NodeId from, boolean answered, boolean accusing) {
     var known = context.table.get(from.name());
     if (from.name().equals(context.self.name())) {
-      local.heard(from, source);
+      local.received(from, source);
     } else if (known.isEmpty() || known.get().id().incarnation() < from.incarnation()) {
       sync.with(source);
     } else {
-      meetTwin(known.get(), from, source);
+      checkForTwin(known.get(), from, source);
       if (!answered) {
-        remind(source, from, known.get(), accusing);
+        notifySender(source, from, known.get(), accusing);
       }
     }
   }
 
-  /** Whether that start is held to be dead or gone. */
   boolean isDown(NodeId id) {
-    return context
-        .table
-        .get(id.name())
-        .filter(held -> held.id().equals(id) && !held.isUp())
-        .isPresent();
+    return context.table.get(id).filter(entry -> !entry.isUp()).isPresent();
+  }
+
+  /** Whether to sync with a member that was down. A few syncs are enough to heal a split. */
+  boolean shouldSyncAfterHeal(NodeId from) {
+    return !isDown(from) && context.random.nextInt(context.table.upCount()) < HEAL_SYNCS;
   }
 
   /**
-   * Whether views are to be compared with one that was down and has sent something. Contact across
-   * what was a split: each side has much to tell, and a few are enough to tell it.
+   * A packet from an unexpected address may come from a twin. If the member is alive, its host may
+   * just have two addresses, so only an occasional packet triggers a lookup.
    */
-  boolean bridges(NodeId from) {
-    return !isDown(from) && context.random.nextInt(context.table.upCount()) < BRIDGES;
-  }
-
-  /**
-   * A start that is heard from elsewhere than it is known to be, and does not answer there, has a
-   * twin, or is the twin. While it counts as up it is asked now and then who it is: its host may
-   * have two addresses.
-   */
-  private void meetTwin(Member held, NodeId from, InetSocketAddress source) {
-    if (!held.id().equals(from) || held.gossipAddress().equals(source)) {
+  private void checkForTwin(Member entry, NodeId from, InetSocketAddress source) {
+    if (!entry.id().equals(from) || entry.gossipAddress().equals(source)) {
       return;
     }
-    switch (held.state()) {
+    switch (entry.state()) {
       case ALIVE -> {
-        if (context.random.nextInt(ELSEWHERE) == 0) {
+        if (context.random.nextInt(PACKETS_PER_LOOKUP) == 0) {
           sync.about(from.name(), source);
         }
       }
       case SUSPECT, DEAD -> sync.with(source);
-      case LEFT -> {
-        // It is over for both.
-      }
+      case LEFT -> {}
     }
   }
 
   /**
-   * Says what is owed to where it is known to be; what has to go elsewhere is short. An accusation
-   * by one that is accused here is contradicted, and returned half of the time: two that cannot
-   * agree would have no end of it otherwise.
+   * Sends only short packets to unknown addresses. If two nodes accuse each other, each returns the
+   * accusation only half of the time, so that the exchange ends.
    */
-  private void remind(InetSocketAddress source, NodeId from, Member held, boolean accusing) {
-    var owed = owed(from);
-    if (held.id().equals(from)) {
-      if (owed.isEmpty()) {
+  private void notifySender(InetSocketAddress source, NodeId from, Member entry, boolean accusing) {
+    var rumors = rumorsFor(from);
+    if (entry.id().equals(from)) {
+      if (rumors.isEmpty()) {
         return;
       }
       if (!accusing) {
-        context.sendBare(held.gossipAddress(), new Packet.News(), owed);
+        context.sendBare(entry.gossipAddress(), new Packet.News(), rumors);
       } else if (!context.leaving) {
-        var said = new ArrayList<Rumor>(List.of(new Rumor.Told(context.own())));
+        var reply = new ArrayList<Rumor>(List.of(new Rumor.Told(context.own())));
         if (context.random.nextBoolean()) {
-          said.addAll(owed);
+          reply.addAll(rumors);
         }
-        context.sendBare(held.gossipAddress(), new Packet.News(), said);
+        context.sendBare(entry.gossipAddress(), new Packet.News(), reply);
       }
     } else if (context.isAt(from.name(), source)) {
-      context.sendBare(source, new Packet.News(), owed);
+      context.sendBare(source, new Packet.News(), rumors);
     } else {
-      var replaced = new Rumor.Refuted(held.id(), held.version(), held.version());
+      var replaced = new Rumor.Refuted(entry.id(), entry.version(), entry.version());
       context.sendBare(source, new Packet.News(), List.of(replaced));
     }
   }
 
-  /** What a sender should know: that it is accused, or that a later start has its name. */
-  private List<Rumor> owed(NodeId from) {
+  /** The sender's accusation, or the later incarnation of its name. */
+  private List<Rumor> rumorsFor(NodeId from) {
     var known = context.table.get(from.name());
     if (known.isPresent() && known.get().id().incarnation() > from.incarnation()) {
       return List.of(new Rumor.Told(known.get()));
     }
     boolean merelySuspect = known.isPresent() && known.get().isUp();
-    return merelySuspect ? context.about(from.name()) : context.charge(from.name());
+    return merelySuspect ? context.buddyAccusation(from.name()) : context.accusation(from.name());
   }
 }

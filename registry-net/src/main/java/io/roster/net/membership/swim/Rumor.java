@@ -6,16 +6,14 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import java.util.List;
 
-/** One piece of news about one member. Immutable. */
+/** An update about one member. */
 public sealed interface Rumor {
 
-  /** Which start of which member it is about. */
   NodeId about();
 
-  /** How recent it is; only the member itself raises it. */
   long version();
 
-  /** All there is to know of a member, the way its owner told it. */
+  /** The member's full entry. */
   record Told(Member member) implements Rumor {
 
     @Override
@@ -30,17 +28,16 @@ public sealed interface Rumor {
   }
 
   /**
-   * A member contradicts what is held against it; all else that it says of itself is as it was.
+   * The member is alive and its metadata is unchanged.
    *
-   * @param since the version from which on it is; whoever knows none as late has to ask
+   * @param since the version of that metadata; a receiver with an older one must sync
    */
   record Refuted(NodeId about, long version, long since) implements Rumor {}
 
   /**
-   * A member is suspected, dead, or has left.
+   * The member is suspected, is dead or has left.
    *
-   * @param state not {@code ALIVE}
-   * @param accusers who found out by themselves, the first one first
+   * @param accusers the members whose own probes failed, in order
    */
   record Accused(NodeId about, long version, MemberState state, List<NodeName> accusers)
       implements Rumor {}

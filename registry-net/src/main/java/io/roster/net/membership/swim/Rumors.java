@@ -8,13 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * News that still have to be passed on: at most one for each name, the newest. Those sent least
- * often go first, of those the one that waits longest; each is sent a bounded number of times.
- */
+/** The rumors to send: the newest one per name. Sends the least-sent first, then the oldest. */
 final class Rumors {
 
-  /** No news is shorter. */
+  /** No rumor is shorter. */
   private static final int BYTES_MIN = 30;
 
   private static final class Entry {
@@ -35,25 +32,23 @@ final class Rumors {
 
   private final Map<NodeName, Entry> byName = new HashMap<>();
 
-  /** By how often they were sent. What was dropped lies here until its turn comes. */
+  /** Indexed by the number of sends. Dropped entries are removed lazily. */
   private final List<Deque<Entry>> tiers = new ArrayList<>();
 
-  private int lying;
+  private int queued;
 
-  /** Queues a rumor in place of any earlier one about the same name. */
   void add(Rumor rumor) {
     drop(rumor.about().name());
-    if (lying > 2 * byName.size() + 64) {
+    if (queued > 2 * byName.size() + 64) {
       tiers.forEach(tier -> tier.removeIf(entry -> entry.dropped));
-      lying = byName.size();
+      queued = byName.size();
     }
     var entry = new Entry(rumor);
     byName.put(entry.name(), entry);
     tier(0).addLast(entry);
-    lying++;
+    queued++;
   }
 
-  /** Stops passing on what is said of {@code name}. */
   void drop(NodeName name) {
     var entry = byName.remove(name);
     if (entry != null) {
@@ -69,12 +64,7 @@ final class Rumors {
     return byName.size();
   }
 
-  /**
-   * Takes news for one packet.
-   *
-   * @param bytesMax room that they may take
-   * @param sendsMax how often each is sent before it is done with
-   */
+  /** Takes the rumors for one packet. A rumor is removed after {@code sendsMax} sends. */
   List<Rumor> take(int bytesMax, int sendsMax) {
     if (byName.isEmpty()) {
       return List.of();
@@ -90,7 +80,7 @@ final class Rumors {
       entry.sent++;
       if (entry.sent >= sendsMax) {
         byName.remove(entry.name());
-        lying--;
+        queued--;
       } else {
         tier(entry.sent).addLast(entry);
       }
@@ -104,7 +94,7 @@ final class Rumors {
     while (!tier.isEmpty() && room >= BYTES_MIN) {
       var entry = tier.removeFirst();
       if (entry.dropped) {
-        lying--;
+        queued--;
       } else if (entry.bytes <= room) {
         taken.add(entry);
         room -= entry.bytes;

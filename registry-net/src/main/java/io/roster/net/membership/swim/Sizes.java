@@ -5,12 +5,10 @@ import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
 import java.net.InetSocketAddress;
 
-/**
- * Upper bounds of what things take in a datagram, so that packets can be filled without encoding.
- */
+/** Upper bounds of encoded sizes in bytes, to fill packets without encoding them. */
 public final class Sizes {
 
-  /** A packet without news and without its envelope. */
+  /** A packet without rumors and envelope. */
   public static final int PACKET = 190;
 
   private static final int ADDRESS = 28;
@@ -22,7 +20,6 @@ public final class Sizes {
 
   private Sizes() {}
 
-  /** One piece of news. */
   public static int of(Rumor rumor) {
     return switch (rumor) {
       case Rumor.Told(Member member) -> of(member) + FRAME;
@@ -37,12 +34,10 @@ public final class Sizes {
     };
   }
 
-  /** All that is known of a member. */
   public static int of(Member member) {
     return IDENTITY + member.id().name().value().length() + ADDRESS + 14 + of(member.metadata());
   }
 
-  /** What a member says of itself. */
   public static int of(NodeMetadata metadata) {
     int bytes =
         12

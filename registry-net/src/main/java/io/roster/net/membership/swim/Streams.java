@@ -5,16 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The streams that this node opened and that are not done yet, and what each is for. */
+/** The open outgoing streams and their purposes. */
 final class Streams {
 
-  /** What a stream is for. */
   sealed interface Purpose {}
 
-  /** A probe, beside its datagrams. */
   record ForProbe(long sequence) implements Purpose {}
 
-  /** A comparison of views. */
   record ForSync(InetSocketAddress peer) implements Purpose {}
 
   private final Context context;
@@ -32,24 +29,29 @@ final class Streams {
     return stream;
   }
 
-  Optional<Purpose> purpose(long stream) {
-    return Optional.ofNullable(open.get(stream));
+  /** The sequence of the probe that opened the stream, if a probe did. */
+  Optional<Long> probe(long stream) {
+    return open.get(stream) instanceof ForProbe(long sequence)
+        ? Optional.of(sequence)
+        : Optional.empty();
   }
 
   boolean isOpen(long stream) {
     return open.containsKey(stream);
   }
 
-  /** This node is done with a stream; does nothing if it is over. */
   void close(long stream) {
     if (open.remove(stream) != null) {
       context.emit(new GossipEffect.Close(stream));
     }
   }
 
-  /** A stream is gone. */
-  Optional<Purpose> gone(long stream) {
-    return Optional.ofNullable(open.remove(stream));
+  void remove(long stream) {
+    open.remove(stream);
+  }
+
+  void write(long stream, StreamMessage message, boolean last) {
+    context.emit(new GossipEffect.Say(stream, message, last));
   }
 
   long syncs() {

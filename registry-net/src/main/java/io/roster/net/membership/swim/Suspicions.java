@@ -1,5 +1,6 @@
 package io.roster.net.membership.swim;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
@@ -10,17 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/**
- * The suspicions that run here: who is suspected, by whom, and until when. Each accuser that counts
- * is passed on.
- */
+/** The running suspicions and their timeouts. */
 final class Suspicions {
 
   /**
-   * A node under load is paused again and again, which renews this time. After a calm of that
-   * length its pauses are forgotten, so that those of a start do not delay the finding of a process
-   * that hangs later.
+   * A member's pauses are forgotten after this long without another. So pauses at startup do not
+   * delay the detection of a later hang.
    */
   private static final long PAUSE_KEPT_NANOS = Duration.ofSeconds(4).toNanos();
 
@@ -30,138 +28,126 @@ final class Suspicions {
   private static final long ACCEPTED_NANOS = Duration.ofMillis(400).toNanos();
 
   private final Context context;
-  private final Echo echo;
+  private final SelfPing selfPing;
+  private final Consumer<NodeName> onTimeout;
   private final long pauseNanos;
   private final Map<NodeName, Suspicion> running = new LinkedHashMap<>();
   private final Map<NodeName, Pause> pauses = new HashMap<>();
   private int expectedConfirmations;
 
-  /** The longest of a member's pauses that followed each other, and when the last one ended. */
+  /** The longest of a member's consecutive pauses, and the end of the last. */
   private record Pause(long nanos, long endedAtNanos) {}
 
-  Suspicions(Context context, Echo echo) {
+  Suspicions(Context context, SelfPing selfPing, Consumer<NodeName> onTimeout) {
+    this.onTimeout = onTimeout;
     this.context = context;
-    this.echo = echo;
+    this.selfPing = selfPing;
     this.pauseNanos = context.options.has(Extension.PAUSES) ? PAUSE.toNanos() : 0;
   }
 
-  /** A suspicion begins, in place of any of an earlier version. */
+  /** Replaces any suspicion of an earlier version. */
   void begin(Member suspect, List<NodeName> accusers) {
     int accusersMax = 1 + context.options.confirmations();
     var suspicion = new Suspicion(context.nowNanos, accusersMax, accusers);
     running.put(suspect.id().name(), suspicion);
-    pass(suspect, suspicion);
-    plan(suspect.id().name(), suspicion);
+    spread(suspect, suspicion);
+    schedule(suspect.id().name(), suspicion);
   }
 
-  /** Others accuse a suspect of the same. */
   void confirm(Member suspect, List<NodeName> accusers) {
     var suspicion = running.get(suspect.id().name());
     if (suspicion != null && suspicion.confirm(accusers)) {
-      pass(suspect, suspicion);
-      plan(suspect.id().name(), suspicion);
+      spread(suspect, suspicion);
+      schedule(suspect.id().name(), suspicion);
     }
   }
 
-  /**
-   * Nobody of that name is suspected any more.
-   *
-   * @return who had accused it, if a suspicion ran
-   */
+  /** Ends the suspicion, if any, and returns its accusers. */
   List<NodeName> end(NodeName name) {
     var suspicion = running.remove(name);
     if (suspicion == null) {
       return List.of();
     }
     if (suspicion.isAccepted()) {
-      long age = context.nowNanos - suspicion.startedAtNanos();
+      long age = context.nowNanos - suspicion.startedAtNanos;
       pauses.put(name, new Pause(Math.max(age, pauseBefore(name, suspicion)), context.nowNanos));
     }
     return suspicion.accusers();
   }
 
-  /** The host of a suspect accepts connections: its process is paused or waits for a processor. */
-  void accepted(NodeName name) {
-    var suspicion = running.get(name);
-    if (suspicion != null) {
-      suspicion.accepted(context.nowNanos);
-    }
+  /** The suspect's host accepted a connection, so its process is paused or waiting for CPU. */
+  void accepted(NodeId id) {
+    of(id).ifPresent(suspicion -> suspicion.acceptedAtNanos = context.nowNanos);
   }
 
-  /**
-   * Whether the host of a suspect has just accepted a connection; another would load it for
-   * nothing.
-   */
-  boolean isJustAccepted(NodeName name) {
-    var suspicion = running.get(name);
-    return suspicion != null && suspicion.isAcceptedSince(context.nowNanos - ACCEPTED_NANOS);
+  /** If so, another connection would only add load. */
+  boolean isJustAccepted(Member member) {
+    var suspicion = running.get(member.id().name());
+    return suspicion != null && suspicion.acceptedAtNanos >= context.nowNanos - ACCEPTED_NANOS;
   }
 
-  /** Whether the host of a suspect has accepted a connection since the suspicion began. */
-  boolean isAccepted(NodeName name) {
-    var suspicion = running.get(name);
+  /** Whether the member is a suspect whose host accepts connections. */
+  boolean isSlow(Member member) {
+    var suspicion = running.get(member.id().name());
     return suspicion != null && suspicion.isAccepted();
   }
 
-  /** A suspect answers questions of a while ago: it runs, but is behind. */
-  void answered(NodeName name) {
-    var suspicion = running.get(name);
-    if (suspicion != null) {
-      suspicion.answered(context.nowNanos);
-    }
+  /** A late ack: the suspect is running but slow. */
+  void answered(NodeId id) {
+    of(id).ifPresent(suspicion -> suspicion.answeredAtNanos = context.nowNanos);
+  }
+
+  private Optional<Suspicion> of(NodeId id) {
+    return Optional.ofNullable(running.get(id.name()))
+        .filter(_ -> context.table.get(id).isPresent());
   }
 
   /** This node's own timer was late. Whatever starves it may starve the suspects too. */
   void stalled(long nanos) {
-    running.values().forEach(suspicion -> suspicion.accuserStalled(nanos));
+    running.values().forEach(suspicion -> suspicion.accuserStalledNanos += nanos);
   }
 
-  /** Nothing is known of that name any more. */
   void forget(NodeName name) {
     pauses.remove(name);
   }
 
   /**
-   * Whether the time of a suspect is up; but nobody is buried by who does not hear itself. Where it
-   * is not, that is asked again in time.
+   * Declares the suspect dead if its time is up and the self-ping works. Otherwise checks later.
    */
-  boolean expired(NodeName name) {
+  private void expire(NodeName name) {
     var suspicion = running.get(name);
     if (suspicion == null) {
-      return false;
+      return;
     }
     if (deadline(name, suspicion) > context.nowNanos) {
-      plan(name, suspicion);
-      return false;
+      schedule(name, suspicion);
+    } else if (selfPing.canReceiveSince(
+        context.nowNanos - context.options.probeInterval().toNanos())) {
+      onTimeout.accept(name);
+    } else {
+      selfPing.ping();
+      context.after(context.options.probeTimeout().dividedBy(4), () -> expire(name));
     }
-    var options = context.options;
-    if (echo.hearsSince(context.nowNanos - options.probeInterval().toNanos())) {
-      return true;
-    }
-    echo.ask();
-    context.after(options.probeTimeout().dividedBy(4), new Agenda.Alarm.SuspicionOver(name));
-    return false;
   }
 
-  /** Time in which this node heard nothing, itself included, is given back to every suspect. */
-  void giveBack(long nanos) {
+  /** Extends all suspicions by the time in which this node could not receive. */
+  void extendAll(long nanos) {
     running.forEach(
         (name, suspicion) -> {
-          suspicion.prolong(nanos, context.nowNanos);
-          plan(name, suspicion);
+          suspicion.startedAtNanos = Math.min(context.nowNanos, suspicion.startedAtNanos + nanos);
+          schedule(name, suspicion);
         });
   }
 
-  /** Suspicions whose confirmations can now come from fewer or more members change their time. */
-  void reconsider() {
+  /** Resets the timers if the number of members that can confirm has changed. */
+  void updateTimers() {
     int expected = expectedConfirmations();
     if (expected != expectedConfirmations) {
       expectedConfirmations = expected;
-      running.forEach(this::plan);
+      running.forEach(this::schedule);
     }
   }
 
-  /** The name that has been suspected for longest, if any is. */
   Optional<NodeName> oldest() {
     return running.keySet().stream().findFirst();
   }
@@ -170,54 +156,47 @@ final class Suspicions {
     return running.size();
   }
 
-  private void pass(Member suspect, Suspicion suspicion) {
+  private void spread(Member suspect, Suspicion suspicion) {
     context.spread(
         new Rumor.Accused(
             suspect.id(), suspect.version(), MemberState.SUSPECT, suspicion.accusers()));
   }
 
-  private void plan(NodeName name, Suspicion suspicion) {
-    context.agenda.at(deadline(name, suspicion), new Agenda.Alarm.SuspicionOver(name));
+  private void schedule(NodeName name, Suspicion suspicion) {
+    context.agenda.at(deadline(name, suspicion), () -> expire(name));
   }
 
   private long deadline(NodeName name, Suspicion suspicion) {
-    long max = (context.options.has(Extension.CONFIRMATIONS) ? MAX_MULTIPLIER : 1) * least();
+    long max = (context.options.has(Extension.CONFIRMATIONS) ? MAX_MULTIPLIER : 1) * minTimeout();
     return suspicion.deadlineNanos(expectedConfirmations(), minNanos(name, suspicion, max), max);
   }
 
-  /**
-   * No process has longer than an unconfirmed suspicion: one may answer for ever and refute
-   * nothing.
-   */
+  /** Capped by {@code max}, because a process could keep replying without ever refuting. */
   private long minNanos(NodeName name, Suspicion suspicion, long max) {
-    long paused = suspicion.isAccepted() ? patience(name, suspicion) : 0;
-    long shared = suspicion.isAccepted() ? PAUSE_FACTOR * suspicion.accuserStalledNanos() : 0;
-    long late = suspicion.lastAnswerNanos() + pauseNanos;
-    return Math.max(least(), Math.min(max, Math.max(paused, late) + shared));
+    long paused = suspicion.isAccepted() ? pauseTimeout(name, suspicion) : 0;
+    long shared = suspicion.isAccepted() ? PAUSE_FACTOR * suspicion.accuserStalledNanos : 0;
+    long late = suspicion.answeredAtNanos - suspicion.startedAtNanos + pauseNanos;
+    return Math.max(minTimeout(), Math.min(max, Math.max(paused, late) + shared));
   }
 
-  private long least() {
+  private long minTimeout() {
     return context.options.suspicionMin(context.table.upCount()).toNanos();
   }
 
-  /**
-   * How long a process that is there may be paused. Pauses vary widely on a busy machine, so the
-   * next one may be several times the last.
-   */
-  private long patience(NodeName name, Suspicion suspicion) {
+  /** Pauses vary widely on a busy machine, so the next one may be several times the last. */
+  private long pauseTimeout(NodeName name, Suspicion suspicion) {
     return pauseNanos == 0 ? 0 : Math.max(pauseNanos, PAUSE_FACTOR * pauseBefore(name, suspicion));
   }
 
   private long pauseBefore(NodeName name, Suspicion suspicion) {
     var pause = pauses.get(name);
-    return pause != null && suspicion.startedAtNanos() - pause.endedAtNanos() < PAUSE_KEPT_NANOS
+    return pause != null && suspicion.startedAtNanos - pause.endedAtNanos() < PAUSE_KEPT_NANOS
         ? pause.nanos()
         : 0;
   }
 
-  /** Confirmations are asked only of as many members as can still give one. */
   private int expectedConfirmations() {
-    // Whoever is trusted and this node itself could accuse; one of them has.
+    // The trusted members and this node can accuse, and one of them is the first accuser.
     return Math.min(context.options.confirmations(), context.table.trustedCount());
   }
 }

@@ -17,11 +17,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * One node's part of the gossip: SWIM with Lifeguard, decided without clock, thread or socket.
- *
- * <p>Feed it with {@link #handle}, perform the effects in their order, and step it with {@link
- * GossipInput.Wake} when {@link #wakeNanos} comes. Equal inputs, times and random numbers give
- * equal effects. Confined to one thread.
+ * The gossip protocol of one node: SWIM with Lifeguard, as described in docs/GOSSIP.md.
  *
  * @see <a href="https://www.cs.cornell.edu/projects/Quicksilver/public_pdfs/SWIM.pdf">SWIM</a>
  * @see <a href="https://arxiv.org/abs/1707.00788">Lifeguard</a>
@@ -29,7 +25,7 @@ import java.util.random.RandomGenerator;
 public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   private static final Duration FORGET_INTERVAL = Duration.ofMinutes(1);
-  private static final int MEETINGS = 3;
+  private static final int JOIN_SYNCS = 3;
 
   private final Context context;
   private final LocalMember local;
@@ -41,8 +37,8 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   private final Replies replies;
   private final Reconnect reconnect;
   private final Relays relays;
-  private final Contacts contacts = new Contacts();
-  private final Echo echo;
+
+  private final SelfPing selfPing;
   private long pausedNanos;
 
   /**
@@ -58,39 +54,31 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   private Swim(Member self, GossipOptions options, MemberTable table, RandomGenerator random) {
     this.context = new Context(self.id(), options, table, random);
-    this.local = new LocalMember(context, this::supersede);
-    this.echo = new Echo(context);
-    this.suspicions = new Suspicions(context, echo);
-    this.view = new View(context, local, suspicions, new Consequences());
+    this.local = new LocalMember(context);
+    this.selfPing = new SelfPing(context);
+    this.suspicions = new Suspicions(context, selfPing, this::suspicionTimedOut);
+    this.view = new View(context, local, suspicions, this::check, this::joined);
     this.streams = new Streams(context);
     this.relays = new Relays(context);
-    this.prober = new Prober(context, view, streams, contacts, echo);
+    this.prober = new Prober(context, view, streams, suspicions, selfPing);
     this.sync = new Sync(context, view, streams);
     this.replies = new Replies(context, local, sync);
     this.reconnect = new Reconnect(context);
   }
 
-  /** Rows that many simulated machines share. Immutable. */
+  /** A view of live members that many simulated machines share. */
   public static final class SharedView {
     private final MemberTable.Base base;
 
-    /** A view in which all of {@code members} are alive. */
     public SharedView(List<Member> members) {
       this.base = MemberTable.Base.of(members);
     }
 
-    /** A machine of one of the members, which knows all of them. */
     public Swim machine(Member self, GossipOptions options, RandomGenerator random) {
       return new Swim(self, options, new MemberTable(self.id().name(), base, random), random);
     }
   }
 
-  /**
-   * Takes one input.
-   *
-   * @param nowNanos the moment, on a monotonic clock; never before that of the last step
-   * @return what to do, in order
-   */
   @Override
   public List<GossipEffect> handle(GossipInput input, long nowNanos) {
     if (context.isSilent()) {
@@ -98,9 +86,9 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     }
     noticePause(nowNanos);
     context.nowNanos = nowNanos - pausedNanos;
-    take(input);
-    runDue();
-    suspicions.reconsider();
+    apply(input);
+    while (!context.isSilent() && context.agenda.runNext(context.nowNanos)) {}
+    suspicions.updateTimers();
     return context.drainEffects();
   }
 
@@ -109,17 +97,12 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     return handle(new GossipInput.Wake(), nowNanos);
   }
 
-  /**
-   * When to step with {@link GossipInput.Wake} if nothing else happens; {@link Long#MAX_VALUE}:
-   * never.
-   */
   @Override
   public long wakeNanos() {
     long next = context.agenda.nextAtNanos();
-    return context.isSilent() || next == Agenda.NEVER ? Agenda.NEVER : next + pausedNanos;
+    return context.isSilent() || next == NEVER ? NEVER : next + pausedNanos;
   }
 
-  /** This node. */
   public Member self() {
     return context.own();
   }
@@ -127,10 +110,10 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   /** See {@link io.roster.net.membership.Membership#isInContact}. */
   public boolean isInContact() {
     return context.table.upCount() == 1
-        || contacts.hasAnswerToProbeAfter(local.beforeLongPauseNanos());
+        || context.contacts.hasAnswerToProbeAfter(local.beforeLongPauseNanos());
   }
 
-  /** All members that are known and not forgotten, sorted by name. */
+  /** Sorted by name. */
   public List<Member> members() {
     var members = new ArrayList<Member>(context.table.size());
     context.table.forEach(members::add);
@@ -138,65 +121,62 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     return members;
   }
 
-  /** The latest known start of {@code name}. */
   public Optional<Member> member(NodeName name) {
     return context.table.get(name);
   }
 
   /**
-   * Tells {@code watcher}, and nobody before it any more, the name of each row that changes or is
-   * forgotten from now on, while {@link #handle} runs.
+   * Sets the callback for each entry that changes or is removed. It runs inside {@link #handle}.
    */
   public void watch(Consumer<NodeName> watcher) {
     context.table.watch(watcher);
   }
 
-  /** Sixteen bytes that are equal for equal views. */
   public StreamMessage.Digest digest() {
     return context.table.digest();
   }
 
-  /** How much this node doubts itself: zero is healthy. */
+  /** Zero is healthy. */
   public int localHealth() {
     return context.health.score();
   }
 
-  /** The smoothed round trip to a member, if one was measured. */
   public Optional<Duration> roundTrip(NodeName name) {
-    return contacts.roundTrip(name);
+    return context.contacts.roundTrip(name);
   }
 
-  /** How many members are up, this one among them. */
+  /** Includes this node. */
   public int upCount() {
     return context.table.upCount();
   }
 
-  /** How many news wait to be passed on. */
   public int pendingRumors() {
     return context.rumors.size();
   }
 
-  /** How many suspicions run. */
   public int suspicions() {
     return suspicions.size();
   }
 
-  /** Whether it was replaced by a later start of its name, and does nothing any more. */
+  /** Whether the machine has stopped, because it has left or was superseded. */
   public boolean isSilent() {
     return context.isSilent();
   }
 
-  private void take(GossipInput input) {
+  private void apply(GossipInput input) {
     switch (input) {
       case GossipInput.Start(List<InetSocketAddress> seeds) -> start(seeds);
-      case GossipInput.Wake() -> {
-        // What is due runs in any case.
-      }
+      case GossipInput.Wake() -> {}
       case GossipInput.Received(InetSocketAddress source, Packet packet) ->
           received(source, packet);
-      case GossipInput.StreamHeard(long stream, StreamMessage message) -> heard(stream, message);
-      case GossipInput.StreamAccepted(long stream) -> accepted(stream);
-      case GossipInput.StreamFailed(long stream, boolean refused) -> failed(stream, refused);
+      case GossipInput.StreamHeard(long stream, StreamMessage message) -> received(stream, message);
+      case GossipInput.StreamAccepted(long stream) ->
+          streams.probe(stream).ifPresent(prober::streamAccepted);
+      case GossipInput.StreamFailed(long stream, boolean refused) -> {
+        var probe = streams.probe(stream);
+        streams.remove(stream);
+        probe.ifPresent(sequence -> prober.streamFailed(sequence, refused));
+      }
       case GossipInput.Seeds(List<InetSocketAddress> seeds) -> join(seeds);
       case GossipInput.Meet(InetSocketAddress address) -> sync.with(address);
       case GossipInput.Publish(NodeMetadata metadata) -> local.publish(metadata);
@@ -208,36 +188,35 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   private void start(List<InetSocketAddress> seeds) {
     join(seeds);
     var options = context.options;
-    local.began();
-    echo.ask();
-    // A random beginning, so that nodes that start together do not probe together.
+    local.markPublished();
+    selfPing.ping();
+    // A random offset, so that nodes that start together do not probe together.
     context.agenda.at(
         context.nowNanos + context.random.nextLong(options.probeInterval().toNanos()),
-        new Agenda.Alarm.ProbeNext());
-    context.afterAbout(options.reconnectInterval().dividedBy(2), new Agenda.Alarm.ReconnectNow());
+        prober::next);
+    context.afterAbout(options.reconnectInterval().dividedBy(2), reconnect::tick);
     context.agenda.at(
-        context.nowNanos + context.random.nextLong(options.syncInterval().toNanos()),
-        new Agenda.Alarm.SyncNow());
-    context.afterAbout(FORGET_INTERVAL, new Agenda.Alarm.ForgetNow());
+        context.nowNanos + context.random.nextLong(options.syncInterval().toNanos()), sync::next);
+    context.afterAbout(FORGET_INTERVAL, this::forget);
   }
 
   private void join(List<InetSocketAddress> seeds) {
-    reconnect.seeds(seeds).stream().limit(MEETINGS).forEach(sync::with);
+    reconnect.seeds(seeds).stream().limit(JOIN_SYNCS).forEach(sync::with);
   }
 
   private void received(InetSocketAddress source, Packet packet) {
     var from = packet.from();
     if (from.equals(context.self)) {
-      heardSelf(source, packet.body());
+      receivedFromSelf(source, packet.body());
       return;
     }
-    contacts.heard(from.name(), context.nowNanos);
+    context.contacts.received(from.name(), context.nowNanos);
     boolean wasDown = replies.isDown(from);
     boolean lacking = false;
     boolean accusing = false;
     for (Rumor rumor : packet.rumors()) {
       switch (rumor) {
-        case Rumor.Told(Member member) -> view.told(member, 0);
+        case Rumor.Told(Member member) -> view.merge(member, 0);
         case Rumor.Refuted refuted -> lacking |= view.refuted(refuted);
         case Rumor.Accused accused -> {
           accusing |= accused.about().equals(context.self);
@@ -248,92 +227,69 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
         return;
       }
     }
-    boolean answered = answer(source, packet, accusing);
-    replies.settle(source, from, answered, accusing);
-    boolean bridge = wasDown && replies.bridges(from);
-    if (bridge || lacking) {
+    boolean answered = handleBody(source, packet, accusing);
+    replies.followUp(source, from, answered, accusing);
+    boolean healed = wasDown && replies.shouldSyncAfterHeal(from);
+    if (healed || lacking) {
       sync.with(source);
     }
   }
 
   /**
-   * What this node sent to itself is back; had it been held up, others' answers had been too. A
-   * question to anybody that comes from elsewhere may be a twin's: with nobody else there, nobody
-   * else tells the two of each other.
+   * Handles a packet with this node's ID. A late self-ping means that acks were delayed too. A seed
+   * ping from another address may come from a twin, which no third node may be there to report.
    */
-  private void heardSelf(InetSocketAddress source, Packet.Body body) {
+  private void receivedFromSelf(InetSocketAddress source, Packet.Body body) {
     if (body instanceof Packet.Ping(_, Packet.Anybody())) {
       if (!source.equals(context.own().gossipAddress())) {
         sync.with(source);
       }
     } else if (body instanceof Packet.Ping(long sequence, _)) {
-      long late = echo.heard(sequence);
+      long late = selfPing.received(sequence);
       if (late > context.options.probeTimeout().toNanos()) {
         context.health.worse(1);
-        suspicions.giveBack(late);
+        suspicions.extendAll(late);
       }
     }
   }
 
-  /** Answers what was asked; whether the sender has been sent something. */
-  private boolean answer(InetSocketAddress source, Packet packet, boolean accusing) {
+  /** Returns whether an ack was sent. */
+  private boolean handleBody(InetSocketAddress source, Packet packet, boolean accusing) {
     switch (packet.body()) {
-      case Packet.News() -> {
-        return false;
-      }
-      case Packet.Ping(long sequence, Packet.Addressee addressee) -> {
-        if (!isForMe(addressee)) {
-          return false;
+      case Packet.News() -> {}
+      case Packet.Ping(long sequence, var addressee) -> {
+        if (!(addressee instanceof Packet.Named(var name)) || name.equals(context.self.name())) {
+          replies.ack(source, packet.from(), sequence, accusing);
+          return true;
         }
-        replies.ack(source, packet.from(), sequence, accusing);
-        return true;
       }
       case Packet.Ack(long sequence, NodeId who) -> {
-        if (who.equals(packet.from())) {
-          view.answered(who);
+        boolean direct = who.equals(packet.from());
+        if (direct) {
+          suspicions.answered(who);
         }
-        if (!prober.acked(sequence, who, who.equals(packet.from()))) {
+        if (!prober.acked(sequence, who, direct)) {
           relays.answered(sequence, who);
         }
-        return false;
       }
-      case Packet.PingRequest request -> {
-        relays.ask(packet.from().name(), source, request);
-        return false;
-      }
-      case Packet.Nack(long sequence) -> {
-        prober.nacked(sequence);
-        return false;
-      }
+      case Packet.PingRequest request -> relays.ping(packet.from().name(), source, request);
+      case Packet.Nack(long sequence) -> prober.nacked(sequence);
     }
+    return false;
   }
 
-  private boolean isForMe(Packet.Addressee addressee) {
-    return switch (addressee) {
-      case Packet.Anybody() -> true;
-      case Packet.Named(NodeName name) -> name.equals(context.self.name());
-    };
-  }
-
-  private void heard(long stream, StreamMessage message) {
+  private void received(long stream, StreamMessage message) {
     switch (message) {
       case StreamMessage.Probe(NodeId from, NodeName target) -> probed(stream, from, target);
       case StreamMessage.Alive(NodeId who) -> {
-        contacts.heard(who.name(), context.nowNanos);
-        streams
-            .purpose(stream)
-            .ifPresent(
-                purpose -> {
-                  if (purpose instanceof Streams.ForProbe(long sequence)) {
-                    prober.streamAnswered(sequence, who);
-                  }
-                });
+        context.contacts.received(who.name(), context.nowNanos);
+        streams.probe(stream).ifPresent(sequence -> prober.streamAnswered(sequence, who));
         streams.close(stream);
       }
       case StreamMessage.Compare compare -> sync.compare(stream, compare);
       case StreamMessage.Same() -> streams.close(stream);
       case StreamMessage.Versions versions -> {
-        if (streams.purpose(stream).isPresent()) {
+        if (streams.isOpen(stream)) {
           sync.versions(stream, versions);
         }
       }
@@ -346,83 +302,21 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   private void probed(long stream, NodeId from, NodeName target) {
     if (target.equals(context.self.name())) {
       context.emit(new GossipEffect.Say(stream, new StreamMessage.Alive(context.self), true));
-      // Whoever needs a stream to reach this node may not have been heard here for a while.
-      prober.check(from.name(), Prober.Check.GLANCE);
+      // The sender needed a stream, so datagrams between the two may be failing.
+      prober.check(from.name(), Prober.Check.ROUTINE);
     } else {
       context.emit(new GossipEffect.Close(stream));
     }
   }
 
-  private void accepted(long stream) {
-    if (streams.purpose(stream).orElse(null) instanceof Streams.ForProbe(long sequence)) {
-      prober.streamAccepted(sequence);
-    }
-  }
-
-  private void failed(long stream, boolean refused) {
-    streams
-        .gone(stream)
-        .ifPresent(
-            purpose -> {
-              switch (purpose) {
-                case Streams.ForProbe(long sequence) -> prober.streamFailed(sequence, refused);
-                case Streams.ForSync _ -> {
-                  // Seeds and members are tried again anyway.
-                }
-              }
-            });
-  }
-
-  private void runDue() {
-    var due = context.agenda.takeDue(context.nowNanos);
-    while (due.isPresent() && !context.isSilent()) {
-      run(due.get());
-      due = context.agenda.takeDue(context.nowNanos);
-    }
-  }
-
-  private void run(Agenda.Alarm alarm) {
-    switch (alarm) {
-      case Agenda.Alarm.ProbeNext() -> {
-        if (!context.leaving) {
-          prober.next();
-        }
-      }
-      case Agenda.Alarm.ProbeSlow(long sequence) -> prober.slow(sequence);
-      case Agenda.Alarm.ProbeAgain(long sequence) -> prober.repeat(sequence);
-      case Agenda.Alarm.ProbeOver(long sequence) -> prober.over(sequence);
-      case Agenda.Alarm.RelayLate(long sequence) -> relays.late(sequence);
-      case Agenda.Alarm.RelayOver(long sequence) -> relays.over(sequence);
-      case Agenda.Alarm.SuspicionOver(NodeName name) -> view.suspicionOver(name);
-      case Agenda.Alarm.GossipNow() -> context.gossip();
-      case Agenda.Alarm.SyncNow() -> sync.next();
-      case Agenda.Alarm.SyncSettled() -> sync.settled();
-      case Agenda.Alarm.ReconnectNow() -> {
-        if (!context.leaving) {
-          reconnect.tick();
-        }
-      }
-      case Agenda.Alarm.ForgetNow() -> {
-        context.afterAbout(FORGET_INTERVAL, new Agenda.Alarm.ForgetNow());
-        for (NodeName name : reconnect.forget()) {
-          contacts.forget(name);
-          view.forget(name);
-        }
-      }
-      case Agenda.Alarm.LeaveOver() -> {
-        context.fallSilent(new GossipEffect.Left());
-      }
-    }
-  }
-
-  /** A machine that wakes long after its alarm was paused itself: nobody else is to blame. */
+  /** A late timer means that this process was paused. That time must not count against others. */
   private void noticePause(long nowNanos) {
     if (!context.options.has(Extension.PAUSES)) {
       return;
     }
     long tolerance = context.options.pauseTolerance().toNanos();
     long due = wakeNanos();
-    long late = due == Agenda.NEVER ? 0 : nowNanos - due;
+    long late = due == NEVER ? 0 : nowNanos - due;
     if (late > context.options.probeTimeout().toNanos()) {
       suspicions.stalled(late);
     }
@@ -434,26 +328,28 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     }
   }
 
-  private void supersede(NodeId by) {
-    context.fallSilent(new GossipEffect.Superseded(by));
+  private void forget() {
+    context.afterAbout(FORGET_INTERVAL, this::forget);
+    for (NodeName name : reconnect.forget()) {
+      context.contacts.forget(name);
+      view.forget(name);
+    }
   }
 
-  /** What follows from changes of the view. */
-  private final class Consequences implements View.Consequences {
+  private void suspicionTimedOut(NodeName name) {
+    view.suspicionTimedOut(name);
+  }
 
-    @Override
-    public void check(NodeName name, Prober.Check check) {
-      prober.check(name, check);
-    }
+  private void check(NodeName name, Prober.Check check) {
+    prober.check(name, check);
+  }
 
-    @Override
-    public void meet(Member member) {
-      reconnect.noteOwner(member);
-      sync.afterMeeting();
-      // All hear of a newcomer; a few of them are enough to tell it everything.
-      if (context.random.nextInt(context.table.upCount()) < MEETINGS) {
-        sync.with(member.gossipAddress());
-      }
+  private void joined(Member member) {
+    reconnect.noteOwner(member);
+    sync.afterJoin();
+    // All members learn of a join, but a few syncs are enough.
+    if (context.random.nextInt(context.table.upCount()) < JOIN_SYNCS) {
+      sync.with(member.gossipAddress());
     }
   }
 }

@@ -15,10 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Compares whole views over streams: digests first, then identities and versions, then what
- * differs.
- */
+/** Syncs views over streams (push-pull): digests, then versions, then the differing entries. */
 final class Sync {
 
   private static final int SYNCS_MAX = 4;
@@ -27,7 +24,7 @@ final class Sync {
   private final View view;
   private final Streams streams;
   private boolean isSettling;
-  private long metAtNanos;
+  private long joinedAtNanos;
 
   Sync(Context context, View view, Streams streams) {
     this.context = context;
@@ -35,45 +32,39 @@ final class Sync {
     this.streams = streams;
   }
 
-  /** Begins a comparison, unless enough are under way. */
+  /** Starts a sync unless too many are running. */
   void with(InetSocketAddress peer) {
     open(peer, new StreamMessage.Compare(context.own(), context.table.digest()));
   }
 
-  /**
-   * The next member by chance. Large clusters compare less often: a comparison costs more there and
-   * gossip misses no more.
-   */
+  /** The periodic sync. Large clusters sync less often, because each sync costs more. */
   void next() {
     double factor = Math.max(1, Math.ceil(Math.log(context.table.upCount()) / Math.log(2) - 5) + 1);
     context.afterAbout(
-        Duration.ofNanos((long) (context.options.syncInterval().toNanos() * factor)),
-        new Agenda.Alarm.SyncNow());
+        Duration.ofNanos((long) (context.options.syncInterval().toNanos() * factor)), this::next);
     withAny(1);
   }
 
   /**
-   * Compares once more when nobody has been met for a while: of much news that come at once, as
-   * when a split heals, somebody may miss one, and the next comparison is far away in a large
-   * cluster. While members keep coming news are always under way and views never equal, so the
-   * usual comparisons have to do.
+   * Syncs once more after the last join. A node can miss one of many simultaneous rumors, and the
+   * periodic sync is rare in a large cluster. While members still join, views always differ.
    */
-  void afterMeeting() {
-    metAtNanos = context.nowNanos;
+  void afterJoin() {
+    joinedAtNanos = context.nowNanos;
     var settling = context.options.settling();
     if (!isSettling && context.options.has(Extension.SETTLING)) {
       isSettling = true;
-      context.after(settling, new Agenda.Alarm.SyncSettled());
+      context.after(settling, this::settled);
     }
   }
 
-  void settled() {
-    long left = metAtNanos + context.options.settling().toNanos() - context.nowNanos;
+  private void settled() {
+    long left = joinedAtNanos + context.options.settling().toNanos() - context.nowNanos;
     if (left > 0) {
-      context.after(Duration.ofNanos(left), new Agenda.Alarm.SyncSettled());
+      context.after(Duration.ofNanos(left), this::settled);
     } else {
       isSettling = false;
-      // One stream may fail, and one member may have missed the same news.
+      // One stream may fail, and one member may have missed the same rumor.
       withAny(2);
     }
   }
@@ -84,7 +75,7 @@ final class Sync {
         .forEach(this::with);
   }
 
-  /** Asks a peer what it holds of one name; views can be equal but for an address. */
+  /** Requests one entry. The digest does not cover addresses. */
   void about(NodeName name, InetSocketAddress peer) {
     open(peer, new StreamMessage.WhoIs(name));
   }
@@ -98,52 +89,46 @@ final class Sync {
     }
   }
 
-  /** A peer begins a comparison. */
   void compare(long stream, StreamMessage.Compare message) {
     if (message.self().id().equals(context.self)
         && message.self().gossipAddress().equals(context.own().gossipAddress())) {
       context.emit(new GossipEffect.Close(stream));
       return;
     }
-    var twin = twinBefore(message.self());
+    var twin = winningTwin(message.self());
     if (twin.isPresent()) {
-      // Of the same start and version: no digest and no version tells it so.
+      // Digests and versions would not reveal the twin.
       var row = List.of(known(twin.get()));
-      context.emit(
-          new GossipEffect.Say(stream, new StreamMessage.Rows(context.self, row, List.of()), true));
+      streams.write(stream, new StreamMessage.Rows(context.self, row, List.of()), true);
       return;
     }
     if (message.digest().equals(context.table.digest())) {
-      context.emit(new GossipEffect.Say(stream, new StreamMessage.Same(), true));
+      streams.write(stream, new StreamMessage.Same(), true);
     } else {
       var rows = new ArrayList<Row>(context.table.size());
       context.table.forEach(
           member -> rows.add(new Row(member.id(), member.state(), member.version())));
-      context.emit(
-          new GossipEffect.Say(stream, new StreamMessage.Versions(context.self, rows), false));
+      streams.write(stream, new StreamMessage.Versions(context.self, rows), false);
     }
-    view.told(message.self(), 0);
+    view.merge(message.self(), 0);
   }
 
-  /** Another process with the peer's name and incarnation that goes before it, if one is up. */
-  private Optional<Member> twinBefore(Member peer) {
+  private Optional<Member> winningTwin(Member peer) {
     return context
         .table
-        .get(peer.id().name())
-        .filter(held -> held.id().equals(peer.id()) && held.isUp())
-        .filter(held -> Precedence.goesBefore(held, peer));
+        .get(peer.id())
+        .filter(entry -> entry.isUp() && Precedence.outranks(entry, peer));
   }
 
-  /** The peer has sent what it knows: send what it lacks, and ask for what is lacking here. */
   void versions(long stream, StreamMessage.Versions message) {
     Map<NodeName, Row> theirs = new HashMap<>(message.rows().size() * 2);
     var wants = new LinkedHashSet<NodeName>();
-    // Whoever names more than can be remembered is asked for no more than that.
+    // Request no more entries than the table can hold.
     int wantsMax = context.options.membersMax();
     for (Row row : message.rows()) {
       theirs.put(row.id().name(), row);
-      var held = context.table.get(row.id().name());
-      boolean newer = held.isEmpty() || Precedence.compare(held.get(), row) < 0;
+      var entry = context.table.get(row.id().name());
+      boolean newer = entry.isEmpty() || Precedence.compare(entry.get(), row) < 0;
       if (newer && wants.size() < wantsMax) {
         wants.add(row.id().name());
       }
@@ -156,45 +141,37 @@ final class Sync {
             rows.add(known(member));
           }
         });
-    context.emit(
-        new GossipEffect.Say(
-            stream, new StreamMessage.Rows(context.self, rows, List.copyOf(wants)), false));
+    streams.write(stream, new StreamMessage.Rows(context.self, rows, List.copyOf(wants)), false);
   }
 
-  /** Rows that this node lacks, and a wish for rows that the peer lacks. */
   void rows(long stream, StreamMessage.Rows message) {
     if (stream < 0) {
       var wanted = new ArrayList<Known>();
-      // One wish for a name is as good as a million.
+      // Ignore duplicate names.
       for (NodeName name : new LinkedHashSet<>(message.wants())) {
         context.table.get(name).ifPresent(member -> wanted.add(known(member)));
       }
-      context.emit(
-          new GossipEffect.Say(
-              stream, new StreamMessage.Rows(context.self, wanted, List.of()), true));
+      streams.write(stream, new StreamMessage.Rows(context.self, wanted, List.of()), true);
     } else {
       streams.close(stream);
     }
     for (Known known : message.rows()) {
-      view.told(known.member(), known.downMillis());
+      view.merge(known.member(), known.downMillis());
     }
   }
 
-  /** Somebody who is about to start asks for the latest start of a name. */
   void whoIs(long stream, NodeName name) {
-    context.emit(
-        new GossipEffect.Say(
-            stream,
-            new StreamMessage.ThisIs(context.table.get(name).map(List::of).orElse(List.of())),
-            true));
+    streams.write(
+        stream,
+        new StreamMessage.ThisIs(context.table.get(name).map(List::of).orElse(List.of())),
+        true);
   }
 
-  /** The peer has said what it holds of the name that it was asked for. */
   void thisIs(long stream, StreamMessage.ThisIs message) {
-    boolean asked = streams.purpose(stream).isPresent();
+    boolean asked = streams.isOpen(stream);
     streams.close(stream);
     if (asked) {
-      message.latest().forEach(member -> view.told(member, 0));
+      message.latest().forEach(member -> view.merge(member, 0));
     }
   }
 

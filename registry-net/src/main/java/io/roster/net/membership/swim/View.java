@@ -1,6 +1,5 @@
 package io.roster.net.membership.swim;
 
-import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
@@ -10,16 +9,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
- * What becomes of news about others. Nothing older than what is held changes anything ({@link
- * Precedence}).
+ * Applies rumors about other members to the table. Ignores outdated ones ({@link Precedence}).
  *
- * <p>A death that is told is not believed but checked: after a split each side calls the other
- * dead, and neither must lose its own members for it. It counts as an accusation of a member that
- * is suspected here as well. So nobody is dead anywhere without having had there the time to
- * object, but for a member whose port is closed.
+ * <p>A reported death is verified first. After a split each side reports the other dead, and
+ * neither may lose its own members.
  */
 final class View {
   static final int VERIFIERS = 10;
@@ -29,307 +26,240 @@ final class View {
   private final Suspicions suspicions;
 
   /**
-   * Of members that were accused at a version not heard from themselves: the version that what is
-   * known of them, but for their state, is of. Of others that is the version they are held at.
+   * The version of the stored metadata, where an accusation raised the entry's version above it.
    */
-  private final Map<NodeName, Long> contentVersions = new HashMap<>();
+  private final Map<NodeName, Long> metadataVersions = new HashMap<>();
 
-  /** What follows from a change beyond the table; set once. */
-  interface Consequences {
+  private final BiConsumer<NodeName, Prober.Check> prober;
+  private final Consumer<Member> onJoin;
 
-    /** Probe this member now. */
-    void check(NodeName name, Prober.Check check);
-
-    /** Compare views with this member: it is new, or back. */
-    void meet(Member member);
-  }
-
-  private final Consequences consequences;
-
-  View(Context context, LocalMember local, Suspicions suspicions, Consequences consequences) {
+  View(
+      Context context,
+      LocalMember local,
+      Suspicions suspicions,
+      BiConsumer<NodeName, Prober.Check> prober,
+      Consumer<Member> onJoin) {
     this.context = context;
     this.local = local;
     this.suspicions = suspicions;
-    this.consequences = consequences;
+    this.prober = prober;
+    this.onJoin = onJoin;
   }
 
-  /**
-   * Hears all about a member.
-   *
-   * @param downMillis for how long it has been dead or gone, zero if just now or not at all
-   */
-  void told(Member news, long downMillis) {
-    if (news.id().name().equals(context.self.name())) {
-      local.told(news);
+  /** Applies a full entry. {@code downMillis} is how long the member has been down, or zero. */
+  void merge(Member update, long downMillis) {
+    if (update.id().name().equals(context.self.name())) {
+      local.merge(update);
       return;
     }
-    var known = context.table.get(news.id().name());
+    var known = context.table.get(update.id().name());
     if (known.isEmpty()) {
       if (context.table.size() < context.options.membersMax()
-          && (news.isUp() || !isOver(downMillis))) {
-        adopt(news, downMillis);
+          && (update.isUp() || !isExpired(downMillis))) {
+        adopt(update, downMillis);
       }
       return;
     }
-    var held = known.get();
-    if (news.id().incarnation() > held.id().incarnation()) {
-      replace(held, news, downMillis);
-    } else if (news.id().equals(held.id())) {
-      toldOfSameStart(held, news);
+    var entry = known.get();
+    if (update.id().incarnation() > entry.id().incarnation()) {
+      replace(entry, update, downMillis);
+    } else if (update.id().equals(entry.id())) {
+      mergeSameIncarnation(entry, update);
     }
   }
 
-  /**
-   * Whether it is time to forget what has been down for so long. Members look at different moments
-   * whom to forget: who has done so must not hear of it again from those who have not.
-   */
-  private boolean isOver(long downMillis) {
+  /** Nodes forget a member at different times. One that has done so must not learn it again. */
+  private boolean isExpired(long downMillis) {
     return downMillis >= context.options.forgetAfter().toMillis();
   }
 
-  /**
-   * Hears that a member contradicts.
-   *
-   * @return whether it cannot be followed for want of what the member said before
-   */
-  boolean refuted(Rumor.Refuted news) {
-    var name = news.about().name();
+  /** Returns true if the refutation cannot be applied because this node lacks the metadata. */
+  boolean refuted(Rumor.Refuted update) {
+    var name = update.about().name();
     if (name.equals(context.self.name())) {
-      local.refuted(news);
+      local.refuted(update);
       return false;
     }
     var known = context.table.get(name);
     if (known.isEmpty()) {
       return context.table.size() < context.options.membersMax();
     }
-    var held = known.get();
-    if (!held.id().equals(news.about())) {
-      return held.id().incarnation() < news.about().incarnation();
+    var entry = known.get();
+    if (!entry.id().equals(update.about())) {
+      return entry.id().incarnation() < update.about().incarnation();
     }
-    if (held.state() == MemberState.LEFT || held.version() >= news.version()) {
+    if (entry.state() == MemberState.LEFT || entry.version() >= update.version()) {
       return false;
     }
-    if (contentVersion(held) < news.since()) {
+    if (metadataVersion(entry) < update.since()) {
       return true;
     }
-    alive(held, held.with(MemberState.ALIVE, news.version()), news);
+    alive(entry, entry.with(MemberState.ALIVE, update.version()), update);
     return false;
   }
 
-  /** Hears an accusation or a goodbye. */
-  void accused(Rumor.Accused news) {
-    if (news.about().name().equals(context.self.name())) {
-      local.accused(news);
+  void accused(Rumor.Accused update) {
+    if (update.about().name().equals(context.self.name())) {
+      local.accused(update);
       return;
     }
-    var known = context.table.get(news.about().name());
-    if (known.isEmpty()
-        || !known.get().id().equals(news.about())
-        || known.get().state() == MemberState.LEFT) {
+    var known = context.table.get(update.about());
+    if (known.isEmpty() || known.get().state() == MemberState.LEFT) {
       return;
     }
-    var held = known.get();
-    switch (news.state()) {
+    var entry = known.get();
+    switch (update.state()) {
       case ALIVE -> {
-        // Not an accusation; the codec lets none through.
+        // The codec rejects this state.
       }
       case SUSPECT -> {
-        if (news.version() >= held.version()) {
-          suspect(held, news.version(), news.accusers());
+        if (update.version() >= entry.version()) {
+          suspect(entry, update.version(), update.accusers());
         }
       }
       case DEAD -> {
-        if (news.version() >= held.version()) {
-          heardDead(held, news, true);
+        if (update.version() >= entry.version()) {
+          verifyDeath(entry, update, true);
         }
       }
-      case LEFT -> leave(held, news.version());
+      case LEFT -> leave(entry, update.version());
     }
   }
 
-  /**
-   * This node itself found that {@code target} does not answer.
-   *
-   * @param charge what it was asked with, if anything: where that holds, its accusers count too.
-   *     All others may have done with the matter, and nobody else would confirm it
-   */
-  void unanswered(Member target, List<Rumor> charge) {
+  /** This node's probe failed. Earlier accusers count too, because they will not confirm again. */
+  void unanswered(Member target, List<Rumor> accusation) {
     context
         .table
-        .get(target.id().name())
-        .filter(held -> held.id().equals(target.id()) && held.isUp())
-        .ifPresent(held -> suspect(held, held.version(), accusers(held, charge)));
+        .get(target.id())
+        .filter(Member::isUp)
+        .ifPresent(entry -> suspect(entry, entry.version(), accusers(entry, accusation)));
   }
 
-  private List<NodeName> accusers(Member held, List<Rumor> charge) {
+  private List<NodeName> accusers(Member entry, List<Rumor> accusation) {
     var accusers = new ArrayList<NodeName>();
     accusers.add(context.self.name());
-    for (Rumor rumor : charge) {
+    for (Rumor rumor : accusation) {
       if (rumor instanceof Rumor.Accused accused
-          && accused.about().equals(held.id())
-          && accused.version() >= held.version()) {
+          && accused.about().equals(entry.id())
+          && accused.version() >= entry.version()) {
         accusers.addAll(accused.accusers());
       }
     }
     return accusers;
   }
 
-  /** The host of {@code target} accepts connections, whether or not the process answers. */
-  void accepted(Member target) {
-    context
-        .table
-        .get(target.id().name())
-        .filter(held -> held.id().equals(target.id()))
-        .ifPresent(held -> suspicions.accepted(held.id().name()));
-  }
-
-  /** A member answered a question, maybe one of a while ago. */
-  void answered(NodeId member) {
-    context
-        .table
-        .get(member.name())
-        .filter(held -> held.id().equals(member))
-        .ifPresent(held -> suspicions.answered(member.name()));
-  }
-
-  /** Whether the host of a suspect has just accepted a connection. */
-  boolean isJustAccepted(Member target) {
-    return suspicions.isJustAccepted(target.id().name());
-  }
-
-  /**
-   * Whether {@code target} is a suspect whose host is reachable, so that its process is paused or
-   * slow.
-   */
-  boolean isSlow(Member target) {
-    return suspicions.isAccepted(target.id().name());
-  }
-
-  /** This node itself found that nobody listens at {@code target}'s address any more. */
+  /** This node found the port closed. */
   void refused(Member target) {
-    context
-        .table
-        .get(target.id().name())
-        .filter(held -> held.id().equals(target.id()) && held.isUp())
-        .ifPresent(this::bury);
+    context.table.get(target.id()).filter(Member::isUp).ifPresent(this::declareDead);
   }
 
-  /** The time of a suspect may be up. */
-  void suspicionOver(NodeName name) {
-    if (suspicions.expired(name)) {
-      context.table.get(name).ifPresent(this::bury);
-    }
+  void suspicionTimedOut(NodeName name) {
+    context.table.get(name).ifPresent(this::declareDead);
   }
 
-  /** Nothing is known of that name any more. */
   void forget(NodeName name) {
-    contentVersions.remove(name);
+    metadataVersions.remove(name);
     suspicions.forget(name);
   }
 
-  /** The name that has been suspected for longest, if any is. */
-  Optional<NodeName> oldestSuspect() {
-    return suspicions.oldest();
-  }
-
-  private void adopt(Member news, long downMillis) {
-    context.table.put(news, context.nowNanos - downMillis * 1_000_000);
-    if (news.state() == MemberState.ALIVE) {
-      contentVersions.remove(news.id().name());
+  private void adopt(Member update, long downMillis) {
+    context.table.put(update, context.nowNanos - downMillis * 1_000_000);
+    if (update.state() == MemberState.ALIVE) {
+      metadataVersions.remove(update.id().name());
     } else {
-      // Whoever told may have been told of the accusation alone.
-      contentVersions.put(news.id().name(), 0L);
+      // The sender may also have outdated metadata.
+      metadataVersions.put(update.id().name(), 0L);
     }
-    if (news.isUp()) {
-      context.announce(new MemberEvent.Up(news));
-      context.spread(new Rumor.Told(news));
-      consequences.meet(news);
+    if (update.isUp()) {
+      context.announce(new MemberEvent.Up(update));
+      context.spread(new Rumor.Told(update));
+      onJoin.accept(update);
     }
-    if (news.state() == MemberState.SUSPECT) {
-      suspicions.begin(news, List.of());
+    if (update.state() == MemberState.SUSPECT) {
+      suspicions.begin(update, List.of());
     }
   }
 
-  private void replace(Member held, Member news, long downMillis) {
-    suspicions.end(held.id().name());
-    if (held.isUp()) {
-      var gone = held.with(MemberState.DEAD, held.version());
-      // The table first: whoever hears of the end must not find the dead start still up.
+  private void replace(Member entry, Member update, long downMillis) {
+    suspicions.end(entry.id().name());
+    if (entry.isUp()) {
+      var gone = entry.with(MemberState.DEAD, entry.version());
+      // Update the table first: a listener must not find the old incarnation still up.
       context.table.put(gone, context.nowNanos);
       context.announce(new MemberEvent.Down(gone));
     }
-    context.rumors.drop(held.id().name());
-    adopt(news, downMillis);
+    context.rumors.drop(entry.id().name());
+    adopt(update, downMillis);
   }
 
-  private void toldOfSameStart(Member held, Member news) {
-    if (!news.gossipAddress().equals(held.gossipAddress())) {
-      if (news.state() == MemberState.LEFT) {
-        // The start is over for both.
-        leave(held, news.version());
-      } else if (Precedence.goesBefore(news, held) && held.state() != MemberState.LEFT) {
-        replace(held, news, 0);
+  private void mergeSameIncarnation(Member entry, Member update) {
+    if (!update.gossipAddress().equals(entry.gossipAddress())) {
+      if (update.state() == MemberState.LEFT) {
+        // A leave ends the incarnation for both twins.
+        leave(entry, update.version());
+      } else if (Precedence.outranks(update, entry) && entry.state() != MemberState.LEFT) {
+        replace(entry, update, 0);
       }
       return;
     }
-    if (Precedence.compare(news, held) <= 0) {
+    if (Precedence.compare(update, entry) <= 0) {
       return;
     }
-    switch (news.state()) {
-      case ALIVE -> alive(held, news, new Rumor.Told(news));
+    switch (update.state()) {
+      case ALIVE -> alive(entry, update, new Rumor.Told(update));
       case SUSPECT -> {
-        if (news.version() > held.version()) {
-          long content = contentVersion(held);
-          var alive = news.with(MemberState.ALIVE, news.version());
-          alive(held, alive, new Rumor.Told(alive));
-          contentVersions.put(news.id().name(), content);
+        if (update.version() > entry.version()) {
+          long content = metadataVersion(entry);
+          var alive = update.with(MemberState.ALIVE, update.version());
+          alive(entry, alive, new Rumor.Told(alive));
+          metadataVersions.put(update.id().name(), content);
         }
         context
             .table
-            .get(news.id().name())
-            .ifPresent(now -> suspect(now, news.version(), List.of()));
+            .get(update.id().name())
+            .ifPresent(now -> suspect(now, update.version(), List.of()));
       }
       case DEAD ->
-          heardDead(
-              held,
+          verifyDeath(
+              entry,
               new Rumor.Accused(
-                  news.id(), news.version(), MemberState.DEAD, List.of(context.self.name())),
+                  update.id(), update.version(), MemberState.DEAD, List.of(context.self.name())),
               false);
-      case LEFT -> leave(held, news.version());
+      case LEFT -> leave(entry, update.version());
     }
   }
 
-  private void alive(Member held, Member news, Rumor rumor) {
-    suspicions.end(held.id().name());
-    contentVersions.remove(held.id().name());
-    context.table.put(news, 0);
+  private void alive(Member entry, Member update, Rumor rumor) {
+    suspicions.end(entry.id().name());
+    metadataVersions.remove(entry.id().name());
+    context.table.put(update, 0);
     context.spread(rumor);
-    switch (held.state()) {
+    switch (entry.state()) {
       case DEAD, LEFT -> {
-        context.announce(new MemberEvent.Up(news));
-        consequences.meet(news);
+        context.announce(new MemberEvent.Up(update));
+        onJoin.accept(update);
       }
       case SUSPECT -> {
-        context.announce(new MemberEvent.Refuted(news));
-        updated(held, news);
+        context.announce(new MemberEvent.Refuted(update));
+        updated(entry, update);
       }
-      case ALIVE -> updated(held, news);
+      case ALIVE -> updated(entry, update);
     }
   }
 
-  private void updated(Member held, Member news) {
-    if (!held.metadata().equals(news.metadata())) {
-      context.announce(new MemberEvent.Updated(news));
+  private void updated(Member entry, Member update) {
+    if (!entry.metadata().equals(update.metadata())) {
+      context.announce(new MemberEvent.Updated(update));
     }
   }
 
-  private void suspect(Member held, long version, List<NodeName> accusers) {
-    var name = held.id().name();
-    noteContent(held, version);
+  private void suspect(Member entry, long version, List<NodeName> accusers) {
+    var name = entry.id().name();
+    keepMetadataVersion(entry, version);
     var others = accusers.stream().filter(accuser -> !accuser.equals(name)).toList();
-    switch (held.state()) {
+    switch (entry.state()) {
       case ALIVE -> {
-        var suspect = held.with(MemberState.SUSPECT, version);
+        var suspect = entry.with(MemberState.SUSPECT, version);
         context.table.put(suspect, 0);
         context.announce(new MemberEvent.Suspected(suspect));
         suspicions.begin(suspect, others);
@@ -338,77 +268,74 @@ final class View {
         }
       }
       case SUSPECT -> {
-        if (version > held.version()) {
-          var suspect = held.with(MemberState.SUSPECT, version);
+        if (version > entry.version()) {
+          var suspect = entry.with(MemberState.SUSPECT, version);
           context.table.put(suspect, 0);
           suspicions.begin(suspect, others);
           return;
         }
-        suspicions.confirm(held, others);
+        suspicions.confirm(entry, others);
       }
       case DEAD, LEFT -> {
-        // Whoever is dead here comes back by its own word alone.
+        // Only the member itself can end these states.
       }
     }
   }
 
-  private void noteContent(Member held, long accusedVersion) {
-    if (accusedVersion > held.version()) {
-      contentVersions.putIfAbsent(held.id().name(), held.version());
+  private void keepMetadataVersion(Member entry, long accusedVersion) {
+    if (accusedVersion > entry.version()) {
+      metadataVersions.putIfAbsent(entry.id().name(), entry.version());
     }
   }
 
-  private long contentVersion(Member held) {
-    return contentVersions.getOrDefault(held.id().name(), held.version());
+  private long metadataVersion(Member entry) {
+    return metadataVersions.getOrDefault(entry.id().name(), entry.version());
   }
 
   /**
-   * Some of those who first hear of a suspicion look for themselves, so that it is soon settled: on
-   * one side of a split as many as there are in a whole cluster. Whoever accuses has looked
-   * already.
+   * A few receivers of a new suspicion probe the suspect. Only trusted members count, so each side
+   * of a split has the full number of verifiers.
    */
   private void maybeVerify(NodeName name) {
 
     int trusted = context.table.trustedCount() + 1;
     if (context.options.has(Extension.VERIFIERS) && context.random.nextInt(trusted) < VERIFIERS) {
-      consequences.check(name, Prober.Check.GLANCE);
+      prober.accept(name, Prober.Check.ROUTINE);
     }
   }
 
-  /** What is said of it is put to the one who is said to be dead, with the question. */
-  private void heardDead(Member held, Rumor.Accused news, boolean withStream) {
-    long version = news.version();
-    noteContent(held, version);
-    if (held.isUp() && !context.options.has(Extension.DEATHS)) {
-      bury(held.with(held.state(), version));
+  /** Verifies a reported death with a probe that carries the accusation. */
+  private void verifyDeath(Member entry, Rumor.Accused update, boolean withStream) {
+    long version = update.version();
+    keepMetadataVersion(entry, version);
+    if (entry.isUp() && !context.options.has(Extension.DEATHS)) {
+      declareDead(entry.with(entry.state(), version));
       return;
     }
-    switch (held.state()) {
-      case ALIVE -> consequences.check(held.id().name(), Prober.Check.whether(news, withStream));
+    switch (entry.state()) {
+      case ALIVE -> prober.accept(entry.id().name(), Prober.Check.verify(update, withStream));
       case SUSPECT -> {
-        // It keeps the time that it has here: everybody's clock began with the same suspicion.
-        suspect(held, version, withStream ? news.accusers() : List.of());
-        consequences.check(held.id().name(), Prober.Check.whether(news, withStream));
+        // The local timeout still applies: it started at about the same time on all nodes.
+        suspect(entry, version, withStream ? update.accusers() : List.of());
+        prober.accept(entry.id().name(), Prober.Check.verify(update, withStream));
       }
       case DEAD -> {
-        if (version > held.version()) {
+        if (version > entry.version()) {
           context.table.put(
-              held.with(MemberState.DEAD, version),
-              context.table.downSinceNanos().getOrDefault(held.id().name(), context.nowNanos));
+              entry.with(MemberState.DEAD, version),
+              context.table.downSinceNanos().getOrDefault(entry.id().name(), context.nowNanos));
         }
       }
-      case LEFT -> {
-        // A goodbye is final.
-      }
+      case LEFT -> {}
     }
   }
 
-  private void bury(Member held) {
-    if (!held.isUp()) {
+  private void declareDead(Member entry) {
+    if (!entry.isUp()) {
       return;
     }
-    var accusers = suspicions.end(held.id().name());
-    var dead = held.with(MemberState.DEAD, held.version());
+    var accusers = suspicions.end(entry.id().name());
+    var dead = entry.with(MemberState.DEAD, entry.version());
     context.table.put(dead, context.nowNanos);
     context.spread(
         new Rumor.Accused(
@@ -419,16 +346,16 @@ final class View {
     context.announce(new MemberEvent.Down(dead));
   }
 
-  private void leave(Member held, long version) {
-    if (held.state() == MemberState.LEFT) {
+  private void leave(Member entry, long version) {
+    if (entry.state() == MemberState.LEFT) {
       return;
     }
-    suspicions.end(held.id().name());
-    var left = held.with(MemberState.LEFT, Math.max(version, held.version()));
+    suspicions.end(entry.id().name());
+    var left = entry.with(MemberState.LEFT, Math.max(version, entry.version()));
     context.table.put(left, context.nowNanos);
     context.spread(
         new Rumor.Accused(left.id(), left.version(), MemberState.LEFT, List.of(left.id().name())));
-    if (held.isUp()) {
+    if (entry.isUp()) {
       context.announce(new MemberEvent.Down(left));
     }
   }

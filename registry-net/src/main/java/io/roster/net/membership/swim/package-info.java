@@ -1,7 +1,4 @@
-/**
- * SWIM with Lifeguard as one deterministic machine: inputs and the time in, effects out. No clock,
- * no thread, no socket; {@code io.roster.net.membership.udp} is its shell.
- */
+/** Internal: the gossip protocol as a deterministic state machine. */
 @NullMarked
 package io.roster.net.membership.swim;
 

@@ -1,86 +1,55 @@
 package io.roster.net.membership.udp;
 
 import io.roster.net.membership.swim.StreamMessage;
-import java.util.Optional;
+import java.util.Set;
 
-/**
- * What is due over one stream. Each side says a few things, in one order: who goes on for ever, or
- * answers what nobody asked, is out of turn. Not thread-safe.
- */
+/** Enforces the order of the messages that a peer sends on one stream. Not thread-safe. */
 final class Conversation {
+  private Set<Class<?>> expected;
 
-  private enum Due {
-    QUESTION,
-    ALIVE,
-    COMPARISON,
-    ROWS,
-    LATEST,
-    NOTHING
+  private Conversation(Set<Class<?>> expected) {
+    this.expected = expected;
   }
 
-  private Due due;
-
-  private Conversation(Due due) {
-    this.due = due;
-  }
-
-  /** The peer opened the stream, and begins. */
   static Conversation accepted() {
-    return new Conversation(Due.QUESTION);
+    return new Conversation(
+        Set.of(StreamMessage.Probe.class, StreamMessage.Compare.class, StreamMessage.WhoIs.class));
   }
 
-  /** This side opened the stream, and begins with {@code first}. */
+  /** For a stream that this node opened by sending {@code first}. */
   static Conversation beganWith(StreamMessage first) {
     return new Conversation(
         switch (first) {
-          case StreamMessage.Probe _ -> Due.ALIVE;
-          case StreamMessage.Compare _ -> Due.COMPARISON;
-          case StreamMessage.WhoIs _ -> Due.LATEST;
-          case StreamMessage.Alive _,
-              StreamMessage.Same _,
-              StreamMessage.Versions _,
-              StreamMessage.Rows _,
-              StreamMessage.ThisIs _ ->
-              Due.NOTHING;
+          case StreamMessage.Probe _ -> Set.of(StreamMessage.Alive.class);
+          case StreamMessage.WhoIs _ -> Set.of(StreamMessage.ThisIs.class);
+          case StreamMessage.Compare _ ->
+              Set.of(
+                  StreamMessage.Same.class, StreamMessage.Versions.class, StreamMessage.Rows.class);
+          default -> Set.of();
         });
   }
 
-  /** Whether {@code message} from the peer is due; after it something else is. */
-  boolean takes(StreamMessage message) {
-    var next = after(message);
-    next.ifPresent(then -> due = then);
-    return next.isPresent();
+  /** Advances and returns true if the message is expected. */
+  boolean accept(StreamMessage message) {
+    if (!expected.contains(message.getClass())) {
+      return false;
+    }
+    boolean continues =
+        message instanceof StreamMessage.Compare || message instanceof StreamMessage.Versions;
+    expected = continues ? Set.of(StreamMessage.Rows.class) : Set.of();
+    return true;
   }
 
-  /** Whether an order about keys is due. */
-  boolean expectsOrder() {
-    return due == Due.QUESTION;
+  /** A key command can only be the first message of an accepted stream. */
+  boolean expectsKeyCommand() {
+    return expected.contains(StreamMessage.Probe.class);
   }
 
-  /** It came; after it nothing is due. */
-  void tookOrder() {
-    due = Due.NOTHING;
+  void acceptKeyCommand() {
+    expected = Set.of();
   }
 
-  /** Whether the peer may answer with as much as a whole view. */
-  boolean expectsMuch() {
-    return due == Due.COMPARISON;
-  }
-
-  private Optional<Due> after(StreamMessage message) {
-    return switch (message) {
-      case StreamMessage.Probe _, StreamMessage.WhoIs _ -> when(Due.QUESTION, Due.NOTHING);
-      case StreamMessage.Compare _ -> when(Due.QUESTION, Due.ROWS);
-      case StreamMessage.Alive _ -> when(Due.ALIVE, Due.NOTHING);
-      case StreamMessage.Same _ -> when(Due.COMPARISON, Due.NOTHING);
-      case StreamMessage.Versions _ -> when(Due.COMPARISON, Due.ROWS);
-      case StreamMessage.Rows _ ->
-          due == Due.COMPARISON ? Optional.of(Due.NOTHING) : when(Due.ROWS, Due.NOTHING);
-      case StreamMessage.ThisIs _ -> when(Due.LATEST, Due.NOTHING);
-    };
-  }
-
-  private Optional<Due> when(Due expected, Due next) {
-    return due == expected ? Optional.of(next) : Optional.empty();
+  boolean expectsView() {
+    return expected.contains(StreamMessage.Versions.class);
   }
 }

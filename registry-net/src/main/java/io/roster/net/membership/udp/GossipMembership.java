@@ -3,140 +3,107 @@ package io.roster.net.membership.udp;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.DefaultEventExecutor;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.machine.Host;
+import io.roster.core.machine.Scheduler;
+import io.roster.net.internal.EventLoopScheduler;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.crypto.Ciphers;
+import io.roster.net.membership.crypto.KeyRotation;
+import io.roster.net.membership.crypto.Keyring;
+import io.roster.net.membership.crypto.LocalKeys;
+import io.roster.net.membership.crypto.StreamClient;
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.swim.Swim;
+import io.roster.net.membership.wire.KeyCodec;
 import io.roster.net.membership.wire.KeyOrder;
+import io.roster.net.membership.wire.StreamCodec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Membership by gossip over datagrams and streams on one port. Thread-safe.
+ * Membership by gossip. Call {@link #leave} before {@link #close} to leave gracefully. Thread-safe.
  *
- * <p>All decisions and all calls to listeners happen on one platform thread, {@code
- * membership@node}, so that no amount of other work delays them. Close it when done; {@link #leave}
- * first, if the node goes on purpose.
+ * <p>The protocol and its sockets have their own thread, {@code membership@node}, because a late
+ * ack makes other nodes suspect this one. Listeners, DNS and disk access run on other threads.
  */
 public final class GossipMembership implements Membership, AutoCloseable {
-
   private static final Logger LOG = LoggerFactory.getLogger(GossipMembership.class);
 
-  /** How much too early a wake-up may come, so that a burst of packets does not plan it anew. */
-  private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-  /** A wake-up that is as late means that this process stood still. */
-  private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
+  private final NodeId id;
   private final GossipSettings settings;
-  private final MultiThreadIoEventLoopGroup threads;
   private final EventLoop loop;
+  private final Scheduler scheduler;
   private final Sockets sockets;
   private final Swim swim;
+  private final PublishedView view;
+  private final Host<GossipInput, GossipEffect> host;
   private final DatagramPort datagrams;
   private final StreamPort streams;
-  private final Traffic traffic = new Traffic();
-  private final Keys keys;
-  private final Seals seals;
-  private final SeedWatch seedWatch;
-  private final List<Listener> listeners = new ArrayList<>();
-  private final CompletableFuture<Void> left = new CompletableFuture<>();
+  private final LocalKeys keys;
+  private final Ciphers ciphers;
+  private final MembershipLog log;
+  private final GossipCounters counters = new GossipCounters();
+  private final List<Subscription> subscriptions = new ArrayList<>();
+  private final CountDownLatch left = new CountDownLatch(1);
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private final PublishedView view;
-  private final MembershipLog log;
-  private volatile Member self;
-
-  /** The planned wake-up, and when it is; confined to the membership thread. */
-  private @Nullable Future<?> wakeUp;
-
-  private long wakeUpAtNanos = Long.MAX_VALUE;
-
-  private volatile boolean isInContact = true;
-
-  /** When the machine is to be stepped at the latest. */
-  private volatile long dueNanos = Long.MAX_VALUE;
-
-  private GossipMembership(
-      GossipSettings settings, MultiThreadIoEventLoopGroup threads, Sockets sockets) {
+  private GossipMembership(GossipSettings settings, EventLoop loop) throws IOException {
+    this.id = settings.self;
     this.settings = settings;
-    this.threads = threads;
-    this.loop = sockets.loop();
-    this.sockets = sockets;
-    var identity = settings.identity();
-    var acquaintance = settings.acquaintance();
-    this.keys =
-        new Keys(
-            identity.self(), identity.keyring(), acquaintance.memory(), acquaintance.nextKeys());
-    this.seals = new Seals(keys::ring, identity.cluster());
-    this.self = settings.firstSelf(sockets.port());
-    this.swim = new Swim(self, settings.options(), RandomGenerator.of("L64X128MixRandom"));
-    this.view = new PublishedView(swim);
-    this.log = new MembershipLog(self.id(), settings.surroundings().ticker());
-    this.datagrams =
+    this.loop = loop;
+    scheduler = new EventLoopScheduler(loop);
+    log = new MembershipLog(id);
+    keys =
+        new LocalKeys(
+            id, settings.keyring, settings.memory.map(memory -> memory.keyFile), settings.nextKeys);
+    ciphers = new Ciphers(keys::ring, settings.cluster);
+    datagrams =
         new DatagramPort(
-            seals.datagramSealer(),
-            seals.datagramOpener(settings.options().membersMax()),
-            settings.surroundings().linkFilter(),
-            traffic,
+            ciphers.datagramEncryptor(),
+            ciphers.datagramDecryptor(settings.options.membersMax()),
+            settings.linkFilter,
+            counters,
             (source, packet) -> step(new GossipInput.Received(source, packet)));
-    this.streams =
-        new StreamPort(
-            loop,
-            seals,
-            settings.surroundings().linkFilter(),
-            settings.options().streamTimeout(),
-            traffic,
-            new StreamReceiver());
-    this.seedWatch =
-        new SeedWatch(
-            settings.identity().self().name(),
-            settings.acquaintance().seeds(),
-            () -> members().stream().filter(Member::isUp).count() <= 1,
-            seeds -> {
-              loop.execute(() -> step(new GossipInput.Seeds(seeds)));
-              remember();
-            });
+    streams = new StreamPort(loop, ciphers, settings, counters, new StreamReceiver());
+    sockets = Sockets.bind(loop, settings.bind, streams.acceptor());
+    var random = RandomGenerator.of("L64X128MixRandom");
+    swim = new Swim(settings.initialMember(sockets.port()), settings.options, random);
+    view = new PublishedView(swim);
+    host = new Host<>(view, scheduler, this::perform);
   }
 
-  /**
-   * Opens the port and joins. Returns at once; members come as they are found.
-   *
-   * @throws PortInUse if somebody else has the port
-   * @throws IOException if the port cannot be opened for another reason
-   */
+  /** Opens the port and joins the cluster in the background. */
   public static GossipMembership start(GossipSettings settings) throws IOException {
-    var name = settings.identity().self().name();
-    ThreadFactory factory = Thread.ofPlatform().daemon().name("membership@" + name).factory();
+    var factory = Thread.ofPlatform().daemon().name("membership@" + settings.self.name()).factory();
     var threads = new MultiThreadIoEventLoopGroup(1, factory, NioIoHandler.newFactory());
     try {
-      var sockets = Sockets.bind(threads, settings.endpoint().bind());
-      var membership = new GossipMembership(settings, threads, sockets);
-      membership.begin();
+      var membership = new GossipMembership(settings, threads.next());
+      membership.join();
       return membership;
     } catch (IOException | RuntimeException e) {
       var _ = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -144,9 +111,41 @@ public final class GossipMembership implements Membership, AutoCloseable {
     }
   }
 
+  private void join() {
+    sockets.startReading(datagrams);
+    var saved = settings.memory.map(NodeMemory::addresses).orElse(List.of());
+    host.send(new GossipInput.Start(saved));
+    var background = settings.background.orElseGet(this::startBackgroundThread);
+    background.execute(
+        new SeedWatch(
+            background,
+            settings.seeds,
+            () -> members().stream().filter(Member::isUp).count() <= 1,
+            seeds -> {
+              if (!closed.get()) {
+                host.send(
+                    new GossipInput.Seeds(Stream.concat(saved.stream(), seeds.stream()).toList()));
+                save();
+              }
+            }));
+    LOG.info("{} gossips at {} in cluster \"{}\"", id, self().gossipAddress(), settings.cluster);
+  }
+
+  private Scheduler startBackgroundThread() {
+    var thread =
+        new DefaultEventExecutor(
+            Thread.ofPlatform().daemon().name("gossip@" + id.name()).factory());
+    loop.terminationFuture()
+        .addListener(
+            _ -> {
+              var _ = thread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            });
+    return new EventLoopScheduler(thread);
+  }
+
   @Override
   public Member self() {
-    return self;
+    return view.self();
   }
 
   @Override
@@ -159,311 +158,151 @@ public final class GossipMembership implements Membership, AutoCloseable {
     return view.member(name);
   }
 
-  /** {@inheritDoc} This node is told first, as up. */
+  @Override
+  public boolean isInContact() {
+    return view.isInContact();
+  }
+
   @Override
   public void subscribe(Listener listener) {
-    loop.execute(
+    scheduler.execute(
         () -> {
-          for (Member member : members()) {
-            if (member.isUp()) {
-              tell(listener, new MemberEvent.Up(member));
-            }
+          if (!closed.get()) {
+            var subscription = new Subscription(id.name(), listener);
+            subscriptions.add(subscription);
+            members().stream()
+                .filter(Member::isUp)
+                .map(MemberEvent.Up::new)
+                .forEach(subscription::send);
           }
-          listeners.add(listener);
         });
   }
 
   @Override
   public void updateMetadata(UnaryOperator<NodeMetadata> change) {
-    // What cannot be said is refused to whoever wants to say it; below it only could be logged.
-    GossipSettings.checkSize(change.apply(self.metadata()));
-    loop.execute(
-        () -> {
-          var next = change.apply(swim.self().metadata());
-          GossipSettings.checkSize(next);
-          step(new GossipInput.Publish(next));
-        });
+    Supplier<NodeMetadata> next = () -> GossipSettings.validate(change.apply(self().metadata()));
+    var _ = next.get(); // throws to the caller; the gossip thread could only log
+    scheduler.execute(() -> step(new GossipInput.Publish(next.get())));
   }
 
-  /** Probes a member now: somebody saw its link break, say. */
+  /** Probes a member now, for example because its link broke. */
   public void check(NodeName name) {
-    if (closed.get()) {
-      return;
-    }
-    loop.execute(() -> step(new GossipInput.Check(name)));
+    host.send(new GossipInput.Check(name));
   }
 
-  /** Tries once to join the cluster of the node that gossips at {@code address}. */
+  /** Tries once to join the cluster of the node at a gossip address. */
   public void meet(InetSocketAddress address) {
-    if (closed.get()) {
-      return;
-    }
-    loop.execute(() -> step(new GossipInput.Meet(address)));
+    host.send(new GossipInput.Meet(address));
   }
 
-  /** The keys in use. */
-  public Keyring keyring() {
-    return keys.ring();
-  }
-
-  /**
-   * Accepts the keys of {@code next} from now on and seals with its first one; on this node alone.
-   */
-  public void rotate(Keyring next) {
+  /** Replaces the keys on this node only. */
+  void rotate(Keyring next) {
     keys.rotate(next);
   }
 
-  /** The keys of all members, to be changed everywhere at once. */
   public KeyRotation keyRotation() {
-    return new KeyRotation(this, keys, new SealedExchange(seals));
+    return new KeyRotation(this, keys, new StreamClient(ciphers));
   }
 
-  /** The smoothed round trip to a member, if one was measured. Waits for the membership thread. */
-  public Optional<Duration> roundTrip(NodeName name) {
-    return ask(() -> swim.roundTrip(name));
-  }
-
-  /** Local health and round trips of this moment. Waits for the membership thread. */
+  /** Waits for the gossip thread. */
   public GossipPulse pulse() {
-    if (closed.get()) {
-      return GossipPulse.NONE;
-    }
-    return ask(
-        () -> {
-          var roundTrips = new HashMap<NodeName, Duration>();
-          for (Member member : members()) {
-            var name = member.id().name();
-            swim.roundTrip(name).ifPresent(time -> roundTrips.put(name, time));
-          }
-          return new GossipPulse(swim.localHealth(), roundTrips);
-        });
+    return closed.get()
+        ? GossipPulse.NONE
+        : query(() -> new GossipPulse(swim.localHealth(), roundTrips()));
   }
 
-  /** What this node's gossip has done so far. Waits for the membership thread. */
+  private Map<NodeName, Duration> roundTrips() {
+    var roundTrips = new HashMap<NodeName, Duration>();
+    for (Member member : members()) {
+      var name = member.id().name();
+      swim.roundTrip(name).ifPresent(time -> roundTrips.put(name, time));
+    }
+    return roundTrips;
+  }
+
+  /** Waits for the gossip thread. */
   public GossipStats stats() {
     return closed.get()
-        ? stats(0, 0, 0)
-        : ask(() -> stats(swim.localHealth(), swim.suspicions(), swim.pendingRumors()));
+        ? counters.stats(0, 0, 0)
+        : query(() -> counters.stats(swim.localHealth(), swim.suspicions(), swim.pendingRumors()));
   }
 
-  private GossipStats stats(int localHealth, int suspects, int pendingRumors) {
-    return new GossipStats(
-        traffic.datagramsSent.sum(),
-        traffic.datagramsReceived.sum(),
-        traffic.bytesSent.sum(),
-        traffic.bytesReceived.sum(),
-        traffic.streamsOpened.sum(),
-        traffic.streamsAccepted.sum(),
-        traffic.rejected(),
-        traffic.judgements(),
-        traffic.pauses(),
-        localHealth,
-        suspects,
-        pendingRumors);
+  private <T> T query(Supplier<T> query) {
+    return CompletableFuture.supplyAsync(query, loop).orTimeout(10, TimeUnit.SECONDS).join();
   }
 
-  /* Right after a pause, this may be asked before the membership thread runs; it is late then. */
-  @Override
-  public boolean isInContact() {
-    long due = dueNanos;
-    return isInContact
-        && (due == Long.MAX_VALUE
-            || settings.surroundings().ticker().nowNanos() - due < LATE_NANOS);
+  /** Notifies the other members that this node leaves. Returns false on timeout. */
+  public boolean leave(Duration timeout) throws InterruptedException {
+    host.send(new GossipInput.Leave());
+    return left.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Says goodbye, so that nobody has to find out.
-   *
-   * @return whether it was said within {@code patience}
-   */
-  public boolean leave(Duration patience) throws InterruptedException {
-    if (!closed.get()) {
-      loop.execute(() -> step(new GossipInput.Leave()));
-    }
-    try {
-      left.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-      return true;
-    } catch (TimeoutException | java.util.concurrent.ExecutionException e) {
-      return false;
-    }
-  }
-
-  /**
-   * Closes the port and ends the thread. Without {@link #leave} the others find out by themselves.
-   */
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      seedWatch.close();
       loop.submit(
               () -> {
+                subscriptions.forEach(Subscription::close);
                 streams.closeAll();
                 sockets.close();
               })
           .awaitUninterruptibly(5, TimeUnit.SECONDS);
-      threads.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
-      remember();
+      loop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+      save();
     }
   }
 
-  private void remember() {
-    settings
-        .acquaintance()
-        .memory()
-        .ifPresent(memory -> memory.save(settings.identity().self(), members()));
-  }
-
-  private void begin() throws IOException {
-    sockets.install(datagrams, streams.acceptor());
-    var known = settings.acquaintance().memory().map(NodeMemory::addresses).orElse(List.of());
-    loop.execute(() -> step(new GossipInput.Start(known)));
-    seedWatch.begin(known);
-    LOG.info(
-        "{} gossips at {} in cluster \"{}\"",
-        self.id(),
-        self.gossipAddress(),
-        settings.identity().cluster());
+  private void save() {
+    settings.memory.ifPresent(memory -> memory.save(id, members()));
   }
 
   private void step(GossipInput input) {
-    if (closed.get()) {
-      return;
-    }
     try {
-      guard(input, () -> decideAndPerform(input));
-    } finally {
-      planWakeUp();
-    }
-  }
-
-  private void decideAndPerform(GossipInput input) {
-    var effects = swim.handle(input, settings.surroundings().ticker().nowNanos());
-    // Listeners that look must find what they are told.
-    view.publish();
-    self = swim.self();
-    isInContact = swim.isInContact();
-    for (GossipEffect effect : effects) {
-      guard(effect, () -> perform(effect));
-    }
-  }
-
-  /** A fault costs what it happened in, and neither what comes after it nor the next wake-up. */
-  private void guard(Object what, Runnable action) {
-    try {
-      action.run();
-    } catch (Throwable e) { // an Error as well: Netty would keep silent about it
-      LOG.error("{} failed on {}", self.id(), what.getClass().getSimpleName(), e);
+      host.handle(input);
+    } catch (Throwable e) { // must not close the channel that delivered the input
+      LOG.error("{}: cannot handle gossip input {}", id, input.getClass().getSimpleName(), e);
     }
   }
 
   private void perform(GossipEffect effect) {
+    if (closed.get()) {
+      return;
+    }
     switch (effect) {
       case GossipEffect.Send(var to, var packet) -> {
-        traffic.sent(packet.body());
+        counters.sent(packet.body());
         datagrams.send(sockets.datagrams(), to, packet);
       }
-      case GossipEffect.Echo(long sequence) ->
-          datagrams.send(
-              sockets.datagrams(),
-              sockets.own(),
-              new Packet(
-                  self.id(),
-                  new Packet.Ping(sequence, new Packet.Named(self.id().name())),
-                  List.of()));
+      case GossipEffect.Echo(long sequence) -> {
+        var ping = new Packet.Ping(sequence, new Packet.Named(id.name()));
+        datagrams.send(sockets.datagrams(), sockets.own(), new Packet(id, ping, List.of()));
+      }
       case GossipEffect.Open(long stream, var to, var first) -> streams.open(stream, to, first);
       case GossipEffect.Say(long stream, var message, boolean last) ->
-          streams.say(stream, message, last);
+          streams.send(stream, StreamCodec.encode(message), last);
       case GossipEffect.Close(long stream) -> streams.close(stream);
-      case GossipEffect.Announce(MemberEvent event) -> announce(event);
+      case GossipEffect.Announce(MemberEvent event) -> {
+        log.onEvent(event);
+        counters.onEvent(event);
+        subscriptions.forEach(subscription -> subscription.send(event));
+      }
       case GossipEffect.Paused(Duration time) -> {
-        traffic.paused(time);
+        counters.paused(time);
         log.paused(time);
       }
       case GossipEffect.DeclaredDead(Duration paused) -> log.declaredDead(paused);
-      case GossipEffect.Left() -> left.complete(null);
+      case GossipEffect.Left() -> left.countDown();
       case GossipEffect.Superseded(NodeId by) -> {
-        LOG.error("{} has been replaced by {} and falls silent", self.id(), by);
-        settings.surroundings().onSuperseded().accept(by);
+        LOG.error("{}: stopping gossip: another node with this name has started as {}", id, by);
+        settings.onSuperseded.accept(by);
       }
     }
   }
 
-  private void announce(MemberEvent event) {
-    log.happened(event);
-    traffic.happened(event);
-    for (Listener listener : listeners) {
-      tell(listener, event);
-    }
-  }
-
-  private static void tell(Listener listener, MemberEvent event) {
-    try {
-      listener.on(event);
-    } catch (RuntimeException e) {
-      // One listener's fault is not the next one's, nor the membership's.
-      LOG.error("a membership listener failed on {}", event, e);
-    }
-  }
-
-  private void planWakeUp() {
-    long at = swim.wakeNanos();
-    dueNanos = at;
-    var planned = wakeUp;
-    if (planned != null && !planned.isDone() && isSoonEnough(at)) {
-      return;
-    }
-    if (planned != null) {
-      planned.cancel(false);
-    }
-    if (at == Long.MAX_VALUE || closed.get()) {
-      wakeUp = null;
-      return;
-    }
-    wakeUpAtNanos = at;
-    long delay = Math.max(0, at - settings.surroundings().ticker().nowNanos());
-    wakeUp =
-        loop.schedule(
-            () -> {
-              wakeUpAtNanos = Long.MAX_VALUE;
-              step(new GossipInput.Wake());
-            },
-            delay,
-            TimeUnit.NANOSECONDS);
-  }
-
-  /**
-   * Whether the planned wake-up can stay. One that comes a little early plans the next one; one
-   * that comes much too early wakes an idle thread for nothing, after every probe.
-   */
-  private boolean isSoonEnough(long atNanos) {
-    return wakeUpAtNanos <= atNanos && atNanos - wakeUpAtNanos < EARLY_NANOS;
-  }
-
-  private <T> T ask(java.util.function.Supplier<T> question) {
-    if (loop.inEventLoop()) {
-      return question.get();
-    }
-    var answer = new CompletableFuture<T>();
-    loop.execute(() -> answer.complete(question.get()));
-    return answer.orTimeout(10, TimeUnit.SECONDS).join();
-  }
-
-  /** Passes on what happens on streams; runs on the membership thread. */
   private final class StreamReceiver implements StreamPort.Receiver {
-
     @Override
-    public void heard(long stream, StreamMessage message) {
-      step(new GossipInput.StreamHeard(stream, message));
-    }
-
-    @Override
-    public void accepted(long stream) {
-      step(new GossipInput.StreamAccepted(stream));
-    }
-
-    @Override
-    public void failed(long stream, boolean refused) {
-      step(new GossipInput.StreamFailed(stream, refused));
+    public void handle(GossipInput input) {
+      step(input);
     }
 
     @Override
@@ -473,16 +312,15 @@ public final class GossipMembership implements Membership, AutoCloseable {
           .anyMatch(member -> member.gossipAddress().equals(address));
     }
 
+    /** Needs its own thread: it writes to disk, and would time out behind a seed lookup. */
     @Override
-    public void ordered(long stream, KeyOrder order) {
-      // The disk may be slow, and gossip does not wait for it.
-      Thread.ofVirtual()
-          .name("keys@" + settings.identity().self().name())
-          .start(
-              () -> {
-                var report = keys.perform(order);
-                loop.execute(() -> streams.report(stream, report));
-              });
+    public void keyCommand(long stream, KeyOrder command) {
+      Runnable task =
+          () -> {
+            byte[] reply = KeyCodec.encode(keys.perform(command));
+            scheduler.execute(() -> streams.send(stream, reply, true));
+          };
+      Thread.ofVirtual().name("keys@" + id.name()).start(task);
     }
   }
 }

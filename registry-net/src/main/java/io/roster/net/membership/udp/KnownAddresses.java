@@ -10,27 +10,22 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
- * Where a node that starts again looks for the others. Those that left count as well: of a cluster
- * that is stopped whole the last ones know nobody else.
+ * Selects the addresses that a node saves for its next start. Includes members that left, because
+ * the last node of a cluster shutdown knows no others.
  */
 public final class KnownAddresses {
 
   private static final int MEMBERS_MAX = 1_024;
 
-  /* Whoever starts again inside a split sees nobody of the other side, and may see others. One address
-   * that is right is enough to meet; many that are not would keep seeds waiting for their turn.
+  /*
+   * A node that restarts during a split must keep addresses of the other side. One valid address
+   * is enough, and many stale ones would delay the seeds.
    */
   private static final int EARLIER_MAX = 64;
 
   private KnownAddresses() {}
 
-  /**
-   * What to remember, best first: members by state, then what was remembered before and is nobody's
-   * now.
-   *
-   * @param earlier what was remembered so far, best first
-   * @param members the view of {@code self}
-   */
+  /** Returns the other members ordered by state, then the earlier addresses that are now unused. */
   public static List<InetSocketAddress> merge(
       Collection<InetSocketAddress> earlier, Collection<Member> members, NodeName self) {
     var own = new ArrayList<InetSocketAddress>();

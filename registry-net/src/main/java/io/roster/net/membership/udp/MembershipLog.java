@@ -1,7 +1,6 @@
 package io.roster.net.membership.udp;
 
 import io.roster.core.identity.NodeId;
-import io.roster.core.time.Ticker;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -12,12 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * Logs what a node sees of the others and of itself. Confined to the membership thread.
- *
- * <p>A suspicion is an intermediate step: most are refuted within milliseconds. Only one that
- * lasted is worth an operator's time.
- */
+/** Logs membership changes and local pauses. Confined to the gossip thread. */
 final class MembershipLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(GossipMembership.class);
@@ -26,15 +20,14 @@ final class MembershipLog {
   private static final Duration NOTABLE = Duration.ofSeconds(1);
 
   private final NodeId self;
-  private final Ticker ticker;
+
   private final Map<NodeId, Long> suspectedAtNanos = new HashMap<>();
 
-  MembershipLog(NodeId self, Ticker ticker) {
+  MembershipLog(NodeId self) {
     this.self = self;
-    this.ticker = ticker;
   }
 
-  void happened(MemberEvent event) {
+  void onEvent(MemberEvent event) {
     var who = event.member().id();
     switch (event) {
       case MemberEvent.Up(Member up) ->
@@ -44,7 +37,7 @@ final class MembershipLog {
         LOG.info("{}: {} {}", self, who, down.state() == MemberState.LEFT ? "has left" : "is dead");
       }
       case MemberEvent.Suspected _ -> {
-        suspectedAtNanos.put(who, ticker.nowNanos());
+        suspectedAtNanos.put(who, System.nanoTime());
         LOG.debug("{}: {} does not answer and is suspected to be dead", self, who);
       }
       case MemberEvent.Refuted _ -> answered(who);
@@ -54,18 +47,16 @@ final class MembershipLog {
 
   private void answered(NodeId who) {
     var since = suspectedAtNanos.remove(who);
-    long nanos = since == null ? 0 : ticker.nowNanos() - since;
+    long nanos = since == null ? 0 : System.nanoTime() - since;
     LOG.atLevel(level(nanos))
         .log("{}: {} answers again after {} ms", self, who, Duration.ofNanos(nanos).toMillis());
   }
 
-  /** This process did not run. */
   void paused(Duration time) {
     LOG.atLevel(level(time.toNanos()))
         .log("{}: this process did not run for {} ms", self, time.toMillis());
   }
 
-  /** Another node declared this one dead after a pause. */
   void declaredDead(Duration paused) {
     LOG.warn(
         "{}: other nodes declared this node dead, because it did not run for {} ms: check garbage"

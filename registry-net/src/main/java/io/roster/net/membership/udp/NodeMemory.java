@@ -3,27 +3,25 @@ package io.roster.net.membership.udp;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.crypto.Keyring;
+import io.roster.net.membership.crypto.KeyringFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node remembers on disk from one start to the next: its last incarnation, where the others
- * were, and keys that it was given while it ran. One small text file for each name, where one that
- * cannot be read is as good as none, and one for the keys, which must be right if it is there.
+ * The gossip state in a node's data directory: last incarnation, member addresses and keys. Errors
+ * of the state file are only logged.
  */
 public final class NodeMemory {
 
@@ -31,26 +29,18 @@ public final class NodeMemory {
   private static final String INCARNATION = "incarnation ";
   private static final String MEMBER = "member ";
 
-  private static final Set<PosixFilePermission> OWNER_ALONE =
-      PosixFilePermissions.fromString("rw-------");
-
   private final Path file;
-  private final Path keyFile;
+  final KeyringFile keyFile;
 
-  /** Whether the last try to write failed: it is said once, not with each view. */
+  /** Whether the last write failed. Repeated failures are logged once. */
   private boolean failing;
 
-  /** The memory of {@code name} in {@code directory}, which is made if need be. */
   public NodeMemory(Path directory, NodeName name) {
     this.file = directory.resolve("gossip-" + name + ".txt");
-    this.keyFile = directory.resolve("gossip-" + name + ".keys");
+    this.keyFile = new KeyringFile(directory.resolve("gossip-" + name + ".keys"));
   }
 
-  /**
-   * Makes the directory and tries to write in it: whoever gives one relies on it.
-   *
-   * @throws IllegalArgumentException if that does not work
-   */
+  /** Creates the directory. Throws {@link IllegalArgumentException} if it is not writable. */
   public NodeMemory checked() {
     var directory = file.toAbsolutePath().getParent();
     try {
@@ -69,7 +59,7 @@ public final class NodeMemory {
       if (line.startsWith(INCARNATION)) {
         try {
           long known = Long.parseLong(line.substring(INCARNATION.length()).strip());
-          // Another start must be able to come after it.
+          // Leave room for the next incarnation.
           if (known >= 0 && known < NodeId.INCARNATION_MAX) {
             return known;
           }
@@ -82,7 +72,6 @@ public final class NodeMemory {
     return 0;
   }
 
-  /** Where other members were. */
   public List<InetSocketAddress> addresses() {
     return addresses(lines());
   }
@@ -97,76 +86,25 @@ public final class NodeMemory {
     return addresses;
   }
 
-  /**
-   * The keys that an operator gave this node while it ran; the first one seals. They stand above
-   * the key of the cluster's secret.
-   */
+  /** The keys from the last rotation. They override the configured keys. */
   public Optional<Keyring> keyring() {
-    try {
-      if (!Files.exists(keyFile)) {
-        return Optional.empty();
-      }
-      var lines = Files.readAllLines(keyFile);
-      return lines.stream().allMatch(String::isBlank)
-          ? Optional.empty()
-          : Optional.of(Keyring.parse(lines));
-    } catch (IOException | IllegalArgumentException e) {
-      // Neither message shows a key. Starting without them would look like an attack to the others.
-      throw new IllegalStateException(
-          "expected gossip keys in " + keyFile + ", got: " + e.getMessage(), e);
-    }
+    return keyFile.read();
   }
 
-  /**
-   * Writes the keys to a file that only this user can read, whole or not at all. Logs what goes
-   * wrong.
-   *
-   * @return whether they are there
-   */
-  public synchronized boolean saveKeyring(Keyring keyring) {
-    try {
-      Files.createDirectories(keyFile.toAbsolutePath().getParent());
-      var next = keyFile.resolveSibling(keyFile.getFileName() + ".next");
-      Files.deleteIfExists(next);
-      if (Files.getFileStore(keyFile.toAbsolutePath().getParent())
-          .supportsFileAttributeView(PosixFileAttributeView.class)) {
-        Files.createFile(next, PosixFilePermissions.asFileAttribute(OWNER_ALONE));
-      }
-      Files.write(next, keyring.keys().stream().map(GossipKey::encoded).toList());
-      Files.move(
-          next, keyFile, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      return true;
-    } catch (IOException e) {
-      LOG.warn("expected to write {}, got: {}", keyFile, e.toString());
-      return false;
-    }
+  synchronized void saveIncarnation(NodeId self) {
+    write(self, UnaryOperator.identity());
   }
 
-  /** Notes this start and keeps the rest. Logs what goes wrong. */
-  public synchronized void note(NodeId self) {
-    var lines = new ArrayList<String>();
+  synchronized void save(NodeId self, Collection<Member> members) {
+    write(self, earlier -> KnownAddresses.merge(earlier, members, self.name()));
+  }
+
+  private void write(NodeId self, UnaryOperator<List<InetSocketAddress>> change) {
     var before = lines();
-    lines.add(INCARNATION + self.incarnation());
-    before.stream().filter(line -> line.startsWith(MEMBER)).forEach(lines::add);
-    write(before, lines);
-  }
-
-  /**
-   * Notes this start and where the others are or were, as {@link KnownAddresses} says. Logs what
-   * goes wrong.
-   */
-  public synchronized void save(NodeId self, Collection<Member> members) {
-    var lines = new ArrayList<String>();
-    var before = lines();
-    lines.add(INCARNATION + self.incarnation());
-    for (InetSocketAddress address :
-        KnownAddresses.merge(addresses(before), members, self.name())) {
+    var lines = new ArrayList<>(List.of(INCARNATION + self.incarnation()));
+    for (var address : change.apply(addresses(before))) {
       lines.add(MEMBER + address.getAddress().getHostAddress() + " " + address.getPort());
     }
-    write(before, lines);
-  }
-
-  private void write(List<String> before, List<String> lines) {
     if (lines.equals(before)) {
       return;
     }
@@ -178,7 +116,7 @@ public final class NodeMemory {
       failing = false;
     } catch (IOException e) {
       if (!failing) {
-        LOG.warn("expected to write {}, got: {}; it will be tried again", file, e.toString());
+        LOG.warn("cannot write {}, will retry: {}", file, e.toString());
       }
       failing = true;
     }
@@ -188,7 +126,7 @@ public final class NodeMemory {
     try {
       return Files.exists(file) ? Files.readAllLines(file) : List.of();
     } catch (IOException e) {
-      LOG.warn("expected to read {}, got: {}", file, e.toString());
+      LOG.warn("cannot read {}: {}", file, e.toString());
       return List.of();
     }
   }

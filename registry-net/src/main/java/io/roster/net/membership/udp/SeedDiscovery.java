@@ -3,13 +3,10 @@ package io.roster.net.membership.udp;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** Finds addresses through which a node can join. May block; asked again and again. */
+/** Finds addresses through which a node can join. Called periodically; may block. */
 @FunctionalInterface
 public interface SeedDiscovery {
 
-  /** Nobody to join. */
-  SeedDiscovery NONE = List::of;
-
-  /** The addresses known now, resolved. What cannot be resolved now is left out and logged. */
+  /** Returns resolved addresses. Logs and skips names that do not resolve. */
   List<InetSocketAddress> find();
 }

@@ -4,11 +4,11 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -17,10 +17,10 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** A datagram and a stream socket on one port number. */
-final class Sockets {
+/** A UDP and a TCP socket on the same port number. */
+record Sockets(Channel server, Channel datagrams) {
 
-  /** How often another port is tried when the system is free to choose one for both. */
+  /** For port 0: the system may choose a TCP port whose UDP port is in use. */
   private static final int TRIES = 16;
 
   private static final int DATAGRAM_BYTES_MAX = 65_535;
@@ -32,44 +32,12 @@ final class Sockets {
    */
   private static final int DATAGRAMS_PER_READ = 128;
 
-  private final EventLoop loop;
-  private final Channel server;
-  private final Channel datagrams;
-  private final LateHandler acceptor;
-
-  private Sockets(EventLoop loop, Channel server, Channel datagrams, LateHandler acceptor) {
-    this.loop = loop;
-    this.server = server;
-    this.datagrams = datagrams;
-    this.acceptor = acceptor;
-  }
-
-  /** What accepted connections get: known only after the port is. */
-  private static final class LateHandler extends ChannelInitializer<Channel> {
-    private volatile ChannelInitializer<Channel> delegate =
-        new ChannelInitializer<>() {
-          @Override
-          protected void initChannel(Channel channel) {
-            var _ = channel.close();
-          }
-        };
-
-    @Override
-    protected void initChannel(Channel channel) {
-      channel.pipeline().addLast(delegate);
-    }
-
-    @Override
-    public boolean isSharable() {
-      return true;
-    }
-  }
-
-  static Sockets bind(EventLoopGroup group, InetSocketAddress address) throws IOException {
+  static Sockets bind(EventLoop loop, InetSocketAddress address, ChannelHandler acceptor)
+      throws IOException {
     for (int tries = TRIES; ; tries--) {
       try {
-        return bindBoth(group, address);
-      } catch (PortInUse e) {
+        return bindBoth(loop, address, acceptor);
+      } catch (BindException e) {
         if (address.getPort() != 0 || tries == 0) {
           throw e;
         }
@@ -77,15 +45,11 @@ final class Sockets {
     }
   }
 
-  EventLoop loop() {
-    return loop;
-  }
-
   int port() {
     return ((InetSocketAddress) datagrams.localAddress()).getPort();
   }
 
-  /** An address at which this node reaches itself without leaving its host. */
+  /** The address for the self-ping, which must not leave the host. */
   InetSocketAddress own() {
     var bound = (InetSocketAddress) datagrams.localAddress();
     return bound.getAddress().isAnyLocalAddress()
@@ -93,13 +57,8 @@ final class Sockets {
         : bound;
   }
 
-  Channel datagrams() {
-    return datagrams;
-  }
-
-  /** Begins to take what comes. */
-  void install(ChannelHandler datagramHandler, ChannelInitializer<Channel> streamAcceptor) {
-    acceptor.delegate = streamAcceptor;
+  void startReading(ChannelHandler datagramHandler) {
+    server.config().setAutoRead(true);
     datagrams.pipeline().addLast(datagramHandler);
     datagrams.config().setAutoRead(true);
   }
@@ -109,16 +68,16 @@ final class Sockets {
     var _ = server.close();
   }
 
-  private static Sockets bindBoth(EventLoopGroup group, InetSocketAddress address)
-      throws IOException {
-    var loop = group.next();
-    var acceptor = new LateHandler();
+  private static Sockets bindBoth(
+      EventLoop loop, InetSocketAddress address, ChannelHandler acceptor) throws IOException {
+
     var server =
         open(
             new ServerBootstrap()
                 .group(loop, loop)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator())
                 .childHandler(acceptor)
@@ -139,32 +98,25 @@ final class Sockets {
                       ChannelOption.RECVBUF_ALLOCATOR,
                       new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX)
                           .maxMessagesPerRead(DATAGRAMS_PER_READ))
-                  .handler(
-                      new ChannelInitializer<Channel>() {
-                        @Override
-                        protected void initChannel(Channel channel) {
-                          // The handler comes with install.
-                        }
-                      })
+                  .handler(new ChannelInboundHandlerAdapter())
                   .bind(same),
               same);
-      return new Sockets(loop, server, datagrams, acceptor);
+      return new Sockets(server, datagrams);
     } catch (IOException e) {
       server.close().awaitUninterruptibly();
       throw e;
     }
   }
 
-  private static Channel open(io.netty.channel.ChannelFuture binding, InetSocketAddress address)
-      throws IOException {
+  private static Channel open(ChannelFuture binding, InetSocketAddress address) throws IOException {
     binding.awaitUninterruptibly();
     if (binding.isSuccess()) {
       return binding.channel();
     }
     var cause = binding.cause();
     if (cause instanceof BindException && String.valueOf(cause.getMessage()).contains("in use")) {
-      throw new PortInUse("expected a free gossip port, got: " + address + " is in use", cause);
+      throw new BindException("expected a free gossip port, got: " + address + " is in use");
     }
-    throw new IOException("expected to open the gossip port " + address + ", got: " + cause, cause);
+    throw new IOException("cannot open the gossip port " + address + ": " + cause, cause);
   }
 }

@@ -3,6 +3,7 @@ package io.roster.net.membership.udp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -10,103 +11,80 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.roster.net.membership.crypto.Ciphers;
+import io.roster.net.membership.crypto.Decryptor;
+import io.roster.net.membership.crypto.Encryptor;
+import io.roster.net.membership.crypto.Rejection;
 import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.wire.KeyCodec;
 import io.roster.net.membership.wire.KeyOrder;
 import io.roster.net.membership.wire.MalformedGossip;
 import io.roster.net.membership.wire.StreamCodec;
-import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/* Over a stream go frames: length 4 | bytes. The accepting side sends the first, a challenge of 16
- * random bytes in the open; all others are sealed messages. Until a peer has shown that it holds a
- * key its frames must be short, unless it was asked for a view, and it has little time; after that it
- * has more, but not for ever: a peer that sends a byte now and then could hold the stream otherwise.
+/**
+ * One gossip stream of length-prefixed frames. The accepting side first sends a plaintext
+ * challenge; all later frames are encrypted.
+ *
+ * <p>An unauthenticated peer has a short deadline and a small frame limit, unless this node
+ * requested its view. An authenticated peer has a deadline too, or it could hold the stream by
+ * sending slowly.
  */
 final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
-  private static final int STRANGER_FRAME_MAX = 4_096;
+  private static final int UNAUTHENTICATED_FRAME_MAX = 4_096;
   private static final int FRAME_MAX = 16 << 20;
   private static final String FRAMES = "frames";
-  private static final String DEADLINE = "deadline";
 
-  /** A conversation of a member takes at most so many times as long as each of its steps may. */
+  /** The total time of an authenticated stream, in stream timeouts. */
   private static final int MEMBER_TIMEOUTS = 5;
 
   private final long stream;
   private final StreamPort port;
-  private final Seals seals;
-  private final Duration timeout;
-  private final Traffic traffic;
+
   private final Conversation conversation;
 
-  /** What to send once the challenge is here; null on the accepting side, and once sent. */
+  /** Sent when the challenge arrives; null on the accepting side. */
   private @Nullable StreamMessage first;
 
-  private @Nullable Sealer sealer;
-  private @Nullable Opener opener;
-  private boolean trusted;
+  private @Nullable Encryptor encryptor;
+  private @Nullable Decryptor decryptor;
+  private boolean authenticated;
+  private @Nullable Future<?> deadline;
 
-  /** Frames that came with the one that ended the stream are not looked at. */
+  /** Set by a rejection, so that frames from the same read are dropped too. */
   private boolean ended;
 
-  private StreamHandler(
-      long stream,
-      StreamPort port,
-      Seals seals,
-      Duration timeout,
-      Traffic traffic,
-      @Nullable StreamMessage first) {
+  StreamHandler(long stream, StreamPort port, @Nullable StreamMessage first) {
     this.stream = stream;
     this.port = port;
-    this.seals = seals;
-    this.timeout = timeout;
-    this.traffic = traffic;
     this.first = first;
     this.conversation = first == null ? Conversation.accepted() : Conversation.beganWith(first);
   }
 
-  @SuppressWarnings("ParameterNumber") // passed on as they came
-  static StreamHandler opening(
-      long stream,
-      StreamPort port,
-      Seals seals,
-      Duration timeout,
-      Traffic traffic,
-      StreamMessage first) {
-    return new StreamHandler(stream, port, seals, timeout, traffic, first);
-  }
-
-  static StreamHandler accepted(
-      long stream, StreamPort port, Seals seals, Duration timeout, Traffic traffic) {
-    return new StreamHandler(stream, port, seals, timeout, traffic, null);
-  }
-
   void install(ChannelPipeline pipeline) {
-    pipeline.addLast(new ReadTimeoutHandler(timeout.toMillis(), TimeUnit.MILLISECONDS));
-    // Whoever opens a stream has to connect before.
-    pipeline.addLast(DEADLINE, new Deadline(stream < 0 ? timeout : timeout.multipliedBy(2)));
-    pipeline.addLast(FRAMES, frames(STRANGER_FRAME_MAX));
+    pipeline.addLast(new ReadTimeoutHandler(port.timeout.toMillis(), TimeUnit.MILLISECONDS));
+    // An outgoing stream also needs time to connect.
+    setDeadline(pipeline.channel(), stream < 0 ? 1 : 2);
+    pipeline.channel().closeFuture().addListener(_ -> cancelDeadline());
+    pipeline.addLast(FRAMES, frames(UNAUTHENTICATED_FRAME_MAX));
     pipeline.addLast(this);
   }
 
-  void say(Channel channel, StreamMessage message, boolean last) {
-    say(channel, StreamCodec.encode(message), last);
-  }
-
-  void say(Channel channel, byte[] message, boolean last) {
-    var sealing = sealer;
-    if (sealing == null) {
+  void send(Channel channel, byte[] message, boolean last) {
+    var current = encryptor;
+    if (current == null) {
       return;
     }
-    byte[] sealed = sealing.seal(message);
-    traffic.bytesSent.add(4L + sealed.length);
-    var written = write(channel, sealed);
+    byte[] encrypted = current.encrypt(message);
+    port.counters.bytesSent.add(4L + encrypted.length);
+    var written = write(channel, encrypted);
     if (last) {
       written.addListener(ChannelFutureListener.CLOSE);
     }
@@ -115,9 +93,9 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     if (stream < 0) {
-      byte[] challenge = seals.challenge();
-      sealer = seals.streamSealer(challenge, false);
-      opener = seals.streamOpener(challenge, true);
+      byte[] challenge = port.ciphers.challenge();
+      encryptor = port.ciphers.streamEncryptor(challenge, false);
+      decryptor = port.ciphers.streamDecryptor(challenge, true);
       var _ = write(ctx.channel(), challenge);
     }
   }
@@ -129,109 +107,122 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
     }
     byte[] bytes = new byte[frame.readableBytes()];
     frame.readBytes(bytes);
-    var opening = opener;
-    if (opening == null) {
+    var current = decryptor;
+    if (current == null) {
       challenged(ctx, bytes);
       return;
     }
-    switch (opening.open(bytes)) {
-      case Opener.Message(byte[] message) -> {
-        traffic.bytesReceived.add(4L + bytes.length);
-        boolean isFirst = trust();
+    switch (current.decrypt(bytes)) {
+      case Decryptor.Message(byte[] message) -> {
+        port.counters.bytesReceived.add(4L + bytes.length);
+        boolean isFirst = !authenticated;
+        authenticated = true;
+        if (isFirst && stream < 0) {
+          port.authenticated(stream);
+        }
         decode(ctx, message);
         if (isFirst && !ended && ctx.channel().isActive()) {
-          widen(ctx);
+          raiseLimits(ctx);
         }
       }
-      case Opener.Rejected(Rejection why) -> reject(ctx, why);
+      case Decryptor.Rejected(Rejection why) -> reject(ctx, why);
     }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    // A stream that this node closed itself says nothing about the peer.
-    if (stream > 0 && opener != null && !trusted && port.isOpen(stream)) {
+    // A local close does not indicate a problem with the peer.
+    if (stream > 0 && decryptor != null && !authenticated && port.isOpen(stream)) {
       port.unanswered(ctx.channel().remoteAddress());
     }
-    port.gone(stream, false);
+    port.closed(stream, false);
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof TooLongFrameException) {
-      traffic.reject(Rejection.OVERSIZED);
-    } else if (!Faults.isFromOutside(cause)) {
-      LOG.error("failed on a stream with {}", ctx.channel().remoteAddress(), cause);
+      port.counters.reject(Rejection.OVERSIZED);
+    } else if (!SocketErrors.isExternal(cause)) {
+      LOG.error("cannot handle a gossip stream with {}", ctx.channel().remoteAddress(), cause);
     }
     var _ = ctx.close();
   }
 
   private void challenged(ChannelHandlerContext ctx, byte[] challenge) {
     var message = first;
-    if (challenge.length != Seals.CHALLENGE || message == null) {
+    if (challenge.length != Ciphers.CHALLENGE || message == null) {
       reject(ctx, Rejection.NOT_GOSSIP);
       return;
     }
     first = null;
-    sealer = seals.streamSealer(challenge, true);
-    opener = seals.streamOpener(challenge, false);
-    if (conversation.expectsMuch()) {
+    encryptor = port.ciphers.streamEncryptor(challenge, true);
+    decryptor = port.ciphers.streamDecryptor(challenge, false);
+    if (conversation.expectsView()) {
       ctx.pipeline().replace(FRAMES, FRAMES, frames(FRAME_MAX));
     }
-    say(ctx.channel(), message, false);
-  }
-
-  /** The peer has shown a key; whether it had not before. */
-  private boolean trust() {
-    if (trusted) {
-      return false;
-    }
-    trusted = true;
-    if (stream < 0) {
-      port.proved(stream);
-    }
-    return true;
+    send(ctx.channel(), StreamCodec.encode(message), false);
   }
 
   /**
-   * Gives a member the room and the time of one. Once its first message was heard: whoever is
-   * replaced passes on at once what it has read already, which came after that.
+   * Call this after the first message was handled: the replaced decoder immediately forwards the
+   * later bytes that it has buffered.
    */
-  private void widen(ChannelHandlerContext ctx) {
+  private void raiseLimits(ChannelHandlerContext ctx) {
     ctx.pipeline().replace(FRAMES, FRAMES, frames(FRAME_MAX));
-    ctx.pipeline().replace(DEADLINE, DEADLINE, new Deadline(timeout.multipliedBy(MEMBER_TIMEOUTS)));
+    setDeadline(ctx.channel(), MEMBER_TIMEOUTS);
+  }
+
+  private void setDeadline(Channel channel, int timeouts) {
+    cancelDeadline();
+    if (channel.isOpen()) {
+      long millis = timeouts * port.timeout.toMillis();
+      deadline =
+          channel
+              .eventLoop()
+              .schedule(
+                  () -> {
+                    var _ = channel.close();
+                  },
+                  millis,
+                  TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void cancelDeadline() {
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
   }
 
   private void decode(ChannelHandlerContext ctx, byte[] message) {
     StreamMessage decoded;
     try {
-      // All but a first message may be large, and is not to be read twice.
-      var order =
-          conversation.expectsOrder() ? KeyCodec.order(message) : Optional.<KeyOrder>empty();
-      if (order.isPresent()) {
-        conversation.tookOrder();
-        port.ordered(stream, order.get());
+      // Later messages may be large and should not be parsed twice.
+      var command =
+          conversation.expectsKeyCommand() ? KeyCodec.command(message) : Optional.<KeyOrder>empty();
+      if (command.isPresent()) {
+        conversation.acceptKeyCommand();
+        port.keyCommand(stream, command.get());
         return;
       }
-      decoded = StreamCodec.decode(message, () -> traffic.reject(Rejection.LATER_VERSION));
-      if (!conversation.takes(decoded)) {
-        throw new MalformedGossip(
-            "expected what is due, got: " + decoded.getClass().getSimpleName());
+      decoded = StreamCodec.decode(message, () -> port.counters.reject(Rejection.LATER_VERSION));
+      if (!conversation.accept(decoded)) {
+        throw new MalformedGossip("unexpected message: " + decoded.getClass().getSimpleName());
       }
     } catch (MalformedGossip e) {
       reject(ctx, Rejection.MALFORMED);
       return;
     }
-    port.heard(stream, decoded);
+    port.received(stream, decoded);
   }
 
   private void reject(ChannelHandlerContext ctx, Rejection why) {
     ended = true;
-    traffic.reject(why);
+    port.counters.reject(why);
     var _ = ctx.close();
   }
 
-  private static io.netty.channel.ChannelFuture write(Channel channel, byte[] bytes) {
+  private static ChannelFuture write(Channel channel, byte[] bytes) {
     return channel.writeAndFlush(
         Unpooled.wrappedBuffer(
             Unpooled.buffer(4).writeInt(bytes.length), Unpooled.wrappedBuffer(bytes)));

@@ -3,26 +3,31 @@ package io.roster.net.membership.udp;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.roster.net.membership.crypto.Ciphers;
+import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.StreamMessage;
-import io.roster.net.membership.wire.KeyCodec;
 import io.roster.net.membership.wire.KeyOrder;
-import io.roster.net.membership.wire.KeyReport;
 import io.roster.net.transport.PendingHandshakes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Streams that this node opened or accepted, by number. Confined to the membership thread. */
+/**
+ * The TCP streams by ID: positive if outgoing, negative if accepted. Confined to the gossip thread.
+ */
 final class StreamPort {
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamPort.class);
@@ -30,28 +35,23 @@ final class StreamPort {
   private static final int UNANSWERED_MAX = 1_024;
   private static final int UNANSWERED_SUSPICIOUS = 5;
 
-  /** As many nodes may share an address, as in tests, and come at once. */
+  /** Many nodes may share an address and connect at once, as in tests. */
   private static final int NEWCOMERS_PER_ADDRESS_MAX = 32;
 
-  /** Who hears of streams. */
   interface Receiver {
-    void heard(long stream, StreamMessage message);
+    void handle(GossipInput input);
 
-    void accepted(long stream);
-
-    void failed(long stream, boolean refused);
-
-    void ordered(long stream, KeyOrder order);
+    void keyCommand(long stream, KeyOrder command);
 
     /** Whether a member is at that address and not dead. */
     boolean isMember(Object address);
   }
 
   private final EventLoop loop;
-  private final Seals seals;
-  private final LinkFilter filter;
-  private final Duration timeout;
-  private final Traffic traffic;
+  final Ciphers ciphers;
+  private final Predicate<InetSocketAddress> filter;
+  final Duration timeout;
+  final GossipCounters counters;
   private final Receiver receiver;
   private final Map<Long, Channel> channels = new HashMap<>();
   private final PendingHandshakes<Long> newcomers =
@@ -62,101 +62,80 @@ final class StreamPort {
 
   StreamPort(
       EventLoop loop,
-      Seals seals,
-      LinkFilter filter,
-      Duration timeout,
-      Traffic traffic,
+      Ciphers ciphers,
+      GossipSettings settings,
+      GossipCounters counters,
       Receiver receiver) {
     this.loop = loop;
-    this.seals = seals;
-    this.filter = filter;
-    this.timeout = timeout;
-    this.traffic = traffic;
+    this.ciphers = ciphers;
+    this.filter = settings.linkFilter;
+    this.timeout = settings.options.streamTimeout();
+    this.counters = counters;
     this.receiver = receiver;
   }
 
-  /** Opens a stream and sends {@code first} over it. */
   void open(long stream, InetSocketAddress to, StreamMessage first) {
-    traffic.streamsOpened.increment();
-    var handler = StreamHandler.opening(stream, this, seals, timeout, traffic, first);
+    counters.streamsOpened.increment();
+    var handler = new StreamHandler(stream, this, first);
     ChannelFuture connecting =
         new Bootstrap()
             .group(loop)
             .channel(NioSocketChannel.class)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
-            .handler(initializer(handler))
+            .handler(initializer(channel -> handler.install(channel.pipeline())))
             .connect(to);
     channels.put(stream, connecting.channel());
-    if (!filter.passes(LinkFilter.Way.OUT, to) || !filter.passes(LinkFilter.Way.IN, to)) {
-      // As if no packet arrived: the core hears of it when its patience is over.
+    if (!filter.test(to)) {
+      // Simulate a connect timeout.
       var _ = connecting.channel().close();
-      channels.put(stream, connecting.channel());
-      var _ =
-          loop.schedule(
-              () -> gone(stream, false),
-              timeout.toMillis(),
-              java.util.concurrent.TimeUnit.MILLISECONDS);
+      var _ = loop.schedule(() -> closed(stream, false), timeout.toMillis(), TimeUnit.MILLISECONDS);
       return;
     }
     connecting.addListener(
-        (ChannelFutureListener)
-            done -> {
-              if (!done.isSuccess()) {
-                gone(stream, ClosedPort.isSaidBy(done.cause()));
-              } else if (channels.containsKey(stream)) {
-                receiver.accepted(stream);
-              }
-            });
+        done -> {
+          if (!done.isSuccess()) {
+            closed(stream, SocketErrors.isRefused(done.cause()));
+          } else if (channels.containsKey(stream)) {
+            receiver.handle(new GossipInput.StreamAccepted(stream));
+          }
+        });
   }
 
-  /** What a new connection from a peer needs. */
   ChannelInitializer<Channel> acceptor() {
-    return new ChannelInitializer<>() {
-      @Override
-      protected void initChannel(Channel channel) {
-        if (!(channel.remoteAddress() instanceof InetSocketAddress peer)
-            || !makeRoom(peer.getAddress())) {
-          var _ = channel.close();
-          return;
-        }
-        long stream = --lastAccepted;
-        accepted++;
-        traffic.streamsAccepted.increment();
-        channels.put(stream, channel);
-        newcomers.add(stream, peer.getAddress());
-        channel.closeFuture().addListener(_ -> ended(stream));
-        StreamHandler.accepted(stream, StreamPort.this, seals, timeout, traffic)
-            .install(channel.pipeline());
-      }
-    };
+    return initializer(this::accept);
   }
 
-  /** Sends over a stream that may be gone. */
-  void say(long stream, StreamMessage message, boolean last) {
+  private void accept(Channel channel) {
+    if (!(channel.remoteAddress() instanceof InetSocketAddress peer)
+        || !makeRoom(peer.getAddress())) {
+      var _ = channel.close();
+      return;
+    }
+    long stream = --lastAccepted;
+    accepted++;
+    counters.streamsAccepted.increment();
+    channels.put(stream, channel);
+    newcomers.add(stream, peer.getAddress());
+    channel.closeFuture().addListener(_ -> ended(stream));
+    new StreamHandler(stream, this, null).install(channel.pipeline());
+  }
+
+  void send(long stream, byte[] message, boolean last) {
     var channel = channels.get(stream);
     if (channel == null) {
       return;
     }
     var handler = channel.pipeline().get(StreamHandler.class);
     if (handler != null) {
-      handler.say(channel, message, last);
+      handler.send(channel, message, last);
     }
     if (last) {
       channels.remove(stream);
     }
   }
 
-  /** Answers an order and ends the stream, if it is still there. */
-  void report(long stream, KeyReport report) {
-    var channel = channels.remove(stream);
-    var handler = channel == null ? null : channel.pipeline().get(StreamHandler.class);
-    if (channel != null && handler != null) {
-      handler.say(channel, KeyCodec.encode(report), true);
-    }
-  }
-
-  /** Closes a stream; nothing more is heard of it. */
+  /** The receiver gets no further input from this stream. */
   void close(long stream) {
     var channel = channels.remove(stream);
     if (channel != null) {
@@ -165,43 +144,38 @@ final class StreamPort {
   }
 
   void closeAll() {
-    var open = new java.util.ArrayList<>(channels.values());
-    channels.clear();
-    open.forEach(StreamPort::closeQuietly);
+    List.copyOf(channels.keySet()).forEach(this::close);
   }
 
-  void heard(long stream, StreamMessage message) {
+  void received(long stream, StreamMessage message) {
     if (channels.containsKey(stream)) {
-      receiver.heard(stream, message);
+      receiver.handle(new GossipInput.StreamHeard(stream, message));
     }
   }
 
-  void ordered(long stream, KeyOrder order) {
+  void keyCommand(long stream, KeyOrder command) {
     if (channels.containsKey(stream)) {
-      receiver.ordered(stream, order);
+      receiver.keyCommand(stream, command);
     }
   }
 
-  /** The peer of a stream has shown that it holds a key. */
-  void proved(long stream) {
+  void authenticated(long stream) {
     newcomers.remove(stream);
   }
 
-  void gone(long stream, boolean refused) {
+  void closed(long stream, boolean refused) {
     if (channels.remove(stream) != null) {
-      receiver.failed(stream, refused);
+      receiver.handle(new GossipInput.StreamFailed(stream, refused));
     }
   }
 
-  /** Whether this side still waits for something on {@code stream}. */
   boolean isOpen(long stream) {
     return channels.containsKey(stream);
   }
 
   /**
-   * A stream ended before the peer showed a key. Members have shown theirs: one that is busy or
-   * stops may let a stream time out, and so may one that is starting. So a peer is logged once, and
-   * not before the fifth time.
+   * A stream closed before the peer authenticated. A busy, starting or stopping node can cause this
+   * too, so only the fifth time is logged, and only for non-members.
    */
   void unanswered(@Nullable Object peer) {
     if (peer == null) {
@@ -218,11 +192,12 @@ final class StreamPort {
       return;
     }
     LOG.warn(
-        "expected an answer from {}, got a closed stream: its cluster name or key may be another",
-        peer);
+        "{} closes gossip streams without a reply: it may have another cluster name or key", peer);
   }
 
-  /* Streams of strangers must not keep members out; streams of members are never ended for others. */
+  /*
+   * Evicts unauthenticated streams, so that they cannot block members.
+   */
   private boolean makeRoom(InetAddress from) {
     newcomers.evictionFor(from).ifPresent(this::close);
     if (accepted >= ACCEPTED_MAX) {
@@ -236,16 +211,12 @@ final class StreamPort {
     newcomers.remove(stream);
   }
 
-  private static ChannelInitializer<Channel> initializer(StreamHandler handler) {
+  private static ChannelInitializer<Channel> initializer(Consumer<Channel> setup) {
     return new ChannelInitializer<>() {
       @Override
       protected void initChannel(Channel channel) {
-        handler.install(channel.pipeline());
+        setup.accept(channel);
       }
     };
-  }
-
-  private static void closeQuietly(Channel channel) {
-    var _ = channel.close();
   }
 }

@@ -1,12 +1,11 @@
 package io.roster.net.membership.wire;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.proto.gossip.KeyVerb;
 import io.roster.proto.gossip.StreamMessage;
 import java.util.Optional;
 
-/** Orders about keyrings, and their answers, as messages of a stream and back. Pure. */
+/** Encodes and decodes key commands and their replies. */
 public final class KeyCodec {
 
   private static final int KEYS_MAX = 64;
@@ -14,19 +13,17 @@ public final class KeyCodec {
 
   private KeyCodec() {}
 
-  /** The bytes of an order. */
-  public static byte[] encode(KeyOrder order) {
+  public static byte[] encode(KeyOrder command) {
     return StreamMessage.newBuilder()
         .setKeyOrder(
             io.roster.proto.gossip.KeyOrder.newBuilder()
-                .setVerb(write(order.verb()))
-                .setKeyId(order.keyId())
-                .setSecret(ByteString.copyFrom(order.secret())))
+                .setVerb(write(command.verb()))
+                .setKeyId(command.keyId())
+                .setSecret(command.secret()))
         .build()
         .toByteArray();
   }
 
-  /** The bytes of an answer. */
   public static byte[] encode(KeyReport report) {
     return StreamMessage.newBuilder()
         .setKeyReport(
@@ -40,26 +37,17 @@ public final class KeyCodec {
         .toByteArray();
   }
 
-  /**
-   * The order that {@code bytes} are, or nothing if they are another message.
-   *
-   * @throws MalformedGossip if they are an order that makes no sense
-   */
-  public static Optional<KeyOrder> order(byte[] bytes) throws MalformedGossip {
+  /** Returns empty if the bytes are another stream message. */
+  public static Optional<KeyOrder> command(byte[] bytes) throws MalformedGossip {
     var message = parse(bytes);
     if (!message.hasKeyOrder()) {
       return Optional.empty();
     }
-    var order = message.getKeyOrder();
+    var command = message.getKeyOrder();
     return Optional.of(
-        new KeyOrder(read(order.getVerb()), order.getKeyId(), order.getSecret().toByteArray()));
+        new KeyOrder(read(command.getVerb()), command.getKeyId(), command.getSecret()));
   }
 
-  /**
-   * The answer that {@code bytes} are.
-   *
-   * @throws MalformedGossip if they are none
-   */
   public static KeyReport report(byte[] bytes) throws MalformedGossip {
     var report = parse(bytes).getKeyReport();
     int keys = Math.max(report.getKeyIdsCount(), report.getNextKeyIdsCount());
@@ -103,7 +91,7 @@ public final class KeyCodec {
       case KEY_VERB_USE -> KeyOrder.Verb.USE;
       case KEY_VERB_REMOVE -> KeyOrder.Verb.REMOVE;
       case KEY_VERB_UNSPECIFIED, UNRECOGNIZED ->
-          throw new MalformedGossip("expected something to do with a key, got: " + verb);
+          throw new MalformedGossip("expected a key command, got: " + verb);
     };
   }
 }

@@ -14,23 +14,20 @@ import io.roster.proto.gossip.Ping;
 import io.roster.proto.gossip.PingRequest;
 import io.roster.proto.gossip.Refuted;
 
-/** Datagrams as bytes and back. Pure. */
+/** Encodes and decodes datagrams. */
 public final class PacketCodec {
 
   private static final int ACCUSERS_MAX = 16;
 
-  /** The longest name: a question that names nobody is as long as any answer to it. */
+  /** As long as the longest name, so that a ping without a target is no shorter than its ack. */
   private static final ByteString PADDING = ByteString.copyFrom(new byte[63]);
 
   private PacketCodec() {}
 
-  /** The bytes of a packet. */
   public static byte[] encode(Packet packet) {
     var builder = io.roster.proto.gossip.Packet.newBuilder().setFrom(Values.write(packet.from()));
     switch (packet.body()) {
-      case Packet.News() -> {
-        // Nothing but the news.
-      }
+      case Packet.News() -> {}
       case Packet.Ping(long sequence, Packet.Addressee addressee) ->
           builder.setPing(ping(sequence, addressee, packet.from().name()));
       case Packet.Ack(long sequence, var who) -> builder.setAck(ack(sequence, who, packet.from()));
@@ -48,21 +45,15 @@ public final class PacketCodec {
     return builder.build().toByteArray();
   }
 
-  /** The same, without counting. */
   public static Packet decode(byte[] bytes) throws MalformedGossip {
     return decode(bytes, () -> {});
   }
 
-  /**
-   * The packet that {@code bytes} are, without the news that only later versions know.
-   *
-   * @param onUnknown run for each of those
-   * @throws MalformedGossip if they are none
-   */
+  /** Skips rumors of unknown types and runs {@code onUnknown} for each. */
   public static Packet decode(byte[] bytes, Runnable onUnknown) throws MalformedGossip {
     try {
       var packet = io.roster.proto.gossip.Packet.parseFrom(bytes);
-      var rumors = new Parts(onUnknown).read(packet.getRumorsList(), PacketCodec::read);
+      var rumors = Values.readKnown(packet.getRumorsList(), PacketCodec::read, onUnknown);
       return new Packet(Values.read(packet.getFrom()), body(packet), rumors);
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new MalformedGossip("expected a gossip packet, got: " + e.getMessage(), e);
@@ -143,14 +134,14 @@ public final class PacketCodec {
             Values.version(refuted.getSince()));
       }
       case ACCUSED -> read(rumor.getAccused());
-      case NEWS_NOT_SET -> throw new UnknownGossip("expected news in a rumor, got none");
+      case NEWS_NOT_SET -> throw new UnknownGossip("unknown rumor type");
     };
   }
 
   private static Rumor read(Accused accused) throws MalformedGossip {
     var state = Values.read(accused.getState());
     if (state == MemberState.ALIVE) {
-      throw new MalformedGossip("expected an accusation or a goodbye, got: " + state);
+      throw new MalformedGossip("expected an accusation or a leave, got: " + state);
     }
     if (accused.getAccusersCount() > ACCUSERS_MAX) {
       throw new MalformedGossip(

@@ -16,7 +16,7 @@ import io.roster.proto.gossip.ThisIs;
 import io.roster.proto.gossip.Versions;
 import io.roster.proto.gossip.WhoIs;
 
-/** Messages of a stream as bytes and back. Pure. */
+/** Encodes and decodes stream messages. */
 public final class StreamCodec {
 
   /** More than any view holds. */
@@ -24,7 +24,6 @@ public final class StreamCodec {
 
   private StreamCodec() {}
 
-  /** The bytes of a message. */
   public static byte[] encode(StreamMessage message) {
     var builder = io.roster.proto.gossip.StreamMessage.newBuilder();
     switch (message) {
@@ -53,20 +52,14 @@ public final class StreamCodec {
     return builder.build().toByteArray();
   }
 
-  /** The same, without counting. */
   public static StreamMessage decode(byte[] bytes) throws MalformedGossip {
     return decode(bytes, () -> {});
   }
 
-  /**
-   * The message that {@code bytes} are, without the rows that only later versions know.
-   *
-   * @param onUnknown run for each of those
-   * @throws MalformedGossip if they are none
-   */
+  /** Skips entries with unknown states and runs {@code onUnknown} for each. */
   public static StreamMessage decode(byte[] bytes, Runnable onUnknown) throws MalformedGossip {
     try {
-      return read(io.roster.proto.gossip.StreamMessage.parseFrom(bytes), new Parts(onUnknown));
+      return read(io.roster.proto.gossip.StreamMessage.parseFrom(bytes), onUnknown);
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new MalformedGossip("expected a message of a gossip stream, got: " + e.getMessage(), e);
     }
@@ -97,8 +90,8 @@ public final class StreamCodec {
     return builder;
   }
 
-  private static StreamMessage read(io.roster.proto.gossip.StreamMessage message, Parts parts)
-      throws MalformedGossip {
+  private static StreamMessage read(
+      io.roster.proto.gossip.StreamMessage message, Runnable onUnknown) throws MalformedGossip {
     return switch (message.getMessageCase()) {
       case PROBE ->
           new StreamMessage.Probe(
@@ -112,25 +105,26 @@ public final class StreamCodec {
             new StreamMessage.Digest(compare.getMembers(), compare.getHash()));
       }
       case SAME -> new StreamMessage.Same();
-      case VERSIONS -> read(message.getVersions(), parts);
-      case ROWS -> read(message.getRows(), parts);
+      case VERSIONS -> read(message.getVersions(), onUnknown);
+      case ROWS -> read(message.getRows(), onUnknown);
       case WHO_IS -> new StreamMessage.WhoIs(new NodeName(message.getWhoIs().getName()));
       case THIS_IS -> {
-        var latest = parts.read(message.getThisIs().getLatestList(), Values::read);
+        var latest = Values.readKnown(message.getThisIs().getLatestList(), Values::read, onUnknown);
         if (latest.size() > 1) {
-          throw new MalformedGossip("expected one latest start, got: " + latest.size());
+          throw new MalformedGossip("expected at most one member, got: " + latest.size());
         }
         yield new StreamMessage.ThisIs(latest);
       }
       case KEY_ORDER, KEY_REPORT ->
-          throw new MalformedGossip("expected a message of membership, got one about keys");
+          throw new MalformedGossip("expected a membership message, got a key message");
       case MESSAGE_NOT_SET -> throw new MalformedGossip("expected a stream message, got none");
     };
   }
 
-  private static StreamMessage read(Versions versions, Parts parts) throws MalformedGossip {
+  private static StreamMessage read(Versions versions, Runnable onUnknown) throws MalformedGossip {
     return new StreamMessage.Versions(
-        Values.read(versions.getFrom()), parts.read(versions.getRowsList(), StreamCodec::read));
+        Values.read(versions.getFrom()),
+        Values.readKnown(versions.getRowsList(), StreamCodec::read, onUnknown));
   }
 
   private static StreamMessage.Row read(Row row) throws MalformedGossip {
@@ -145,15 +139,15 @@ public final class StreamCodec {
         Values.read(known.getMember()), Math.clamp(known.getDownMillis(), 0L, 1L << 40));
   }
 
-  private static StreamMessage read(Rows message, Parts parts) throws MalformedGossip {
+  private static StreamMessage read(Rows message, Runnable onUnknown) throws MalformedGossip {
     if (message.getWantsCount() > NAMES_MAX) {
       throw new MalformedGossip(
-          "expected wishes for at most %d members, got: %d"
+          "expected requests for at most %d members, got: %d"
               .formatted(NAMES_MAX, message.getWantsCount()));
     }
     return new StreamMessage.Rows(
         Values.read(message.getFrom()),
-        parts.read(message.getRowsList(), StreamCodec::read),
+        Values.readKnown(message.getRowsList(), StreamCodec::read, onUnknown),
         message.getWantsList().stream().map(NodeName::new).toList());
   }
 }

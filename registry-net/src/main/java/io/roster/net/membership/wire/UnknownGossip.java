@@ -1,9 +1,8 @@
 package io.roster.net.membership.wire;
 
 /**
- * A part of a message of a kind that this version does not have, as a later one may. Whoever reads
- * a list leaves it out, so that the rest of the message is heard: a member is not to be suspected
- * for its answers because it also knows news that this node does not.
+ * A list element from a later version. The rest of the message must still be processed, or a newer
+ * member's acks would be lost. Has no stack trace, because one message can cause many.
  */
 final class UnknownGossip extends MalformedGossip {
 

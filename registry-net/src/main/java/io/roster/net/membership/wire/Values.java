@@ -14,14 +14,14 @@ import io.roster.proto.gossip.State;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Members and their parts, to protobuf and back. What is read is checked. */
+/** Converts members and their fields to and from protobuf, and validates what it reads. */
 final class Values {
-
-  static final int METADATA_BYTES_MAX = 512;
 
   private Values() {}
 
@@ -63,11 +63,10 @@ final class Values {
     }
   }
 
-  /** An address that one node can be reached at. */
   static InetSocketAddress readGossip(Address address) throws MalformedGossip {
     var read = read(address);
-    if (!GossipAddress.isOfOneNode(read)) {
-      throw new MalformedGossip("expected the address of one node as bytes, got: " + read);
+    if (!GossipAddress.isUnicast(read)) {
+      throw new MalformedGossip("expected a unicast IP address, got: " + read);
     }
     return read;
   }
@@ -91,10 +90,10 @@ final class Values {
   }
 
   static NodeMetadata read(Metadata metadata) throws MalformedGossip {
-    if (metadata.getSerializedSize() > METADATA_BYTES_MAX) {
+    if (metadata.getSerializedSize() > NodeMetadata.BYTES_MAX) {
       throw new MalformedGossip(
           "expected metadata of at most %d bytes, got: %d"
-              .formatted(METADATA_BYTES_MAX, metadata.getSerializedSize()));
+              .formatted(NodeMetadata.BYTES_MAX, metadata.getSerializedSize()));
     }
     if (metadata.getWeight() < 0) {
       throw new MalformedGossip("expected a weight of zero or more, got: " + metadata.getWeight());
@@ -149,7 +148,7 @@ final class Values {
   }
 
   static long version(long version) throws MalformedGossip {
-    // Far below the top, so that raising it by one for ever cannot overflow.
+    // Leave room, so that increments cannot overflow.
     if (version < 0 || version > Long.MAX_VALUE / 2) {
       throw new MalformedGossip("expected a version from 0 to 2^62, got: " + version);
     }
@@ -172,7 +171,25 @@ final class Values {
       case STATE_DEAD -> MemberState.DEAD;
       case STATE_LEFT -> MemberState.LEFT;
       case STATE_UNSPECIFIED -> throw new MalformedGossip("expected a member's state, got none");
-      case UNRECOGNIZED -> throw new UnknownGossip("expected a member's state, got a later one");
+      case UNRECOGNIZED -> throw new UnknownGossip("unknown member state");
     };
+  }
+
+  interface Reader<P, T> {
+    T read(P element) throws MalformedGossip;
+  }
+
+  /** Skips the elements from later versions. */
+  static <P, T> List<T> readKnown(List<P> elements, Reader<P, T> reader, Runnable onUnknown)
+      throws MalformedGossip {
+    var known = new ArrayList<T>(elements.size());
+    for (P element : elements) {
+      try {
+        known.add(reader.read(element));
+      } catch (UnknownGossip e) {
+        onUnknown.run();
+      }
+    }
+    return known;
   }
 }

@@ -1,4 +1,4 @@
-/** Messages of the gossip as protobuf bytes and back; nothing malformed gets through. */
+/** The protobuf encoding and validation of gossip messages. */
 @NullMarked
 package io.roster.net.membership.wire;
 

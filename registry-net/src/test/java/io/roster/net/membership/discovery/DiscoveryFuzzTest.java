@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What strangers may say about seeds, damaged in every way. */
 class DiscoveryFuzzTest {
 
   @Test

@@ -8,10 +8,10 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.GossipOptions;
-import io.roster.net.membership.udp.GossipKey;
+import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.udp.GossipMembership;
 import io.roster.net.membership.udp.GossipSettings;
-import io.roster.net.membership.udp.Keyring;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -30,7 +30,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Seeds from a DNS server on loopback, and from those who say so themselves. */
 @Timeout(120)
 class SeedDiscoveryIT {
 
@@ -59,7 +58,7 @@ class SeedDiscoveryIT {
     }
 
     @Test
-    void every_address_of_a_name_is_a_seed_as_with_a_headless_service() {
+    void every_address_of_a_host_name_is_a_seed() {
       dns.hosts.put("roster.test", List.of("10.1.0.1", "10.1.0.2", "10.1.0.3"));
       try (var seeds = seeds(HEADLESS)) {
         assertThat(seeds.find())
@@ -69,7 +68,7 @@ class SeedDiscoveryIT {
     }
 
     @Test
-    void service_records_tell_hosts_and_ports_the_lowest_priority_first() {
+    void srv_targets_are_sorted_by_priority() {
       dns.services.put(
           "_gossip._udp.roster.test",
           List.of(new TestDns.Srv(20, 7009, "n2.test"), new TestDns.Srv(10, 7008, "n1.test")));
@@ -81,7 +80,7 @@ class SeedDiscoveryIT {
     }
 
     @Test
-    void a_target_that_is_not_known_leaves_the_others() {
+    void an_unknown_target_is_skipped() {
       dns.services.put(
           "_gossip._udp.roster.test",
           List.of(new TestDns.Srv(1, 7008, "gone.test"), new TestDns.Srv(1, 7009, "n2.test")));
@@ -92,8 +91,8 @@ class SeedDiscoveryIT {
     }
 
     @Test
-    void a_record_that_cannot_be_read_leaves_the_others() {
-      // Priority, weight and port, then a label that is said to be longer than the record.
+    void a_malformed_record_is_skipped() {
+      // Priority, weight and port, then a label length that exceeds the record.
       byte[] corrupt = {0, 1, 0, 0, 0x1b, 0x58, 40, 'n'};
       dns.raw.put("_gossip._udp.roster.test", List.of(corrupt));
       dns.services.put("_gossip._udp.roster.test", List.of(new TestDns.Srv(1, 7009, "n2.test")));
@@ -109,7 +108,7 @@ class SeedDiscoveryIT {
     }
 
     @Test
-    void all_names_and_all_targets_are_asked_for_at_once() {
+    void names_and_targets_are_resolved_in_parallel() {
       dns.services.put(
           "_gossip._udp.roster.test",
           List.of(new TestDns.Srv(1, 7008, "n1.test"), new TestDns.Srv(2, 7009, "n2.test")));
@@ -124,7 +123,7 @@ class SeedDiscoveryIT {
     }
 
     @Test
-    void records_are_looked_up_anew_whatever_time_they_were_to_live() {
+    void records_are_not_cached() {
       dns.hosts.put("roster.test", List.of("10.1.0.1"));
       try (var seeds = seeds(HEADLESS)) {
         assertThat(seeds.find()).containsExactly(at("10.1.0.1", 7001));
@@ -137,7 +136,7 @@ class SeedDiscoveryIT {
     }
 
     @Test
-    void a_name_that_is_gone_or_a_server_that_is_silent_leaves_what_was_known() {
+    void a_failed_lookup_keeps_the_previous_addresses() {
       dns.hosts.put("roster.test", List.of("10.1.0.1"));
       try (var seeds = seeds(HEADLESS, SERVICE)) {
         assertThat(seeds.find()).containsExactly(at("10.1.0.1", 7001));
@@ -155,7 +154,7 @@ class SeedDiscoveryIT {
     }
 
     @Test
-    void without_a_server_names_are_looked_up_as_on_this_machine() {
+    void the_system_resolver_is_the_default() {
       var unknown = new SeedName.Host("no-such-host.invalid", 7001);
       try (var seeds =
           new DnsSeeds(
@@ -196,7 +195,7 @@ class SeedDiscoveryIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "ldap://evil", "a..b", "a b", "a/b", "x.*.y"})
-    void what_is_no_name_is_refused(String name) {
+    void an_invalid_name_is_rejected(String name) {
       assertThatThrownBy(() -> new SeedName.Srv(name))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("expected a name such as _gossip._udp");

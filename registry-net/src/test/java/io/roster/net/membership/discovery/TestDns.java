@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** A DNS server on loopback whose records change when the test says so. */
+/** A DNS server on loopback with mutable records. */
 final class TestDns implements AutoCloseable {
 
   record Srv(int priority, int port, String target) {}
@@ -40,12 +40,12 @@ final class TestDns implements AutoCloseable {
   final Map<String, List<String>> hosts = new ConcurrentHashMap<>();
   final Map<String, List<Srv>> services = new ConcurrentHashMap<>();
 
-  /** Records of services as they are on the wire. */
+  /** Encoded SRV records. */
   final Map<String, List<byte[]>> raw = new ConcurrentHashMap<>();
 
   volatile boolean silent;
 
-  /** Names that nobody is told of before all of them have been asked for. */
+  /** Replies for these names are held until all of them have been queried. */
   volatile Set<String> together = Set.of();
 
   private final MultiThreadIoEventLoopGroup threads =

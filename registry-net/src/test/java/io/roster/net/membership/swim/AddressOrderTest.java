@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which of two addresses is the greater one, for everybody. */
 class AddressOrderTest {
 
-  private static final AddressOrder ORDER = AddressOrder.INSTANCE;
+  private static final Comparator<InetSocketAddress> ORDER = Precedence.ADDRESSES;
 
   @Test
-  void what_a_host_is_called_counts_for_nothing() throws UnknownHostException {
+  void host_names_are_ignored() throws UnknownHostException {
     var named = address("node.example", 7_001, 10, 0, 0, 1);
     var bare = address("", 7_001, 10, 0, 0, 1);
     var greater = address("", 7_001, 10, 0, 0, 2);
@@ -25,7 +25,7 @@ class AddressOrderTest {
   }
 
   @Test
-  void by_numbers_and_not_by_digits() throws UnknownHostException {
+  void addresses_are_ordered_numerically() throws UnknownHostException {
     var ascending =
         List.of(
             address("", 7_001, 9, 0, 0, 1),

@@ -12,7 +12,6 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
 
-/** When news are passed on. */
 class ContextTest {
 
   private static final long INTERVAL = GossipOptions.lan().gossipInterval().toNanos();
@@ -20,8 +19,8 @@ class ContextTest {
   private final Context context = context();
 
   @Test
-  void a_few_news_go_once_in_an_interval() {
-    tell(5);
+  void a_few_rumors_are_sent_once_per_interval() {
+    spread(5);
     pass();
 
     assertThat(sent()).isOne();
@@ -29,8 +28,8 @@ class ContextTest {
   }
 
   @Test
-  void many_news_go_in_portions_within_the_interval() {
-    tell(1_000);
+  void a_backlog_is_sent_in_portions() {
+    spread(1_000);
     pass();
 
     assertThat(sent()).isOne();
@@ -38,46 +37,44 @@ class ContextTest {
   }
 
   @Test
-  void what_becomes_much_does_not_wait_as_long_as_a_few() {
-    tell(1);
+  void a_growing_backlog_advances_the_timer() {
+    spread(1);
     pass();
-    tell(1_000);
+    spread(1_000);
 
     assertThat(context.agenda.nextAtNanos()).isEqualTo(context.nowNanos + INTERVAL / 12);
   }
 
   @Test
-  void without_portions_all_waits_for_the_interval_however_much_it_is() {
+  void without_portions_a_backlog_waits_for_the_interval() {
     var plain = context(lan -> lan.without(Extension.PORTIONS));
     plain.nowNanos = 7 * INTERVAL + 1;
-    tell(plain, 1_000);
+    spread(plain, 1_000);
     long first = plain.agenda.nextAtNanos();
     plain.nowNanos = first;
-    plain.agenda.takeDue(first);
-
-    plain.gossip();
+    plain.agenda.runNext(first);
 
     assertThat(first).isBetween(7 * INTERVAL + 2, 8 * INTERVAL + 1);
     assertThat(plain.agenda.nextAtNanos()).isEqualTo(first + INTERVAL);
   }
 
   @Test
-  void without_neighbours_chance_alone_says_who_is_told() {
+  void without_neighbours_all_recipients_are_random() {
     var plain = context(lan -> lan.without(Extension.NEIGHBOURS));
     var next = OneMachine.member("t1", 1, 0);
     plain.table.put(next, 0);
     for (int i = 0; i < 1_000; i++) {
       plain.table.put(OneMachine.member("n" + i, 1, 0), 0);
     }
-    tell(plain, 1);
+    spread(plain, 1);
 
     plain.gossip();
 
-    assertThat(told(plain)).hasSize(3).doesNotContain(next.gossipAddress());
+    assertThat(recipients(plain)).hasSize(3).doesNotContain(next.gossipAddress());
   }
 
   @Test
-  void the_next_two_that_are_alive_in_the_order_of_names_are_told_by_turns() {
+  void the_next_two_live_members_alternate_as_recipients() {
     for (int i = 0; i < 50; i++) {
       context.table.put(OneMachine.member("n" + i, 1, 0), 0);
     }
@@ -86,14 +83,14 @@ class ContextTest {
     context.table.put(first, 0);
     context.table.put(dead(OneMachine.member("t2", 1, 0)), 0);
     context.table.put(third, 0);
-    tell(1);
+    spread(1);
 
     context.gossip();
-    assertThat(told()).hasSize(3).contains(first.gossipAddress());
+    assertThat(recipients()).hasSize(3).contains(first.gossipAddress());
     context.gossip();
-    assertThat(told()).hasSize(3).contains(third.gossipAddress());
+    assertThat(recipients()).hasSize(3).contains(third.gossipAddress());
     context.gossip();
-    assertThat(told()).contains(first.gossipAddress());
+    assertThat(recipients()).contains(first.gossipAddress());
   }
 
   private static Member dead(Member member) {
@@ -101,31 +98,30 @@ class ContextTest {
         member.id(), member.gossipAddress(), MemberState.DEAD, member.version(), member.metadata());
   }
 
-  private List<InetSocketAddress> told() {
-    return told(context);
+  private List<InetSocketAddress> recipients() {
+    return recipients(context);
   }
 
-  private static List<InetSocketAddress> told(Context context) {
+  private static List<InetSocketAddress> recipients(Context context) {
     return context.drainEffects().stream()
         .filter(GossipEffect.Send.class::isInstance)
         .map(effect -> ((GossipEffect.Send) effect).to())
         .toList();
   }
 
-  private void tell(int news) {
-    tell(context, news);
+  private void spread(int count) {
+    spread(context, count);
   }
 
-  private static void tell(Context context, int news) {
-    for (int i = 0; i < news; i++) {
+  private static void spread(Context context, int count) {
+    for (int i = 0; i < count; i++) {
       context.spread(
           OneMachine.accused(OneMachine.member("about" + i, 1, 0), 0, MemberState.SUSPECT));
     }
   }
 
   private void pass() {
-    assertThat(context.agenda.takeDue(context.nowNanos)).contains(new Agenda.Alarm.GossipNow());
-    context.gossip();
+    assertThat(context.agenda.runNext(context.nowNanos)).isTrue();
   }
 
   private long sent() {

@@ -7,11 +7,10 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Whom one draw names. */
 class DeadListTest {
 
   @Test
-  void nobody_is_drawn_twice_at_once_and_nobody_who_is_back() {
+  void a_draw_has_no_duplicates_and_no_removed_members() {
     var random = new Random(1);
     var dead = new DeadList();
     var names = IntStream.range(0, 8).mapToObj(i -> new NodeName("n" + i)).toList();

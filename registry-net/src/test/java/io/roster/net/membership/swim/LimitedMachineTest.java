@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A machine that remembers four members and asks nobody out of turn. */
+/** A machine with room for four members and without extra probes. */
 class LimitedMachineTest extends OneMachine {
 
   private static final Member THIRD = member("third", 1, 0);
@@ -20,8 +20,8 @@ class LimitedMachineTest extends OneMachine {
   }
 
   @Test
-  void whoever_is_too_many_is_refused_and_news_of_the_others_are_not() {
-    List.of(PEER, OTHER, THIRD, FOURTH).forEach(this::know);
+  void a_full_table_rejects_new_members_but_updates_known_ones() {
+    List.of(PEER, OTHER, THIRD, FOURTH).forEach(this::join);
     packet(PEER, ping(), new Rumor.Refuted(FOURTH.id(), 3, 0));
     packet(PEER, ping(), new Rumor.Told(member("other", 2, 0)));
 
@@ -31,8 +31,8 @@ class LimitedMachineTest extends OneMachine {
   }
 
   @Test
-  void a_failure_is_no_reason_to_ask_others() {
-    List.of(PEER, OTHER, THIRD).forEach(this::know);
+  void a_failure_triggers_no_extra_probes() {
+    List.of(PEER, OTHER, THIRD).forEach(this::join);
 
     var effects = new ArrayList<>(step(new GossipInput.Check(PEER.id().name())));
     long until = now + GossipOptions.lan().probeInterval().toNanos() * 10;
@@ -41,7 +41,7 @@ class LimitedMachineTest extends OneMachine {
       effects.addAll(step(new GossipInput.Wake()));
     }
 
-    // The others are asked to ask it, and nothing else: no round of probes has begun.
+    // The others get only ping requests, because routine probing has not started.
     for (Member other : List.of(OTHER, THIRD)) {
       assertThat(bodies(sentTo(effects, other), Packet.PingRequest.class)).isNotEmpty();
       assertThat(bodies(sentTo(effects, other), Packet.Ping.class)).isEmpty();

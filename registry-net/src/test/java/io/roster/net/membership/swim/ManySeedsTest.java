@@ -22,7 +22,7 @@ class ManySeedsTest {
   private static final int MANY = 40_000;
 
   @Test
-  void many_seeds_in_a_large_cluster_take_no_time() {
+  void many_seeds_in_a_large_cluster_are_handled_quickly() {
     var members = IntStream.range(0, MANY).mapToObj(ManySeedsTest::member).toList();
     var swim =
         new Swim.SharedView(members)
@@ -43,7 +43,7 @@ class ManySeedsTest {
     assertThat(taken).isLessThan(Duration.ofSeconds(1));
   }
 
-  /** Each may answer with a large frame before it has shown a key. */
+  /** Each may send a large frame before it has authenticated. */
   @Test
   void at_most_four_seeds_are_asked_for_their_view_at_a_time() {
     var swim =
@@ -52,7 +52,7 @@ class ManySeedsTest {
             GossipOptions.lan(),
             RandomGeneratorFactory.of("L64X128MixRandom").create(1));
 
-    var asked =
+    var probed =
         IntStream.range(0, 10)
             .mapToObj(
                 round ->
@@ -62,7 +62,7 @@ class ManySeedsTest {
             .flatMap(seeds -> swim.handle(new GossipInput.Seeds(seeds), 1_000_000_000L).stream())
             .filter(GossipEffect.Open.class::isInstance);
 
-    assertThat(asked).hasSize(4);
+    assertThat(probed).hasSize(4);
   }
 
   private static Member member(int index) {

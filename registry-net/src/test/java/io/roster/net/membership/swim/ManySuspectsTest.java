@@ -14,23 +14,23 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node does when many are silent at once, as after a cut. */
+/** Many members fail at once, as in a split. */
 class ManySuspectsTest extends OneMachine {
 
-  private final List<Member> crowd =
+  private final List<Member> members =
       IntStream.range(0, 30).mapToObj(i -> member("crowd" + i, 1, 0)).toList();
 
   @BeforeEach
-  void a_node_among_many() {
-    know(OTHER);
-    packet(OTHER, new Packet.News(), crowd.stream().map(Rumor.Told::new).toArray(Rumor[]::new));
+  void join_thirty_members() {
+    join(OTHER);
+    packet(OTHER, new Packet.News(), members.stream().map(Rumor.Told::new).toArray(Rumor[]::new));
     run(new ArrayList<>(), 10_000_000_000L);
   }
 
   @Test
-  void accusers_who_shorten_nothing_are_not_passed_on() {
-    var suspect = crowd.getFirst();
-    var accusers = crowd.subList(10, 19).stream().map(member -> member.id().name()).toList();
+  void surplus_accusers_are_not_forwarded() {
+    var suspect = members.getFirst();
+    var accusers = members.subList(10, 19).stream().map(member -> member.id().name()).toList();
 
     var effects = new ArrayList<>(accuse(suspect, accusers));
     run(effects, 1_000_000_000L);
@@ -45,9 +45,9 @@ class ManySuspectsTest extends OneMachine {
   }
 
   @Test
-  void an_accuser_more_is_no_news() {
-    var suspect = crowd.getFirst();
-    var accusers = crowd.subList(10, 19).stream().map(member -> member.id().name()).toList();
+  void a_surplus_accuser_causes_no_rumor() {
+    var suspect = members.getFirst();
+    var accusers = members.subList(10, 19).stream().map(member -> member.id().name()).toList();
     run(new ArrayList<>(accuse(suspect, accusers.subList(0, confirmed()))), 500_000_000L);
 
     var effects = new ArrayList<>(accuse(suspect, accusers));
@@ -60,28 +60,28 @@ class ManySuspectsTest extends OneMachine {
   }
 
   @Test
-  void a_failure_has_a_dozen_others_looked_at() {
-    var effects = new ArrayList<>(step(new GossipInput.Check(crowd.getFirst().id().name())));
-    while (state(crowd.getFirst()) == MemberState.ALIVE) {
+  void a_failure_triggers_twelve_extra_probes() {
+    var effects = new ArrayList<>(step(new GossipInput.Check(members.getFirst().id().name())));
+    while (state(members.getFirst()) == MemberState.ALIVE) {
       now = swim.wakeNanos();
       effects.clear();
       effects.addAll(step(new GossipInput.Wake()));
     }
 
-    assertThat(asked(effects)).hasSize(12);
+    assertThat(probed(effects)).hasSize(12);
   }
 
   @Test
-  void where_few_are_left_to_verify_each_of_them_does() {
+  void every_member_verifies_if_few_are_trusted() {
     int few = View.VERIFIERS;
-    var found = crowd.subList(few, 30);
+    var found = members.subList(few, 30);
     found.forEach(member -> accuse(member, List.of(SELF.id().name())));
 
     var effects = new ArrayList<GossipEffect>();
-    var told = crowd.subList(0, few);
+    var told = members.subList(0, few);
     told.forEach(member -> effects.addAll(accuse(member, List.of(OTHER.id().name()))));
 
-    assertThat(asked(effects)).containsAll(told);
+    assertThat(probed(effects)).containsAll(told);
   }
 
   private static int confirmed() {
@@ -109,16 +109,16 @@ class ManySuspectsTest extends OneMachine {
     return accusations;
   }
 
-  private Set<Member> asked(List<GossipEffect> effects) {
-    var others = new ArrayList<>(crowd);
+  private Set<Member> probed(List<GossipEffect> effects) {
+    var others = new ArrayList<>(members);
     others.add(OTHER);
-    var asked = new HashSet<Member>();
+    var probed = new HashSet<Member>();
     for (Member member : others) {
       if (!bodies(sentTo(effects, member), Packet.Ping.class).isEmpty()) {
-        asked.add(member);
+        probed.add(member);
       }
     }
-    return asked;
+    return probed;
   }
 
   private void run(List<GossipEffect> into, long nanos) {

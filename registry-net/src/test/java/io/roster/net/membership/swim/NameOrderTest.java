@@ -16,7 +16,6 @@ class NameOrderTest {
     return order;
   }
 
-  /** Once round. */
   private static List<String> lap(NameOrder order, String from) {
     var lap = new ArrayList<String>();
     var name = new NodeName(from);
@@ -28,7 +27,7 @@ class NameOrderTest {
   }
 
   @Test
-  void shared_and_added_names_are_one_order_that_has_no_end() {
+  void shared_and_added_names_form_one_ring() {
     assertThat(lap(order(List.of("b", "d"), "e", "c", "a"), "c"))
         .containsExactly("c", "d", "e", "a", "b");
     assertThat(lap(order(List.of("b", "d"), "c"), "b")).containsExactly("b", "c", "d");
@@ -37,7 +36,7 @@ class NameOrderTest {
   }
 
   @Test
-  void an_added_name_can_be_taken_out_and_a_shared_one_stays() {
+  void only_added_names_can_be_removed() {
     var order = order(List.of("a", "c"), "b", "c");
 
     order.remove(new NodeName("b"));
@@ -47,7 +46,7 @@ class NameOrderTest {
   }
 
   @Test
-  void whoever_is_alone_follows_itself() {
+  void a_single_name_is_its_own_successor() {
     assertThat(lap(order(List.of(), "a"), "a")).containsExactly("a");
   }
 }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGeneratorFactory;
 
-/** One machine and its clock, for tests that give it inputs and look at what it does. */
+/** Base class for tests of a single machine with a manual clock. */
 abstract class OneMachine {
 
   static final Member SELF = member("self", 5, 0);
@@ -31,7 +31,7 @@ abstract class OneMachine {
     swim = new Swim(SELF, options, RandomGeneratorFactory.of("L64X128MixRandom").create(1));
   }
 
-  Packet.Ping question(Member member, List<GossipEffect> effects) {
+  Packet.Ping firstPing(Member member, List<GossipEffect> effects) {
     return (Packet.Ping) sentTo(effects, member).getFirst().body();
   }
 
@@ -45,10 +45,10 @@ abstract class OneMachine {
             from.gossipAddress(), new Packet(from.id(), body, List.of(rumors))));
   }
 
-  /** Lets the machine hear of a member from that member. */
-  void know(Member member) {
+  /** Adds a member to the view. */
+  void join(Member member) {
     packet(member, new Packet.News(), new Rumor.Told(member));
-    // The gossip about it is sent before anything is looked at.
+    // Drain the rumors about the join.
     now += 10_000_000_000L;
     for (int i = 0; i < 20; i++) {
       now = Math.min(Math.max(now, swim.wakeNanos()), now + 1_000_000_000L);

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Processes that do not run for a while: this node's own, and others'. */
 class PauseTest extends OneMachine {
 
   @ParameterizedTest(name = "{0} ms: reported {1}")
@@ -87,7 +86,7 @@ class PauseTest extends OneMachine {
   }
 
   private void begin() {
-    know(PEER);
+    join(PEER);
     step(new GossipInput.Start(List.of()));
   }
 
@@ -107,7 +106,7 @@ class PauseTest extends OneMachine {
 
   @Test
   void a_suspect_whose_host_accepts_connections_has_the_time_of_a_pause() {
-    know(PEER);
+    join(PEER);
     var silent = suspicion(false);
     var paused = suspicion(true);
 
@@ -117,8 +116,8 @@ class PauseTest extends OneMachine {
 
   @Test
   void a_suspect_whose_host_accepts_connections_gets_one_datagram_for_each_probe() {
-    know(PEER);
-    know(OTHER);
+    join(PEER);
+    join(OTHER);
     probe();
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
 
@@ -128,7 +127,7 @@ class PauseTest extends OneMachine {
     assertThat(bodies(sentTo(effects, OTHER), Packet.PingRequest.class)).isEmpty();
   }
 
-  /** One probe of a peer that accepts connections and answers nothing. */
+  /** One probe of a peer that accepts connections but never replies. */
   private List<GossipEffect> probe() {
     long end = now + 3 * GossipOptions.lan().probeInterval().toNanos();
     var all = new ArrayList<>(step(new GossipInput.Check(PEER.id().name())));
@@ -154,7 +153,7 @@ class PauseTest extends OneMachine {
     assertThat(new SuspicionTime(false).measure(late)).isLessThan(pause);
   }
 
-  /** For how long a member that answers nothing is suspected. */
+  /** How long an unresponsive member stays suspected. */
   private Duration suspicion(boolean accepted) {
     var swim = new SuspicionTime(accepted);
     return swim.measure(Duration.ZERO);
@@ -169,7 +168,7 @@ class PauseTest extends OneMachine {
 
     /** Every timer is {@code late}. */
     Duration measure(Duration late) {
-      know(PEER);
+      join(PEER);
       step(new GossipInput.Start(List.of()));
       long since = 0;
       var effects = step(new GossipInput.Check(PEER.id().name()));

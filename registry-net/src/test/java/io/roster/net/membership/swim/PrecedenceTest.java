@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which statement is the later one (I2): a total order, so joins meet whatever comes first. */
 class PrecedenceTest {
 
   @ParameterizedTest(name = "{0}.{1} {2} < {3}.{4} {5}")
@@ -32,7 +31,7 @@ class PrecedenceTest {
     "1, 9, DEAD, 2, 0, ALIVE",
     "1, 9, ALIVE, 2, 0, DEAD"
   })
-  void the_later_statement_wins(
+  void the_later_entry_wins(
       long incarnation,
       long version,
       MemberState state,
@@ -47,7 +46,7 @@ class PrecedenceTest {
   }
 
   @Test
-  void any_order_of_arrival_ends_with_the_same_statement() {
+  void the_result_does_not_depend_on_arrival_order() {
     var all = new ArrayList<Member>();
     for (long incarnation = 1; incarnation <= 2; incarnation++) {
       for (long version = 0; version <= 2; version++) {

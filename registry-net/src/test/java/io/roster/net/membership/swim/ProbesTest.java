@@ -11,13 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whom a node asks, and what it concludes from the answers. */
 class ProbesTest extends OneMachine {
 
   @Test
-  void a_suspect_gets_its_time_and_is_dead_then() {
-    know(PEER);
-    know(OTHER);
+  void a_suspect_is_declared_dead_after_the_timeout() {
+    join(PEER);
+    join(OTHER);
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
     var events = new ArrayList<MemberEvent>();
 
@@ -33,9 +32,9 @@ class ProbesTest extends OneMachine {
   }
 
   @Test
-  void it_probes_nobody_a_second_time_to_verify_what_it_has_just_found_itself() {
-    know(PEER);
-    know(OTHER);
+  void a_node_does_not_verify_its_own_suspicion() {
+    join(PEER);
+    join(OTHER);
     step(new GossipInput.Check(PEER.id().name()));
     List<GossipEffect> effects = List.of();
 
@@ -49,8 +48,8 @@ class ProbesTest extends OneMachine {
   }
 
   @Test
-  void a_closed_port_is_proof_once_a_datagram_went_unanswered() {
-    know(PEER);
+  void a_closed_port_and_a_ping_timeout_prove_a_death() {
+    join(PEER);
     var opened = opens(step(new GossipInput.Check(PEER.id().name())));
 
     step(new GossipInput.StreamFailed(opened.getFirst().stream(), true));
@@ -62,9 +61,9 @@ class ProbesTest extends OneMachine {
   }
 
   @Test
-  void a_closed_port_confirms_a_death_that_is_told_at_once() {
-    know(PEER);
-    know(OTHER);
+  void a_closed_port_confirms_a_reported_death_at_once() {
+    join(PEER);
+    join(OTHER);
     var opened = opens(packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD)));
 
     step(new GossipInput.StreamFailed(opened.getFirst().stream(), true));
@@ -73,9 +72,9 @@ class ProbesTest extends OneMachine {
   }
 
   @Test
-  void it_probes_soon_whom_others_have_given_up_if_it_answers_nobody() {
-    know(PEER);
-    know(OTHER);
+  void a_reported_death_counts_as_a_confirmation() {
+    join(PEER);
+    join(OTHER);
     var options = GossipOptions.lan();
     var least = GossipOptions.lan().suspicionMin(3);
     var check = options.probeInterval().multipliedBy(swim.localHealth() + 1);
@@ -83,8 +82,8 @@ class ProbesTest extends OneMachine {
     var effects = packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
 
     while (swim.wakeNanos() < until) {
-      for (Packet asked : bodies(sentTo(effects, OTHER), Packet.Ping.class)) {
-        packet(OTHER, new Packet.Ack(((Packet.Ping) asked.body()).sequence(), OTHER.id()));
+      for (Packet probed : bodies(sentTo(effects, OTHER), Packet.Ping.class)) {
+        packet(OTHER, new Packet.Ack(((Packet.Ping) probed.body()).sequence(), OTHER.id()));
       }
       now = Math.max(now, swim.wakeNanos());
       effects = step(new GossipInput.Wake());
@@ -94,9 +93,9 @@ class ProbesTest extends OneMachine {
   }
 
   @Test
-  void it_probes_nobody_to_death_while_it_does_not_hear_itself() {
-    know(PEER);
-    know(OTHER);
+  void no_member_is_declared_dead_while_the_self_ping_fails() {
+    join(PEER);
+    join(OTHER);
     var echoes = new ArrayList<GossipEffect.Echo>();
     step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
     echo(echoes.getLast());
@@ -108,14 +107,14 @@ class ProbesTest extends OneMachine {
 
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
     echo(echoes.getLast());
-    // The time in which it was deaf does not count.
+    // The time in which this node could not receive does not count.
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
   }
 
   @Test
-  void it_probes_again_once_its_lost_echo_was_sent_again() {
-    know(PEER);
-    know(OTHER);
+  void detection_resumes_when_a_retried_self_ping_returns() {
+    join(PEER);
+    join(OTHER);
     var echoes = new ArrayList<GossipEffect.Echo>();
     step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
     echo(echoes.removeLast());
@@ -148,59 +147,58 @@ class ProbesTest extends OneMachine {
   }
 
   @Test
-  void it_probes_with_the_charge_whoever_is_said_to_be_dead_while_it_waits_for_its_turn() {
-    var crowd = new ArrayList<Member>();
+  void a_queued_check_keeps_its_accusation() {
+    var members = new ArrayList<Member>();
     for (int i = 0; i < 16; i++) {
-      crowd.add(member("crowd" + i, 1, 0));
+      members.add(member("crowd" + i, 1, 0));
     }
-    var told = new ArrayList<>(crowd);
+    var told = new ArrayList<>(members);
     told.addAll(List.of(PEER, OTHER));
     packet(OTHER, ping(), told.stream().map(Rumor.Told::new).toArray(Rumor[]::new));
-    var first = step(new GossipInput.Check(crowd.getFirst().id().name()));
-    crowd.subList(1, 16).forEach(member -> step(new GossipInput.Check(member.id().name())));
+    var first = step(new GossipInput.Check(members.getFirst().id().name()));
+    members.subList(1, 16).forEach(member -> step(new GossipInput.Check(member.id().name())));
     step(new GossipInput.Check(PEER.id().name()));
-    var charge = accused(PEER, 0, MemberState.DEAD);
-    packet(OTHER, ping(), charge);
+    var accusation = accused(PEER, 0, MemberState.DEAD);
+    packet(OTHER, ping(), accusation);
 
-    var question = question(crowd.getFirst(), first);
+    var probe = firstPing(members.getFirst(), first);
     var effects =
-        packet(crowd.getFirst(), new Packet.Ack(question.sequence(), crowd.getFirst().id()));
+        packet(members.getFirst(), new Packet.Ack(probe.sequence(), members.getFirst().id()));
 
     assertThat(bodies(sentTo(effects, PEER), Packet.Ping.class))
         .singleElement()
         .extracting(Packet::rumors)
-        .isEqualTo(List.of(charge));
+        .isEqualTo(List.of(accusation));
   }
 
   @Test
-  void it_seldom_probes_whom_it_hears_anyway() {
-    know(PEER);
+  void a_member_with_recent_traffic_is_rarely_probed() {
+    join(PEER);
     step(new GossipInput.Start(List.of()));
     var options = GossipOptions.lan();
     long step = options.probeInterval().toNanos() / 4;
-    int asked = 0;
+    int probed = 0;
 
     for (long until = now + 20 * options.probeInterval().toNanos(); now < until; now += step) {
-      for (Packet question :
-          bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class)) {
-        asked++;
-        packet(PEER, new Packet.Ack(((Packet.Ping) question.body()).sequence(), PEER.id()));
+      for (Packet probe : bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class)) {
+        probed++;
+        packet(PEER, new Packet.Ack(((Packet.Ping) probe.body()).sequence(), PEER.id()));
       }
       packet(PEER, ping());
     }
 
-    assertThat(asked).isBetween(3, 5);
+    assertThat(probed).isBetween(3, 5);
   }
 
   @Test
-  void it_never_probes_itself() {
+  void a_node_never_probes_itself() {
     assertThat(step(new GossipInput.Check(SELF.id().name()))).isEmpty();
   }
 
   @Test
-  void it_probes_nobody_harder_for_its_own_pause() {
-    know(PEER);
-    know(OTHER);
+  void a_local_pause_does_not_count_against_a_suspect() {
+    join(PEER);
+    join(OTHER);
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     now += Duration.ofMinutes(5).toNanos();

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.MemberState;
 import org.junit.jupiter.api.Test;
 
-/** What a node does that is accused. */
 class RefutationTest extends OneMachine {
 
   @Test
-  void it_refutes_a_suspicion_by_a_version_above_it() {
-    know(PEER);
+  void a_suspicion_is_refuted_with_a_higher_version() {
+    join(PEER);
 
     var effects = packet(PEER, ping(), accused(SELF, 3, MemberState.SUSPECT));
 
@@ -21,8 +20,8 @@ class RefutationTest extends OneMachine {
   }
 
   @Test
-  void it_refutes_a_death_but_not_while_it_leaves() {
-    know(PEER);
+  void a_leaving_node_does_not_refute() {
+    join(PEER);
     step(new GossipInput.Leave());
     long version = swim.self().version();
 
@@ -33,11 +32,11 @@ class RefutationTest extends OneMachine {
   }
 
   @Test
-  void it_refutes_whoever_it_accuses_itself_and_returns_the_charge_only_now_and_then() {
-    know(PEER);
-    know(OTHER);
+  void a_mutual_accusation_is_refuted_and_only_sometimes_returned() {
+    join(PEER);
+    join(OTHER);
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
-    int charged = 0;
+    int accusing = 0;
 
     for (int i = 0; i < 64; i++) {
       var accusation = accused(SELF, swim.self().version(), MemberState.SUSPECT);
@@ -45,15 +44,15 @@ class RefutationTest extends OneMachine {
 
       var said = bodies(sentTo(effects, PEER), Packet.News.class).getFirst().rumors();
       assertThat(said).contains(new Rumor.Told(swim.self()));
-      charged += said.size() - 1;
+      accusing += said.size() - 1;
     }
 
-    assertThat(charged).isBetween(16, 48);
+    assertThat(accusing).isBetween(16, 48);
   }
 
   @Test
-  void it_refutes_with_the_answer_to_whoever_accuses_it() {
-    know(PEER);
+  void the_ack_carries_the_refutation() {
+    join(PEER);
 
     var effects = packet(PEER, ping(), accused(SELF, 0, MemberState.DEAD));
 
@@ -64,9 +63,9 @@ class RefutationTest extends OneMachine {
   }
 
   @Test
-  void it_refutes_nobody_elses_suspicion() {
-    know(PEER);
-    know(OTHER);
+  void a_node_does_not_refute_for_other_members() {
+    join(PEER);
+    join(OTHER);
 
     packet(PEER, ping(), accused(OTHER, 0, MemberState.SUSPECT));
 

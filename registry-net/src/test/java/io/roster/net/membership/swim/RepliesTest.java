@@ -11,11 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What whoever sends a datagram gets back. */
 class RepliesTest extends OneMachine {
 
   @Test
-  void it_answers_a_ping_for_its_name() {
+  void a_ping_for_this_node_is_acknowledged() {
     var effects = packet(PEER, new Packet.Ping(7, new Packet.Named(SELF.id().name())));
 
     assertThat(sentTo(effects, PEER))
@@ -24,15 +23,15 @@ class RepliesTest extends OneMachine {
   }
 
   @Test
-  void it_answers_no_ping_for_another_name_at_its_address() {
+  void a_ping_for_another_name_is_ignored() {
     var effects = packet(PEER, new Packet.Ping(7, new Packet.Named(new NodeName("ghost"))));
 
     assertThat(sentTo(effects, PEER)).isEmpty();
   }
 
   @Test
-  void it_answers_a_stranger_with_no_more_than_it_sent() {
-    know(OTHER);
+  void an_unknown_sender_gets_no_rumors() {
+    join(OTHER);
     packet(OTHER, new Packet.News(), new Rumor.Told(member("third", 1, 0)));
 
     var effects = packet(PEER, new Packet.Ping(7, new Packet.Anybody()));
@@ -44,9 +43,9 @@ class RepliesTest extends OneMachine {
   }
 
   @Test
-  void it_answers_an_earlier_start_elsewhere_with_no_more_than_that_there_is_a_later_one() {
+  void an_earlier_incarnation_at_another_address_gets_a_minimal_reply() {
     var earlier = new NodeId(SELF.id().name(), SELF.id().incarnation() - 1);
-    know(member("peer", 2, 7));
+    join(member("peer", 2, 7));
     var elsewhere = OTHER.gossipAddress();
 
     var own =
@@ -66,9 +65,9 @@ class RepliesTest extends OneMachine {
   }
 
   @Test
-  void it_answers_a_suspect_with_the_charge_where_it_is_known_to_be_and_nowhere_else() {
-    know(PEER);
-    know(OTHER);
+  void an_accusation_goes_only_to_the_known_address() {
+    join(PEER);
+    join(OTHER);
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
     var elsewhere = member("elsewhere", 1, 0);
 
@@ -82,9 +81,9 @@ class RepliesTest extends OneMachine {
   }
 
   @Test
-  void it_answers_whoever_has_it_ask_somebody_with_news_only_where_that_one_is_known_to_be() {
-    know(PEER);
-    know(OTHER);
+  void relayed_packets_carry_rumors_only_to_known_addresses() {
+    join(PEER);
+    join(OTHER);
 
     var stranger = relayed(member("stranger", 1, 0), member("ghost", 1, 0));
     var member = relayed(PEER, OTHER);
@@ -98,7 +97,7 @@ class RepliesTest extends OneMachine {
     assertThat(member).noneMatch(packet -> packet.rumors().isEmpty());
   }
 
-  /** The question for another, and what the asker hears; with each step there is fresh news. */
+  /** The relayed ping, nack and ack. Each step queues a new rumor. */
   private List<Packet> relayed(Member asker, Member target) {
     var request = new Packet.PingRequest(7, target.id().name(), target.gossipAddress());
     var sent = bodies(sentTo(packet(asker, request, fresh(asker, 1)), target), Packet.Ping.class);
@@ -117,7 +116,7 @@ class RepliesTest extends OneMachine {
   }
 
   @Test
-  void it_answers_nothing_that_it_said_itself() {
+  void a_node_ignores_its_own_seed_ping() {
     assertThat(packet(SELF, new Packet.Ping(7, new Packet.Anybody()))).isEmpty();
   }
 }

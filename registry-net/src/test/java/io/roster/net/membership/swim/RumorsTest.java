@@ -15,7 +15,7 @@ class RumorsTest {
   private final Rumors rumors = new Rumors();
 
   @Test
-  void the_oldest_of_those_never_sent_goes_first() {
+  void the_oldest_unsent_rumor_is_sent_first() {
     rumors.add(about("a", 1));
     rumors.add(about("b", 1));
 
@@ -23,7 +23,7 @@ class RumorsTest {
   }
 
   @Test
-  void one_never_sent_goes_before_one_sent_already() {
+  void unsent_rumors_precede_sent_ones() {
     rumors.add(about("b", 1));
     rumors.take(PLENTY, 9);
     rumors.add(about("a", 1));
@@ -32,7 +32,7 @@ class RumorsTest {
   }
 
   @Test
-  void those_sent_take_turns() {
+  void rumors_are_sent_in_turn() {
     rumors.add(about("a", 1));
     rumors.add(about("b", 1));
     var sent = new ArrayList<Rumor>();
@@ -45,7 +45,7 @@ class RumorsTest {
   }
 
   @Test
-  void each_is_sent_as_often_as_asked_for() {
+  void a_rumor_is_dropped_after_its_last_send() {
     rumors.add(about("a", 1));
 
     assertThat(rumors.take(PLENTY, 2)).hasSize(1);
@@ -55,7 +55,7 @@ class RumorsTest {
   }
 
   @Test
-  void a_newer_one_takes_the_place_of_an_older_about_the_same_name() {
+  void a_newer_rumor_replaces_an_older_one() {
     rumors.add(about("a", 1));
     rumors.take(PLENTY, 9);
     rumors.add(about("a", 2));
@@ -65,7 +65,7 @@ class RumorsTest {
   }
 
   @Test
-  void none_goes_twice_in_one_packet_or_beyond_its_room() {
+  void a_packet_has_no_duplicates_and_respects_the_size_limit() {
     for (int i = 0; i < 100; i++) {
       rumors.add(about("n" + i, 1));
     }

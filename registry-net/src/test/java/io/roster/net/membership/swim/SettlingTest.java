@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Views are compared once more when nobody has been met for a while. */
 class SettlingTest extends OneMachine {
 
   private static final Member THIRD = member("third", 1, 0);
@@ -19,7 +18,7 @@ class SettlingTest extends OneMachine {
   private long begunNanos;
 
   @Test
-  void views_are_compared_once_after_somebody_new_was_met() {
+  void views_are_synced_once_after_a_join() {
     begunNanos = now;
     meet(OTHER);
 
@@ -29,7 +28,7 @@ class SettlingTest extends OneMachine {
   }
 
   @Test
-  void whoever_is_met_meanwhile_puts_that_off() {
+  void another_join_postpones_the_sync() {
     begunNanos = now;
     meet(OTHER);
     run(Duration.ofSeconds(2));
@@ -43,7 +42,7 @@ class SettlingTest extends OneMachine {
   }
 
   @Test
-  void it_is_done_each_time() {
+  void a_later_join_causes_another_sync() {
     begunNanos = now;
     meet(OTHER);
     run(Duration.ofSeconds(4));
@@ -56,7 +55,7 @@ class SettlingTest extends OneMachine {
   }
 
   private void meet(Member member) {
-    // The first meeting compares as well; what of that is open stands in the way of nothing else.
+    // End the sync that the join itself starts.
     opens(packet(member, new Packet.News(), new Rumor.Told(member)))
         .forEach(open -> step(new GossipInput.StreamFailed(open.stream(), false)));
   }

@@ -10,11 +10,10 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a node gives way to another start of its name, or to a twin. */
 class SupersededTest extends OneMachine {
 
   @Test
-  void it_falls_silent_when_a_later_start_of_its_name_is_there() {
+  void a_rumor_about_a_later_incarnation_stops_the_node() {
     var effects = packet(PEER, ping(), new Rumor.Told(member("self", 6, 0)));
 
     assertThat(effects).contains(new GossipEffect.Superseded(new NodeId(new NodeName("self"), 6)));
@@ -23,7 +22,7 @@ class SupersededTest extends OneMachine {
   }
 
   @Test
-  void it_does_nothing_more_with_what_came_along_with_the_news_of_a_later_start() {
+  void no_effects_follow_the_stop() {
     var later = member("self", 6, 0);
     var rows =
         List.of(new StreamMessage.Known(later, 0), new StreamMessage.Known(member("new", 1, 0), 0));
@@ -35,7 +34,7 @@ class SupersededTest extends OneMachine {
   }
 
   @Test
-  void it_falls_silent_when_a_twin_goes_before_it() {
+  void a_twin_with_a_greater_address_stops_the_node() {
     var before = twinOf(SELF, SELF.gossipAddress().getPort() + 2);
 
     var effects = step(new GossipInput.StreamHeard(-1, compare(before)));
@@ -44,8 +43,8 @@ class SupersededTest extends OneMachine {
   }
 
   @Test
-  void it_falls_silent_when_it_compares_views_with_one_that_knows_a_twin_which_goes_before_it() {
-    know(PEER);
+  void a_sync_informs_the_losing_twin() {
+    join(PEER);
     var behind = twinOf(PEER, PEER.gossipAddress().getPort() - 1);
 
     var effects = step(new GossipInput.StreamHeard(-1, compare(behind)));
@@ -66,7 +65,7 @@ class SupersededTest extends OneMachine {
   }
 
   @Test
-  void it_falls_silent_when_a_later_start_of_its_name_says_anything_at_all() {
+  void any_packet_from_a_later_incarnation_stops_the_node() {
     var later = new NodeId(SELF.id().name(), SELF.id().incarnation() + 1);
 
     var effects =

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How long a suspect has. */
 class SuspicionTest {
 
   private static final long MIN = 1_000;
@@ -52,7 +51,7 @@ class SuspicionTest {
   }
 
   @Test
-  void an_accuser_who_shortens_nothing_is_no_news() {
+  void surplus_accusers_are_ignored() {
     var suspicion = new Suspicion(0, 2, List.of(new NodeName("a")));
     suspicion.confirm(List.of(new NodeName("b")));
 

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
 
-/** What a machine does follows from its inputs, their times and its random numbers alone. */
 class SwimTest extends OneMachine {
 
   @Test

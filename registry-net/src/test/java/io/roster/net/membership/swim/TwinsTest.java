@@ -14,7 +14,7 @@ class TwinsTest extends OneMachine {
   private static final InetSocketAddress ELSEWHERE = OTHER.gossipAddress();
 
   @Test
-  void who_asks_anybody_in_this_name_from_elsewhere_is_met() {
+  void a_seed_ping_from_a_twin_triggers_a_sync() {
     assertThat(opens(asks(ELSEWHERE, new Packet.Anybody())))
         .singleElement()
         .satisfies(
@@ -25,13 +25,13 @@ class TwinsTest extends OneMachine {
   }
 
   @Test
-  void what_this_node_itself_asked_is_not() {
+  void own_pings_trigger_no_sync() {
     assertThat(asks(SELF.gossipAddress(), new Packet.Anybody())).isEmpty();
     assertThat(asks(ELSEWHERE, new Packet.Named(SELF.id().name()))).isEmpty();
   }
 
   @Test
-  void whose_twin_has_said_goodbye_falls_silent() {
+  void a_node_stops_if_a_sync_shows_that_its_twin_left() {
     var told = new StreamMessage.Known(gone(SELF), 0);
     var rows = new StreamMessage.Rows(PEER.id(), List.of(told), List.of());
 
@@ -41,15 +41,15 @@ class TwinsTest extends OneMachine {
   }
 
   @Test
-  void whose_twin_is_said_to_have_left_falls_silent() {
+  void a_node_stops_on_a_rumor_that_its_twin_left() {
     var effects = packet(PEER, ping(), accused(SELF, 1, MemberState.LEFT));
 
     assertThat(effects).containsExactly(new GossipEffect.Superseded(SELF.id()));
   }
 
   @Test
-  void who_said_goodbye_itself_ends_in_its_own_time() {
-    know(PEER);
+  void a_leaving_node_ignores_its_own_leave() {
+    join(PEER);
     step(new GossipInput.Leave());
 
     var effects = packet(PEER, ping(), accused(SELF, 1, MemberState.LEFT));
@@ -58,8 +58,8 @@ class TwinsTest extends OneMachine {
   }
 
   @Test
-  void a_goodbye_is_believed_of_the_one_that_goes_before_too() {
-    know(PEER);
+  void the_leave_of_the_losing_twin_ends_both() {
+    join(PEER);
     var twin = at(PEER.gossipAddress().getPort() - 1, MemberState.LEFT);
 
     packet(OTHER, ping(), new Rumor.Told(twin));
@@ -68,8 +68,8 @@ class TwinsTest extends OneMachine {
   }
 
   @Test
-  void who_is_heard_from_elsewhere_and_dead_where_it_was_is_met() {
-    know(PEER);
+  void a_dead_member_at_another_address_triggers_a_sync() {
+    join(PEER);
     var elsewhere = at(PEER.gossipAddress().getPort() + 1, MemberState.ALIVE);
     die(PEER);
 
@@ -79,8 +79,8 @@ class TwinsTest extends OneMachine {
   }
 
   @Test
-  void who_is_heard_from_elsewhere_and_up_where_it_was_is_asked_now_and_then_who_it_is() {
-    know(PEER);
+  void a_live_member_at_another_address_is_occasionally_looked_up() {
+    join(PEER);
     var elsewhere = at(PEER.gossipAddress().getPort() + 1, MemberState.ALIVE);
     var whoIs = new StreamMessage.WhoIs(PEER.id().name());
     int met = 0;
@@ -95,8 +95,8 @@ class TwinsTest extends OneMachine {
   }
 
   @Test
-  void who_says_that_it_is_the_one_that_goes_before_is_believed_if_it_was_asked() {
-    know(PEER);
+  void only_a_requested_lookup_reply_replaces_a_twin() {
+    join(PEER);
     var twin = at(PEER.gossipAddress().getPort() + 1, MemberState.ALIVE);
     var thisIs = new StreamMessage.ThisIs(List.of(twin));
     step(new GossipInput.StreamHeard(99, thisIs));
@@ -112,7 +112,6 @@ class TwinsTest extends OneMachine {
         .isEqualTo(twin.gossipAddress());
   }
 
-  /** It is asked, and never answers. */
   private void die(Member member) {
     step(new GossipInput.Check(member.id().name()));
     for (int i = 0; i < 1_000 && state(member) != MemberState.DEAD; i++) {

@@ -17,11 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A refusal is evidence that a process has ended; silence is none. */
 class ClosedPortIT {
 
   @Test
-  void a_host_that_refuses_has_said_so() throws Exception {
+  void a_closed_port_is_a_refusal() throws Exception {
     int port;
     try (var server = new ServerSocket(0)) {
       port = server.getLocalPort();
@@ -35,8 +34,8 @@ class ClosedPortIT {
               .handler(new ChannelInboundHandlerAdapter())
               .connect(GossipNodes.loopback(port));
 
-      assertThat(connecting.await(GossipNodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
-      assertThat(ClosedPort.isSaidBy(connecting.cause())).isTrue();
+      assertThat(connecting.await(GossipNodes.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+      assertThat(SocketErrors.isRefused(connecting.cause())).isTrue();
     } finally {
       threads.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
     }
@@ -44,7 +43,7 @@ class ClosedPortIT {
 
   static Stream<Exception> silences() {
     return Stream.of(
-        // What the JDK makes of ETIMEDOUT, and Netty of that.
+        // ETIMEDOUT as the JDK and Netty report it.
         new ConnectException("Connection timed out"),
         new ConnectException("Connection timed out: /192.0.2.1:7001"),
         new ConnectTimeoutException("connection timed out after 2000 ms: /192.0.2.1:7001"),
@@ -53,7 +52,7 @@ class ClosedPortIT {
 
   @ParameterizedTest
   @MethodSource("silences")
-  void a_host_that_says_nothing_has_not(Exception failure) {
-    assertThat(ClosedPort.isSaidBy(failure)).isFalse();
+  void a_timeout_is_not_a_refusal(Exception failure) {
+    assertThat(SocketErrors.isRefused(failure)).isFalse();
   }
 }

@@ -33,12 +33,12 @@ class ConversationTest {
   private static final List<StreamMessage> ALL =
       List.of(PROBE, ALIVE, COMPARE, SAME, VERSIONS, ROWS, WHO_IS, THIS_IS);
 
-  /** What this side says first, if it does, what the peer has said, and what it may say next. */
+  /** This side's first message if any, the peer's messages so far, and its valid next messages. */
   record Point(List<StreamMessage> first, List<StreamMessage> said, List<StreamMessage> due) {
     Conversation reached() {
       var conversation =
           first.isEmpty() ? Conversation.accepted() : Conversation.beganWith(first.getFirst());
-      assertThat(said).allMatch(conversation::takes);
+      assertThat(said).allMatch(conversation::accept);
       return conversation;
     }
   }
@@ -63,38 +63,38 @@ class ConversationTest {
 
   @ParameterizedTest
   @MethodSource("points")
-  void nothing_is_taken_but_what_is_due(Point point) {
-    assertThat(ALL.stream().filter(message -> point.reached().takes(message)))
+  void only_expected_messages_are_accepted(Point point) {
+    assertThat(ALL.stream().filter(message -> point.reached().accept(message)))
         .containsExactlyInAnyOrderElementsOf(point.due());
   }
 
   @ParameterizedTest
   @MethodSource("points")
-  void an_order_is_due_as_the_first_question_alone(Point point) {
-    assertThat(point.reached().expectsOrder()).isEqualTo(point.due().contains(WHO_IS));
+  void a_key_command_must_be_the_first_message(Point point) {
+    assertThat(point.reached().expectsKeyCommand()).isEqualTo(point.due().contains(WHO_IS));
   }
 
   @Test
-  void after_an_order_nothing_is_due() {
+  void no_message_may_follow_a_key_command() {
     var conversation = Conversation.accepted();
-    conversation.tookOrder();
+    conversation.acceptKeyCommand();
 
-    assertThat(conversation.expectsOrder()).isFalse();
-    assertThat(ALL).noneMatch(conversation::takes);
+    assertThat(conversation.expectsKeyCommand()).isFalse();
+    assertThat(ALL).noneMatch(conversation::accept);
   }
 
   @Test
-  void what_is_not_due_changes_nothing() {
+  void an_unexpected_message_does_not_change_the_state() {
     var conversation = Conversation.accepted();
 
-    assertThat(conversation.takes(ROWS)).isFalse();
-    assertThat(conversation.takes(COMPARE)).isTrue();
+    assertThat(conversation.accept(ROWS)).isFalse();
+    assertThat(conversation.accept(COMPARE)).isTrue();
   }
 
   @Test
-  void much_may_come_from_whoever_was_asked_for_a_view() {
-    assertThat(Conversation.beganWith(COMPARE).expectsMuch()).isTrue();
-    assertThat(Conversation.beganWith(PROBE).expectsMuch()).isFalse();
-    assertThat(Conversation.beganWith(WHO_IS).expectsMuch()).isFalse();
+  void only_a_sync_expects_a_large_reply() {
+    assertThat(Conversation.beganWith(COMPARE).expectsView()).isTrue();
+    assertThat(Conversation.beganWith(PROBE).expectsView()).isFalse();
+    assertThat(Conversation.beganWith(WHO_IS).expectsView()).isFalse();
   }
 }

@@ -17,13 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class FaultsIT {
 
-  /** Nobody is there. */
   private static final InetSocketAddress NOBODY = GossipNodes.loopback(9);
 
   private final CountDownLatch over = new CountDownLatch(1);
 
   @Test
-  void a_fault_costs_neither_what_else_is_to_be_done_nor_the_next_wake_up(@TempDir Path directory)
+  void a_failed_effect_cancels_neither_later_effects_nor_the_timer(@TempDir Path directory)
       throws Exception {
     try (var nodes = new GossipNodes()) {
       var other = nodes.start("a", 1, 0).self().gossipAddress();
@@ -41,7 +40,7 @@ class FaultsIT {
                   .withMemory(new NodeMemory(directory, new NodeName("b")))
                   .withSeeds(this::nothing)
                   .withLinkFilter(
-                      (_, peer) -> {
+                      peer -> {
                         if (peer.equals(NOBODY)) {
                           faults.incrementAndGet();
                           throw new IllegalStateException("a fault");
@@ -50,12 +49,12 @@ class FaultsIT {
                       }));
 
       nodes.awaitUp("a", "b");
-      await().atMost(GossipNodes.PATIENCE).until(() -> faults.get() >= 3);
+      await().atMost(GossipNodes.TIMEOUT).until(() -> faults.get() >= 3);
       over.countDown();
     }
   }
 
-  /** Never answers: what discovery finds would wake the machine as well. */
+  /** Blocks, because a discovery result would also wake the machine. */
   private List<InetSocketAddress> nothing() {
     try {
       over.await();

@@ -10,6 +10,9 @@ import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.crypto.Ciphers;
+import io.roster.net.membership.crypto.Keyring;
+import io.roster.net.membership.crypto.Rejection;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.wire.PacketCodec;
 import java.net.PortUnreachableException;
@@ -20,21 +23,21 @@ import org.junit.jupiter.api.Test;
 
 class FaultsTest {
 
-  private final Traffic traffic = new Traffic();
-  private final Seals seals = new Seals(() -> Keyring.of(GossipNodes.KEY), "test");
+  private final GossipCounters counters = new GossipCounters();
+  private final Ciphers ciphers = new Ciphers(() -> Keyring.of(GossipNodes.KEY), "test");
   private final EmbeddedChannel port =
       new EmbeddedChannel(
           new DatagramPort(
-              seals.datagramSealer(),
-              seals.datagramOpener(16),
-              LinkFilter.OPEN,
-              traffic,
+              ciphers.datagramEncryptor(),
+              ciphers.datagramDecryptor(16),
+              _ -> true,
+              counters,
               (_, _) -> {
                 throw new IllegalStateException("a fault");
               }));
 
   @Test
-  void what_peers_and_networks_do_is_everyday_life() {
+  void network_errors_are_external() {
     assertThat(
             List.of(
                 new SocketException("Connection reset"),
@@ -42,36 +45,36 @@ class FaultsTest {
                 ReadTimeoutException.INSTANCE,
                 new CorruptedFrameException("negative length"),
                 new TooLongFrameException()))
-        .allMatch(Faults::isFromOutside);
+        .allMatch(SocketErrors::isExternal);
   }
 
   @Test
-  void what_the_code_gets_wrong_is_not() {
+  void bugs_are_not_external() {
     assertThat(
             List.of(
                 new IllegalStateException(), new NullPointerException(), new OutOfMemoryError()))
-        .noneMatch(Faults::isFromOutside);
+        .noneMatch(SocketErrors::isExternal);
   }
 
   @Test
   void a_fault_of_this_node_is_not_counted_as_a_malformed_datagram() {
     var from = new NodeId(new NodeName("a"), 1);
     byte[] packet = PacketCodec.encode(new Packet(from, new Packet.News(), List.of()));
-    byte[] sealed = seals.datagramSealer().seal(packet);
+    byte[] encrypted = ciphers.datagramEncryptor().encrypt(packet);
 
     port.writeInbound(
         new DatagramPacket(
-            Unpooled.wrappedBuffer(sealed), GossipNodes.loopback(1), GossipNodes.loopback(2)));
+            Unpooled.wrappedBuffer(encrypted), GossipNodes.loopback(1), GossipNodes.loopback(2)));
 
-    assertThat(traffic.datagramsReceived.sum()).isEqualTo(1);
-    assertThat(traffic.rejected()).containsEntry(Rejection.MALFORMED, 0L);
+    assertThat(counters.datagramsReceived.sum()).isEqualTo(1);
+    assertThat(counters.rejected()).containsEntry(Rejection.MALFORMED, 0L);
   }
 
   @Test
-  void what_a_host_answers_is_counted_and_leaves_the_port_open() {
+  void an_icmp_error_is_counted_and_leaves_the_port_open() {
     port.pipeline().fireExceptionCaught(new PortUnreachableException());
 
-    assertThat(traffic.rejected()).containsEntry(Rejection.MALFORMED, 1L);
+    assertThat(counters.rejected()).containsEntry(Rejection.MALFORMED, 1L);
     assertThat(port.isOpen()).isTrue();
   }
 }

@@ -9,6 +9,8 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.crypto.Keyring;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,9 +31,9 @@ final class GossipNodes implements AutoCloseable {
   static final GossipKey KEY = GossipKey.generate();
   private static final int AT_A_TIME = 5;
   private static final int SEEDS = 2;
-  private static final Duration CALM = Duration.ofSeconds(3);
+  private static final Duration STABLE = Duration.ofSeconds(3);
 
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Map<String, GossipMembership> nodes = new LinkedHashMap<>();
   private final Map<String, List<MemberEvent>> events = new ConcurrentHashMap<>();
@@ -66,7 +68,7 @@ final class GossipNodes implements AutoCloseable {
                 Keyring.of(KEY),
                 loopback(port))
             .withOptions(options)
-            .withLinkFilter((_, peer) -> passes(name, peer));
+            .withLinkFilter(peer -> passes(name, peer));
     var node = GossipMembership.start(change.apply(settings));
     var heard = new CopyOnWriteArrayList<MemberEvent>();
     events.put(name, heard);
@@ -76,11 +78,7 @@ final class GossipNodes implements AutoCloseable {
     return node;
   }
 
-  /**
-   * Starts nodes of these names that join through the first, a few at a time, each time until all
-   * have seen each other for a while. They share a JVM that has compiled nothing yet; all at once
-   * they would keep each other from answering.
-   */
+  /** Starts nodes in batches, with the first as seed. All at once would overload a cold JVM. */
   void startAll(String... names) throws IOException {
     for (int i = 0; i < names.length; i++) {
       if (nodes.isEmpty()) {
@@ -89,13 +87,13 @@ final class GossipNodes implements AutoCloseable {
         start(names[i], 1, 0, nodes.values().iterator().next().self().gossipAddress());
       }
       if ((i + 1) % AT_A_TIME == 0) {
-        awaitCalm(nodes.keySet().toArray(String[]::new));
+        awaitStable(nodes.keySet().toArray(String[]::new));
       }
     }
     awaitUp(names);
   }
 
-  /** Starts nodes of these names, none of which waits for any other; the first two are seeds. */
+  /** Starts nodes without waiting. The first two are seeds. */
   void startAtOnce(String... names) throws IOException {
     var seeds = new CopyOnWriteArrayList<InetSocketAddress>();
     for (String name : names) {
@@ -118,7 +116,7 @@ final class GossipNodes implements AutoCloseable {
     return List.copyOf(events.getOrDefault(name, List.of()));
   }
 
-  /** Ends a node without a goodbye. */
+  /** Stops a node without leaving. */
   void kill(String name) {
     node(name).close();
     nodes.remove(name);
@@ -139,18 +137,18 @@ final class GossipNodes implements AutoCloseable {
   /** Waits until each of these sees exactly these as alive. */
   void awaitUp(String... names) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertAllSee(member -> member.state() == MemberState.ALIVE, names));
   }
 
-  /** Waits until each of these sees exactly these as up, be they suspected. */
+  /** Like {@link #awaitUp}, but accepts suspects. */
   void awaitMet(String... names) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertAllSee(Member::isUp, names));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertAllSee(Member::isUp, names));
   }
 
-  /** Waits until that has been so for a while. */
-  void awaitCalm(String... names) {
-    await().during(CALM).atMost(PATIENCE).untilAsserted(() -> assertAllSee(Member::isUp, names));
+  /** Waits until all have been up for a few seconds. */
+  void awaitStable(String... names) {
+    await().during(STABLE).atMost(TIMEOUT).untilAsserted(() -> assertAllSee(Member::isUp, names));
   }
 
   private void assertAllSee(Predicate<Member> up, String... names) {
@@ -167,10 +165,9 @@ final class GossipNodes implements AutoCloseable {
     awaitState(List.of(observer), List.of(name), state);
   }
 
-  /** Waits until each of {@code observers} sees each of {@code names} so. */
   void awaitState(List<String> observers, List<String> names, MemberState state) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 observers.stream()

@@ -10,6 +10,12 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.crypto.Ciphers;
+import io.roster.net.membership.crypto.Encryptor;
+import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.crypto.Keyring;
+import io.roster.net.membership.crypto.Rejection;
+import io.roster.net.membership.crypto.StreamClient;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Rumor;
 import io.roster.net.membership.wire.KeyCodec;
@@ -42,15 +48,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What an attacker may send to a node: nothing changes, nothing is answered, all is counted. */
+/** Input from an attacker is counted, changes nothing and gets no reply. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class HostileInputIT {
 
-  private static final NodeId STRANGER = new NodeId(new NodeName("stranger"), 1);
+  private static final NodeId ATTACKER = new NodeId(new NodeName("stranger"), 1);
   private static final int REPLY_MILLIS = 400;
   private static final int STREAMS_MAX = 128;
   private static final int STREAMS_PER_ADDRESS_MAX = 32;
-  private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
 
   private final GossipNodes nodes = new GossipNodes();
   private InetSocketAddress target;
@@ -66,7 +72,6 @@ class HostileInputIT {
     nodes.close();
   }
 
-  /** One kind of hostile datagram. */
   record Hostile(String what, Rejection why, Supplier<byte[]> bytes) {
     @Override
     public String toString() {
@@ -78,32 +83,32 @@ class HostileInputIT {
     return Stream.of(
         new Hostile("nothing", Rejection.TRUNCATED, () -> new byte[0]),
         new Hostile(
-            "truncated header", Rejection.TRUNCATED, () -> Arrays.copyOf(sealed("test"), 20)),
-        new Hostile("truncated text", Rejection.FORGED, () -> shortened(sealed("test"))),
-        new Hostile("a changed bit", Rejection.FORGED, () -> changed(sealed("test"))),
-        new Hostile("another cluster", Rejection.FORGED, () -> sealed("other")),
+            "truncated header", Rejection.TRUNCATED, () -> Arrays.copyOf(encrypted("test"), 20)),
+        new Hostile("truncated text", Rejection.FORGED, () -> shortened(encrypted("test"))),
+        new Hostile("a changed bit", Rejection.FORGED, () -> changed(encrypted("test"))),
+        new Hostile("another cluster", Rejection.FORGED, () -> encrypted("other")),
         new Hostile(
             "another key",
             Rejection.UNKNOWN_KEY,
-            () -> sealer(GossipKey.generate(), "test").seal(ping())),
-        new Hostile("not sealed", Rejection.NOT_GOSSIP, () -> open().seal(ping())),
+            () -> encryptor(GossipKey.generate(), "test").encrypt(ping())),
+        new Hostile("not sealed", Rejection.NOT_GOSSIP, () -> open().encrypt(ping())),
         new Hostile("the largest datagram", Rejection.NOT_GOSSIP, () -> new byte[65_507]),
         new Hostile(
             "authentic nonsense",
             Rejection.MALFORMED,
-            () -> sealer(GossipNodes.KEY, "test").seal(new byte[] {1, 2, 3, 4})),
+            () -> encryptor(GossipNodes.KEY, "test").encrypt(new byte[] {1, 2, 3, 4})),
         new Hostile(
             "an absurd count of accusers",
             Rejection.MALFORMED,
-            () -> sealer(GossipNodes.KEY, "test").seal(absurdAccusers())),
+            () -> encryptor(GossipNodes.KEY, "test").encrypt(tooManyAccusers())),
         new Hostile(
             "an absurd version",
             Rejection.MALFORMED,
-            () -> sealer(GossipNodes.KEY, "test").seal(absurdVersion())),
+            () -> encryptor(GossipNodes.KEY, "test").encrypt(invalidVersion())),
         new Hostile(
             "absurd metadata",
             Rejection.MALFORMED,
-            () -> sealer(GossipNodes.KEY, "test").seal(absurdMetadata())));
+            () -> encryptor(GossipNodes.KEY, "test").encrypt(oversizedMetadata())));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -119,49 +124,44 @@ class HostileInputIT {
       assertNoReply(socket);
     }
 
-    await().atMost(GossipNodes.PATIENCE).until(() -> rejected(hostile.why()) > counted);
+    await().atMost(GossipNodes.TIMEOUT).until(() -> rejected(hostile.why()) > counted);
     assertThat(nodes.node("a").members()).isEqualTo(before);
   }
 
   @Test
   void a_replayed_datagram_is_not_answered_a_second_time() throws IOException {
-    byte[] sealed = sealed("test");
+    byte[] encrypted = encrypted("test");
     try (var socket = new DatagramSocket()) {
-      socket.setSoTimeout((int) GossipNodes.PATIENCE.toMillis());
-      socket.send(new DatagramPacket(sealed, sealed.length, target));
+      socket.setSoTimeout((int) GossipNodes.TIMEOUT.toMillis());
+      socket.send(new DatagramPacket(encrypted, encrypted.length, target));
       socket.receive(new DatagramPacket(new byte[2_000], 2_000));
 
-      socket.send(new DatagramPacket(sealed, sealed.length, target));
+      socket.send(new DatagramPacket(encrypted, encrypted.length, target));
 
       assertNoReply(socket);
     }
-    await().atMost(GossipNodes.PATIENCE).until(() -> rejected(Rejection.REPLAYED) > 0);
+    await().atMost(GossipNodes.TIMEOUT).until(() -> rejected(Rejection.REPLAYED) > 0);
   }
 
   @Test
-  void an_address_that_nobody_vouches_for_gets_no_more_than_it_sent() throws IOException {
-    byte[] sealed = sealed("test");
+  void an_unknown_address_gets_no_more_than_it_sent() throws IOException {
+    byte[] encrypted = encrypted("test");
     try (var socket = new DatagramSocket()) {
-      socket.setSoTimeout((int) GossipNodes.PATIENCE.toMillis());
-      socket.send(new DatagramPacket(sealed, sealed.length, target));
+      socket.setSoTimeout((int) GossipNodes.TIMEOUT.toMillis());
+      socket.send(new DatagramPacket(encrypted, encrypted.length, target));
       var reply = new DatagramPacket(new byte[2_000], 2_000);
       socket.receive(reply);
 
-      assertThat(reply.getLength()).isLessThanOrEqualTo(sealed.length);
+      assertThat(reply.getLength()).isLessThanOrEqualTo(encrypted.length);
       assertNoReply(socket);
     }
-    assertThat(nodes.node("a").member(STRANGER.name())).isEmpty();
+    assertThat(nodes.node("a").member(ATTACKER.name())).isEmpty();
   }
 
-  /** What can be wrong with a frame of a stream. */
   enum Frame {
-    /** A length that would take all memory. */
     LENGTH_OF_TWO_GIB(Rejection.OVERSIZED),
-    /** A negative length. */
     NEGATIVE_LENGTH(Rejection.OVERSIZED),
-    /** More than a stranger may send. */
     TOO_LONG_FOR_A_STRANGER(Rejection.OVERSIZED),
-    /** Bytes that were not sealed for this stream. */
     OF_ANOTHER_STREAM(Rejection.FORGED);
 
     private final Rejection why;
@@ -176,10 +176,10 @@ class HostileInputIT {
         case NEGATIVE_LENGTH -> new byte[] {-1, -1, -1, -1, 1, 2, 3};
         case TOO_LONG_FOR_A_STRANGER -> new byte[] {0, 0, 0x10, 1, 1, 2, 3};
         case OF_ANOTHER_STREAM -> {
-          byte[] sealed = sealed("test");
-          byte[] frame = new byte[4 + sealed.length];
-          frame[3] = (byte) sealed.length;
-          System.arraycopy(sealed, 0, frame, 4, sealed.length);
+          byte[] encrypted = encrypted("test");
+          byte[] frame = new byte[4 + encrypted.length];
+          frame[3] = (byte) encrypted.length;
+          System.arraycopy(encrypted, 0, frame, 4, encrypted.length);
           yield frame;
         }
       };
@@ -191,61 +191,59 @@ class HostileInputIT {
   void a_hostile_frame_ends_its_stream_without_an_answer(Frame frame) throws IOException {
     var before = nodes.node("a").members();
     try (var socket = new Socket(target.getAddress(), target.getPort())) {
-      socket.setSoTimeout((int) GossipNodes.PATIENCE.toMillis());
+      socket.setSoTimeout((int) GossipNodes.TIMEOUT.toMillis());
       var in = new DataInputStream(socket.getInputStream());
-      in.skipNBytes(4 + Seals.CHALLENGE);
+      in.skipNBytes(4 + Ciphers.CHALLENGE);
       new DataOutputStream(socket.getOutputStream()).write(frame.bytes());
 
       assertThat(endOf(in)).isEqualTo(-1);
     }
     if (frame != Frame.NEGATIVE_LENGTH) {
-      await().atMost(GossipNodes.PATIENCE).until(() -> rejected(frame.why) > 0);
+      await().atMost(GossipNodes.TIMEOUT).until(() -> rejected(frame.why) > 0);
     }
     assertThat(nodes.node("a").members()).isEqualTo(before);
     nodes.awaitUp("a", "b");
   }
 
   @Test
-  void a_stranger_who_trickles_on_all_streams_loses_them_and_keeps_no_member_out()
-      throws IOException {
-    try (var stranger = new WaitingStranger(target)) {
-      stranger.open(STREAMS_MAX, target.getAddress());
-      stranger.trickle(GossipOptions.loopback().streamTimeout().dividedBy(4));
+  void slow_unauthenticated_streams_are_closed() throws IOException {
+    try (var attacker = new SlowAttacker(target)) {
+      attacker.open(STREAMS_MAX, target.getAddress());
+      attacker.trickle(GossipOptions.loopback().streamTimeout().dividedBy(4));
 
       awaitAnswer(target);
-      stranger.awaitEnd(STREAMS_MAX);
+      attacker.awaitEnd(STREAMS_MAX);
     }
     nodes.awaitUp("a", "b");
   }
 
   @Test
-  void a_stranger_who_opens_many_streams_holds_few_of_them() throws IOException {
-    var patient = startPatient();
-    try (var stranger = new WaitingStranger(patient)) {
-      stranger.open(STREAMS_MAX, patient.getAddress());
+  void unauthenticated_streams_are_limited_per_address() throws IOException {
+    var address = startWithLongTimeout();
+    try (var attacker = new SlowAttacker(address)) {
+      attacker.open(STREAMS_MAX, address.getAddress());
 
-      awaitAnswer(patient);
-      stranger.awaitEnd(STREAMS_MAX - STREAMS_PER_ADDRESS_MAX);
+      awaitAnswer(address);
+      attacker.awaitEnd(STREAMS_MAX - STREAMS_PER_ADDRESS_MAX);
     }
   }
 
   @Test
   @EnabledOnOs(OS.LINUX) // where all of 127.0.0.0/8 is loopback
-  void strangers_at_many_addresses_keep_no_member_out() throws IOException {
-    var patient = startPatient();
-    try (var stranger = new WaitingStranger(patient)) {
+  void attackers_at_many_addresses_cannot_block_a_member() throws IOException {
+    var address = startWithLongTimeout();
+    try (var attacker = new SlowAttacker(address)) {
       for (int i = 0; i <= STREAMS_MAX / STREAMS_PER_ADDRESS_MAX; i++) {
         var local = InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) (10 + i)});
-        stranger.open(STREAMS_PER_ADDRESS_MAX, local);
+        attacker.open(STREAMS_PER_ADDRESS_MAX, local);
       }
 
-      awaitAnswer(patient);
+      awaitAnswer(address);
     }
   }
 
-  /** A node that gives strangers more time than a test takes. */
-  private InetSocketAddress startPatient() throws IOException {
-    var options = GossipOptions.loopback().withStreamTimeout(GossipNodes.PATIENCE.multipliedBy(4));
+  private InetSocketAddress startWithLongTimeout() throws IOException {
+    var options = GossipOptions.loopback().withStreamTimeout(GossipNodes.TIMEOUT.multipliedBy(4));
     return nodes
         .start("patient", 1, 0, settings -> settings.withOptions(options))
         .self()
@@ -253,12 +251,12 @@ class HostileInputIT {
   }
 
   private static void awaitAnswer(InetSocketAddress node) {
-    var member = new SealedExchange(new Seals(() -> Keyring.of(GossipNodes.KEY), "test"));
-    var question = KeyCodec.encode(KeyOrder.of(KeyOrder.Verb.LIST, 0));
+    var member = new StreamClient(new Ciphers(() -> Keyring.of(GossipNodes.KEY), "test"));
+    var request = KeyCodec.encode(KeyOrder.of(KeyOrder.Verb.LIST, 0));
     await()
-        .atMost(GossipNodes.PATIENCE)
+        .atMost(GossipNodes.TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .untilAsserted(() -> assertThat(member.ask(node, question, ANSWER_PATIENCE)).isNotEmpty());
+        .untilAsserted(() -> assertThat(member.request(node, request, REPLY_TIMEOUT)).isNotEmpty());
   }
 
   static void assertEnd(Socket socket) {
@@ -269,7 +267,9 @@ class HostileInputIT {
     }
   }
 
-  /* Bytes that were never read make the kernel reset the connection, which is an end as well. */
+  /*
+   * Unread bytes make the kernel reset the connection, which also counts as the end.
+   */
   static int endOf(DataInputStream in) {
     try {
       return in.read();
@@ -290,21 +290,21 @@ class HostileInputIT {
         .isInstanceOf(SocketTimeoutException.class);
   }
 
-  private static byte[] sealed(String cluster) {
-    return sealer(GossipNodes.KEY, cluster).seal(ping());
+  private static byte[] encrypted(String cluster) {
+    return encryptor(GossipNodes.KEY, cluster).encrypt(ping());
   }
 
-  static Sealer sealer(GossipKey key, String cluster) {
-    return new Seals(() -> Keyring.of(key), cluster).datagramSealer();
+  static Encryptor encryptor(GossipKey key, String cluster) {
+    return new Ciphers(() -> Keyring.of(key), cluster).datagramEncryptor();
   }
 
-  private static Sealer open() {
-    return new Seals(Keyring::insecure, "test").datagramSealer();
+  private static Encryptor open() {
+    return new Ciphers(Keyring::insecure, "test").datagramEncryptor();
   }
 
   private static byte[] ping() {
     return PacketCodec.encode(
-        new Packet(STRANGER, new Packet.Ping(1, new Packet.Anybody()), List.of()));
+        new Packet(ATTACKER, new Packet.Ping(1, new Packet.Anybody()), List.of()));
   }
 
   private static byte[] shortened(byte[] bytes) {
@@ -317,22 +317,22 @@ class HostileInputIT {
   }
 
   private static byte[] news(Rumor rumor) {
-    return PacketCodec.encode(new Packet(STRANGER, new Packet.News(), List.of(rumor)));
+    return PacketCodec.encode(new Packet(ATTACKER, new Packet.News(), List.of(rumor)));
   }
 
-  private static byte[] absurdVersion() {
-    return news(new Rumor.Accused(STRANGER, Long.MAX_VALUE, MemberState.DEAD, List.of()));
+  private static byte[] invalidVersion() {
+    return news(new Rumor.Accused(ATTACKER, Long.MAX_VALUE, MemberState.DEAD, List.of()));
   }
 
-  private static byte[] absurdAccusers() {
+  private static byte[] tooManyAccusers() {
     var many = new ArrayList<NodeName>();
     for (int i = 0; i < 100; i++) {
       many.add(new NodeName("n" + i));
     }
-    return news(new Rumor.Accused(STRANGER, 1, MemberState.SUSPECT, many));
+    return news(new Rumor.Accused(ATTACKER, 1, MemberState.SUSPECT, many));
   }
 
-  private static byte[] absurdMetadata() {
+  private static byte[] oversizedMetadata() {
     var roles = new TreeSet<String>();
     for (int i = 0; i < 100; i++) {
       roles.add("a-rather-long-role-" + i);
@@ -340,7 +340,7 @@ class HostileInputIT {
     return news(
         new Rumor.Told(
             new Member(
-                STRANGER,
+                ATTACKER,
                 GossipNodes.loopback(9),
                 MemberState.ALIVE,
                 1,

@@ -12,6 +12,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.crypto.Rejection;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.wire.KeyCodec;
@@ -48,10 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * What somebody who holds the key may send to a node: what makes no sense changes nothing, ends its
- * stream and is counted, and the node and its members go on.
- */
+/** Invalid input from a key holder is counted, closes its stream and changes nothing. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class HostileMemberIT {
 
@@ -59,7 +57,7 @@ class HostileMemberIT {
   private static final NodeName B = new NodeName("b");
   private static final int COUNT_MAX = 1 << 20;
   private static final int SUSPICION = 50;
-  private static final Duration HASTE = Duration.ofSeconds(1);
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
   private static final byte[] LARGEST = {0, (byte) 0xff, (byte) 0xff, (byte) 0xfc, 1};
   private static final StreamMessage.Digest ANOTHER_VIEW = new StreamMessage.Digest(-1, -1);
 
@@ -70,10 +68,8 @@ class HostileMemberIT {
 
   @BeforeEach
   void start() throws IOException {
-    // Much is prepared and sealed while the node waits for it; and to read the largest frame takes
-    // a
-    // JVM that has compiled nothing yet seconds, in which the node does not answer.
-    var patient = withTimeout(GossipNodes.PATIENCE).withSuspicionMultiplier(SUSPICION);
+    // Preparing the large frames takes long, and a cold JVM needs seconds to parse them.
+    var patient = withTimeout(GossipNodes.TIMEOUT).withSuspicionMultiplier(SUSPICION);
     nodes.start("a", 1, 0, settings -> settings.withOptions(patient));
     var seed = nodes.node("a").self().gossipAddress();
     nodes.start(
@@ -92,61 +88,60 @@ class HostileMemberIT {
     nodes.close();
   }
 
-  /** What can be wrong with what is said of a member. */
-  record Absurd(String what, Consumer<io.roster.proto.gossip.Member.Builder> change) {
+  record Invalid(String what, Consumer<io.roster.proto.gossip.Member.Builder> change) {
     @Override
     public String toString() {
       return what;
     }
   }
 
-  static Stream<Absurd> absurdities() {
+  static Stream<Invalid> absurdities() {
     return Stream.of(
-        new Absurd("nobody", member -> member.clearId()),
-        new Absurd("no name", member -> member.getIdBuilder().setName("")),
-        new Absurd("a long name", member -> member.getIdBuilder().setName("n".repeat(64))),
-        new Absurd("a very long name", member -> member.getIdBuilder().setName("n".repeat(2_000))),
-        new Absurd("a name with a space", member -> member.getIdBuilder().setName("a b")),
-        new Absurd("incarnation zero", member -> member.getIdBuilder().setIncarnation(0)),
-        new Absurd("a negative incarnation", member -> member.getIdBuilder().setIncarnation(-1)),
-        new Absurd(
+        new Invalid("nobody", member -> member.clearId()),
+        new Invalid("no name", member -> member.getIdBuilder().setName("")),
+        new Invalid("a long name", member -> member.getIdBuilder().setName("n".repeat(64))),
+        new Invalid("a very long name", member -> member.getIdBuilder().setName("n".repeat(2_000))),
+        new Invalid("a name with a space", member -> member.getIdBuilder().setName("a b")),
+        new Invalid("incarnation zero", member -> member.getIdBuilder().setIncarnation(0)),
+        new Invalid("a negative incarnation", member -> member.getIdBuilder().setIncarnation(-1)),
+        new Invalid(
             "a huge incarnation",
             member -> member.getIdBuilder().setIncarnation(NodeId.INCARNATION_MAX + 1)),
-        new Absurd("a negative version", member -> member.setVersion(-1)),
-        new Absurd("a huge version", member -> member.setVersion(1L << 62)),
-        new Absurd("no state", member -> member.clearState()),
-        new Absurd("no address", member -> member.clearAddress()),
-        new Absurd("port zero", member -> member.getAddressBuilder().setPort(0)),
-        new Absurd("a huge port", member -> member.getAddressBuilder().setPort(65_536)),
-        new Absurd("a host's name", member -> member.getAddressBuilder().setHost("localhost")),
-        new Absurd("five bytes of address", at(RawGossip.at(new byte[5]))),
-        new Absurd("the unspecified address", at(RawGossip.at("0.0.0.0"))),
-        new Absurd("the unspecified address of IPv6", at(RawGossip.at("::"))),
-        new Absurd("a group's address", at(RawGossip.at("224.0.0.1"))),
-        new Absurd("a group's address of IPv6", at(RawGossip.at("ff02::1"))),
-        new Absurd("metadata of 513 bytes", RawGossip::fatten),
-        new Absurd("a negative weight", member -> member.getMetadataBuilder().setWeight(-1)),
-        new Absurd("a load of five quarters", member -> member.getMetadataBuilder().setLoad(5)));
+        new Invalid("a negative version", member -> member.setVersion(-1)),
+        new Invalid("a huge version", member -> member.setVersion(1L << 62)),
+        new Invalid("no state", member -> member.clearState()),
+        new Invalid("no address", member -> member.clearAddress()),
+        new Invalid("port zero", member -> member.getAddressBuilder().setPort(0)),
+        new Invalid("a huge port", member -> member.getAddressBuilder().setPort(65_536)),
+        new Invalid("a host's name", member -> member.getAddressBuilder().setHost("localhost")),
+        new Invalid("five bytes of address", at(RawGossip.at(new byte[5]))),
+        new Invalid("the unspecified address", at(RawGossip.at("0.0.0.0"))),
+        new Invalid("the unspecified address of IPv6", at(RawGossip.at("::"))),
+        new Invalid("a group's address", at(RawGossip.at("224.0.0.1"))),
+        new Invalid("a group's address of IPv6", at(RawGossip.at("ff02::1"))),
+        new Invalid("metadata of 513 bytes", RawGossip::oversizeMetadata),
+        new Invalid("a negative weight", member -> member.getMetadataBuilder().setWeight(-1)),
+        new Invalid("a load of five quarters", member -> member.getMetadataBuilder().setLoad(5)));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("absurdities")
-  void absurd_news_of_a_member_change_nothing_however_they_come(Absurd absurd) throws IOException {
+  void an_invalid_member_is_rejected_in_every_message_type(Invalid invalid) throws IOException {
     var member = RawGossip.newcomer();
-    absurd.change().accept(member);
+    invalid.change().accept(member);
     byte[] rows = RawGossip.message(RawGossip.rows().addRows(RawGossip.known(member)));
 
     sendDatagram(packet().addRumors(Rumor.newBuilder().setTold(member)));
     try (var insider = Insider.opening(target)) {
-      insider.say(RawGossip.compare(member));
+      insider.send(RawGossip.compare(member));
       insider.assertEnd();
     }
     try (var insider = comparing()) {
-      insider.say(rows);
+      insider.send(rows);
       insider.assertEnd();
     }
     try (var insider = compared()) {
-      insider.say(rows);
+      insider.send(rows);
       insider.assertEnd();
     }
 
@@ -155,12 +150,12 @@ class HostileMemberIT {
   }
 
   @Test
-  void absurd_datagrams_change_nothing() throws IOException {
+  void invalid_datagrams_change_nothing() throws IOException {
     var b = nodes.node("b").self().id();
     var about =
         Accused.newBuilder().setAbout(RawGossip.id(b)).setState(State.STATE_DEAD).setVersion(3);
     var request = PingRequest.newBuilder().setTarget("b").setAddress(RawGossip.at("127.0.0.1"));
-    var absurd =
+    var invalid =
         List.of(
             packet().clearFrom(),
             packet().addRumors(RawGossip.accusing(about.clone().clearAbout())),
@@ -175,23 +170,19 @@ class HostileMemberIT {
             packet().setPingRequest(request.clone().setAddress(RawGossip.at("0.0.0.0"))),
             packet().setPingRequest(request.clone().setAddress(RawGossip.at("224.0.0.1"))));
 
-    for (var packet : absurd) {
+    for (var packet : invalid) {
       sendDatagram(packet);
     }
 
-    assertCounted(absurd.size());
+    assertCounted(invalid.size());
     assertNothingChanged();
   }
 
-  /** When something may come over a stream. */
+  /** The position of a message in a stream. */
   enum Turn {
-    /** As a question. */
     FIRST,
-    /** After a comparison was asked for and the node has said what it has. */
     AFTER_COMPARE,
-    /** As an answer to the node, which asks for a comparison. */
     AS_ANSWER,
-    /** After that answer was to say what one has, and the node has said what differs. */
     AFTER_VERSIONS;
 
     private Set<String> due() {
@@ -205,17 +196,17 @@ class HostileMemberIT {
 
   @ParameterizedTest
   @EnumSource
-  void what_is_not_due_ends_its_stream_and_changes_nothing(Turn turn) throws IOException {
+  void an_unexpected_message_closes_its_stream(Turn turn) throws IOException {
     var messages = messages();
     messages.keySet().removeAll(turn.due());
 
     for (var message : messages.entrySet()) {
       try (var insider = at(turn)) {
-        insider.say(message.getValue());
+        insider.send(message.getValue());
         insider.assertEnd();
       }
       await()
-          .atMost(GossipNodes.PATIENCE)
+          .atMost(GossipNodes.TIMEOUT)
           .alias(message.getKey() + " is counted")
           .until(() -> malformed() > malformedBefore);
       malformedBefore++;
@@ -226,13 +217,13 @@ class HostileMemberIT {
   }
 
   @Test
-  void an_endless_stream_of_good_messages_is_ended() throws IOException {
+  void an_endless_stream_of_valid_messages_is_closed() throws IOException {
     var compare = new StreamMessage.Compare(nodes.node("b").self(), ANOTHER_VIEW);
     try (var insider = Insider.opening(target)) {
       assertThatThrownBy(
               () -> {
                 for (int i = 0; i < COUNT_MAX; i++) {
-                  insider.say(compare);
+                  insider.send(compare);
                 }
               })
           .isInstanceOf(IOException.class);
@@ -243,13 +234,13 @@ class HostileMemberIT {
   }
 
   @Test
-  void answers_that_nobody_waits_for_change_nothing() throws IOException {
+  void unsolicited_acks_change_nothing() throws IOException {
     var a = nodes.node("a").self().id();
     var b = nodes.node("b").self().id();
     long received = nodes.node("a").stats().datagramsReceived();
     int count = 300;
     try (var socket = new DatagramSocket()) {
-      var sealer = HostileInputIT.sealer(GossipNodes.KEY, "test");
+      var encryptor = HostileInputIT.encryptor(GossipNodes.KEY, "test");
       for (int i = 0; i < count; i++) {
         var body =
             switch (i % 3) {
@@ -257,12 +248,12 @@ class HostileMemberIT {
               case 1 -> new Packet.Ack(i, b);
               default -> new Packet.Ack(i, a);
             };
-        byte[] sealed = sealer.seal(PacketCodec.encode(new Packet(b, body, List.of())));
-        socket.send(new DatagramPacket(sealed, sealed.length, target));
+        byte[] encrypted = encryptor.encrypt(PacketCodec.encode(new Packet(b, body, List.of())));
+        socket.send(new DatagramPacket(encrypted, encrypted.length, target));
       }
 
       await()
-          .atMost(GossipNodes.PATIENCE)
+          .atMost(GossipNodes.TIMEOUT)
           .until(() -> nodes.node("a").stats().datagramsReceived() >= received + count);
       HostileInputIT.assertNoReply(socket);
     }
@@ -270,7 +261,7 @@ class HostileMemberIT {
   }
 
   @Test
-  void as_many_old_rows_and_wishes_as_count_are_one_answer() throws IOException {
+  void duplicate_requests_get_one_reply() throws IOException {
     var b = nodes.node("b").self();
     var known =
         RawGossip.known(
@@ -288,9 +279,9 @@ class HostileMemberIT {
       rows.addRows(known);
     }
     try (var insider = comparing()) {
-      insider.say(RawGossip.message(rows));
+      insider.send(RawGossip.message(rows));
 
-      assertThat(insider.hear())
+      assertThat(insider.receive())
           .isInstanceOfSatisfying(
               StreamMessage.Rows.class,
               answer ->
@@ -303,14 +294,14 @@ class HostileMemberIT {
   }
 
   @Test
-  void more_than_any_view_holds_is_malformed() throws IOException {
+  void too_many_requests_are_malformed() throws IOException {
     var wants = RawGossip.rows();
     for (int i = 0; i <= COUNT_MAX; i++) {
       wants.addWants("b");
     }
 
     try (var insider = comparing()) {
-      insider.say(RawGossip.message(wants));
+      insider.send(RawGossip.message(wants));
       insider.assertEnd();
     }
 
@@ -319,7 +310,7 @@ class HostileMemberIT {
   }
 
   @Test
-  void a_node_asks_for_no_more_than_it_can_remember() throws IOException {
+  void a_node_requests_no_more_entries_than_it_can_hold() throws IOException {
     var versions = Versions.newBuilder().setFrom(RawGossip.id(Insider.SELF));
     var row = Row.newBuilder().setIncarnation(1).setState(State.STATE_LEFT).setVersion(1);
     int size = row.setName("n0000000").build().getSerializedSize() + 2;
@@ -328,9 +319,9 @@ class HostileMemberIT {
     }
     int max = GossipOptions.loopback().membersMax();
     try (var insider = compared()) {
-      insider.say(RawGossip.message(versions));
+      insider.send(RawGossip.message(versions));
 
-      assertThat(insider.hear())
+      assertThat(insider.receive())
           .isInstanceOfSatisfying(
               StreamMessage.Rows.class, answer -> assertThat(answer.wants()).hasSize(max));
     }
@@ -338,9 +329,9 @@ class HostileMemberIT {
   }
 
   @Test
-  void a_node_remembers_no_more_members_than_it_may() throws IOException {
+  void the_member_table_is_bounded() throws IOException {
     int max = 50;
-    var options = withTimeout(GossipNodes.PATIENCE).withMembersMax(max);
+    var options = withTimeout(GossipNodes.TIMEOUT).withMembersMax(max);
     nodes.start("small", 1, 0, settings -> settings.withOptions(options));
     var small = nodes.node("small");
     var rows = RawGossip.rows();
@@ -351,17 +342,17 @@ class HostileMemberIT {
       rows.addRows(RawGossip.known(member));
     }
     try (var insider = comparing(small.self(), newcomer(MemberState.LEFT))) {
-      insider.say(RawGossip.message(rows));
-      assertThat(insider.hear()).isInstanceOf(StreamMessage.Rows.class);
+      insider.send(RawGossip.message(rows));
+      assertThat(insider.receive()).isInstanceOf(StreamMessage.Rows.class);
       insider.assertEnd();
     }
 
-    await().atMost(GossipNodes.PATIENCE).until(() -> small.members().size() == max);
+    await().atMost(GossipNodes.TIMEOUT).until(() -> small.members().size() == max);
     assertThat(small.members()).filteredOn(Member::isUp).containsExactly(small.self());
   }
 
   @Test
-  void what_comes_with_nonsense_is_not_heard() throws IOException {
+  void frames_after_an_invalid_frame_are_dropped() throws IOException {
     byte[] rows =
         StreamCodec.encode(
             new StreamMessage.Rows(
@@ -369,7 +360,7 @@ class HostileMemberIT {
                 List.of(new StreamMessage.Known(newcomer(MemberState.ALIVE), 0)),
                 List.of()));
     try (var insider = comparing()) {
-      insider.sayBoth(new byte[] {1, 2, 3, 4}, rows);
+      insider.sendBoth(new byte[] {1, 2, 3, 4}, rows);
       insider.assertEnd();
     }
 
@@ -378,21 +369,21 @@ class HostileMemberIT {
   }
 
   @Test
-  void a_frame_of_the_largest_length_that_never_comes_is_given_up() throws IOException {
-    nodes.start("hasty", 1, 0, settings -> settings.withOptions(withTimeout(HASTE)));
+  void an_incomplete_frame_times_out() throws IOException {
+    nodes.start("hasty", 1, 0, settings -> settings.withOptions(withTimeout(SHORT_TIMEOUT)));
     try (var insider = comparing(nodes.node("hasty").self(), newcomer(MemberState.LEFT))) {
-      insider.sayRaw(LARGEST);
+      insider.sendRaw(LARGEST);
 
       insider.assertEnd();
     }
   }
 
   @Test
-  void a_frame_of_the_largest_length_that_comes_byte_by_byte_is_given_up() throws IOException {
-    nodes.start("hasty", 1, 0, settings -> settings.withOptions(withTimeout(HASTE)));
+  void a_slowly_sent_frame_times_out() throws IOException {
+    nodes.start("hasty", 1, 0, settings -> settings.withOptions(withTimeout(SHORT_TIMEOUT)));
     try (var insider = comparing(nodes.node("hasty").self(), newcomer(MemberState.LEFT))) {
-      insider.sayRaw(LARGEST);
-      insider.trickle(HASTE.dividedBy(4));
+      insider.sendRaw(LARGEST);
+      insider.trickle(SHORT_TIMEOUT.dividedBy(4));
 
       insider.assertEnd();
     }
@@ -405,30 +396,30 @@ class HostileMemberIT {
       case AS_ANSWER -> compared();
       case AFTER_VERSIONS -> {
         var insider = compared();
-        insider.say(new StreamMessage.Versions(Insider.SELF, List.of()));
-        assertThat(insider.hear()).isInstanceOf(StreamMessage.Rows.class);
+        insider.send(new StreamMessage.Versions(Insider.SELF, List.of()));
+        assertThat(insider.receive()).isInstanceOf(StreamMessage.Rows.class);
         yield insider;
       }
     };
   }
 
-  /** One who has asked the node for a comparison, and has been told what it has. */
+  /** Has sent Compare and received Versions. */
   private Insider comparing() throws IOException {
-    // He speaks for somebody whom the node knows, so that he is nobody new.
+    // Impersonate a known member, so that the view does not change.
     return comparing(nodes.node("a").self(), nodes.node("b").self());
   }
 
   private static Insider comparing(Member node, Member self) throws IOException {
     var insider = Insider.opening(node.gossipAddress());
-    insider.say(new StreamMessage.Compare(self, ANOTHER_VIEW));
-    assertThat(insider.hear()).isInstanceOf(StreamMessage.Versions.class);
+    insider.send(new StreamMessage.Compare(self, ANOTHER_VIEW));
+    assertThat(insider.receive()).isInstanceOf(StreamMessage.Versions.class);
     return insider;
   }
 
-  /** One whom the node has asked for a comparison. */
+  /** Has received Compare from the node. */
   private Insider compared() throws IOException {
     var insider = Insider.openedBy(target);
-    assertThat(insider.hear()).isInstanceOf(StreamMessage.Compare.class);
+    assertThat(insider.receive()).isInstanceOf(StreamMessage.Compare.class);
     return insider;
   }
 
@@ -473,19 +464,19 @@ class HostileMemberIT {
 
   private void sendDatagram(io.roster.proto.gossip.Packet.Builder packet) throws IOException {
     try (var socket = new DatagramSocket()) {
-      byte[] sealed =
-          HostileInputIT.sealer(GossipNodes.KEY, "test").seal(packet.build().toByteArray());
-      socket.send(new DatagramPacket(sealed, sealed.length, target));
+      byte[] encrypted =
+          HostileInputIT.encryptor(GossipNodes.KEY, "test").encrypt(packet.build().toByteArray());
+      socket.send(new DatagramPacket(encrypted, encrypted.length, target));
     }
   }
 
   private void assertCounted(long count) {
     await()
-        .atMost(GossipNodes.PATIENCE)
+        .atMost(GossipNodes.TIMEOUT)
         .untilAsserted(() -> assertThat(malformed()).isEqualTo(malformedBefore + count));
   }
 
-  /** The view is what it was, nobody was taken for dead, and news pass both ways. */
+  /** The view is unchanged, no member was declared dead, and rumors spread in both directions. */
   private void assertNothingChanged() {
     assertThat(nodes.node("a").members())
         .extracting(Member::id, Member::gossipAddress, Member::metadata)
@@ -493,8 +484,8 @@ class HostileMemberIT {
     nodes.node("a").updateMetadata(metadata -> metadata.withWeight(7));
     nodes.node("b").updateMetadata(metadata -> metadata.withWeight(8));
     for (var observer : List.of("a", "b")) {
-      await().atMost(GossipNodes.PATIENCE).until(() -> weight(observer, A) == 7);
-      await().atMost(GossipNodes.PATIENCE).until(() -> weight(observer, B) == 8);
+      await().atMost(GossipNodes.TIMEOUT).until(() -> weight(observer, A) == 7);
+      await().atMost(GossipNodes.TIMEOUT).until(() -> weight(observer, B) == 8);
       assertThat(nodes.events(observer)).noneMatch(MemberEvent.Down.class::isInstance);
     }
     nodes.awaitUp("a", "b");

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.crypto.Ciphers;
+import io.roster.net.membership.crypto.Decryptor;
+import io.roster.net.membership.crypto.Encryptor;
+import io.roster.net.membership.crypto.Envelope;
+import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.wire.MalformedGossip;
@@ -25,7 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Somebody who holds the key, at one end of a stream: all he says is authentic. */
+/** One end of a gossip stream that holds the key and can send anything. */
 final class Insider implements AutoCloseable {
 
   static final NodeId SELF = new NodeId(new NodeName("insider"), 1);
@@ -33,64 +38,63 @@ final class Insider implements AutoCloseable {
   /** The longest message that fits a frame. */
   static final int MESSAGE_MAX = (16 << 20) - 4 - Envelope.HEADER - Envelope.TAG;
 
-  private static final Seals SEALS = new Seals(() -> Keyring.of(GossipNodes.KEY), "test");
+  private static final Ciphers CIPHERS = new Ciphers(() -> Keyring.of(GossipNodes.KEY), "test");
 
   private final Socket socket;
   private final DataInputStream in;
   private final DataOutputStream out;
-  private final Sealer sealer;
-  private final Opener opener;
+  private final Encryptor encryptor;
+  private final Decryptor decryptor;
   private final ScheduledExecutorService trickle = Executors.newSingleThreadScheduledExecutor();
 
   private Insider(Socket socket, byte[] challenge, boolean opened) throws IOException {
     this.socket = socket;
     this.in = new DataInputStream(socket.getInputStream());
     this.out = new DataOutputStream(socket.getOutputStream());
-    this.sealer = SEALS.streamSealer(challenge, opened);
-    this.opener = SEALS.streamOpener(challenge, !opened);
-    socket.setSoTimeout((int) GossipNodes.PATIENCE.toMillis());
+    this.encryptor = CIPHERS.streamEncryptor(challenge, opened);
+    this.decryptor = CIPHERS.streamDecryptor(challenge, !opened);
+    socket.setSoTimeout((int) GossipNodes.TIMEOUT.toMillis());
   }
 
-  /** Opens a stream to a node. */
   static Insider opening(InetSocketAddress node) throws IOException {
     var socket = new Socket(node.getAddress(), node.getPort());
     return new Insider(socket, readFrame(new DataInputStream(socket.getInputStream())), true);
   }
 
-  /** Has a node open a stream to him, by a datagram of a name that it does not know. */
+  /** Makes a node open a stream, by pinging it under an unknown name. */
   static Insider openedBy(InetSocketAddress node) throws IOException {
     while (true) {
       try (var server = new ServerSocket(0, 1, node.getAddress());
           var datagrams = new DatagramSocket(server.getLocalSocketAddress())) {
-        server.setSoTimeout((int) GossipNodes.PATIENCE.toMillis());
+        server.setSoTimeout((int) GossipNodes.TIMEOUT.toMillis());
         byte[] ping =
             PacketCodec.encode(
                 new Packet(SELF, new Packet.Ping(1, new Packet.Anybody()), List.of()));
-        byte[] sealed = SEALS.datagramSealer().seal(ping);
-        datagrams.send(new DatagramPacket(sealed, sealed.length, node));
-        byte[] challenge = SEALS.challenge();
+        byte[] encrypted = CIPHERS.datagramEncryptor().encrypt(ping);
+        datagrams.send(new DatagramPacket(encrypted, encrypted.length, node));
+        byte[] challenge = CIPHERS.challenge();
         var insider = new Insider(server.accept(), challenge, false);
         insider.write(challenge);
         return insider;
       } catch (BindException e) {
-        // The other kind of socket has that port; another one will do.
+        // The UDP port is in use; try another.
       }
     }
   }
 
-  void say(StreamMessage message) throws IOException {
-    say(StreamCodec.encode(message));
+  void send(StreamMessage message) throws IOException {
+    send(StreamCodec.encode(message));
   }
 
-  void say(byte[] message) throws IOException {
-    write(sealer.seal(message));
+  void send(byte[] message) throws IOException {
+    write(encryptor.encrypt(message));
   }
 
-  /** Says both in one packet. */
-  void sayBoth(byte[] first, byte[] second) throws IOException {
-    byte[] one = sealer.seal(first);
-    byte[] other = sealer.seal(second);
-    sayRaw(
+  /** Sends both in one TCP segment. */
+  void sendBoth(byte[] first, byte[] second) throws IOException {
+    byte[] one = encryptor.encrypt(first);
+    byte[] other = encryptor.encrypt(second);
+    sendRaw(
         ByteBuffer.allocate(8 + one.length + other.length)
             .putInt(one.length)
             .put(one)
@@ -99,13 +103,12 @@ final class Insider implements AutoCloseable {
             .array());
   }
 
-  /** Bytes of a frame as they are. */
-  void sayRaw(byte... bytes) throws IOException {
+  void sendRaw(byte... bytes) throws IOException {
     out.write(bytes);
     out.flush();
   }
 
-  /** Sends a byte from time to time until he is closed. */
+  /** Sends one byte per interval until closed. */
   void trickle(Duration interval) {
     var _ =
         trickle.scheduleAtFixedRate(
@@ -113,7 +116,7 @@ final class Insider implements AutoCloseable {
               try {
                 out.write(0);
               } catch (IOException e) {
-                // The node has ended the stream.
+                // The node has closed the stream.
               }
             },
             0,
@@ -121,8 +124,8 @@ final class Insider implements AutoCloseable {
             TimeUnit.MILLISECONDS);
   }
 
-  StreamMessage hear() throws IOException {
-    if (!(opener.open(readFrame(in)) instanceof Opener.Message(byte[] message))) {
+  StreamMessage receive() throws IOException {
+    if (!(decryptor.decrypt(readFrame(in)) instanceof Decryptor.Message(byte[] message))) {
       throw new IOException("expected a sealed message");
     }
     try {
@@ -132,7 +135,7 @@ final class Insider implements AutoCloseable {
     }
   }
 
-  /** Waits until the node has ended the stream, without another word. */
+  /** Waits until the node closes the stream without sending more. */
   void assertEnd() {
     assertThat(HostileInputIT.endOf(in)).isEqualTo(-1);
   }

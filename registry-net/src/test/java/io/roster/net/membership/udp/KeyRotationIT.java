@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.udp.KeyRotation.Despite;
+import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.crypto.KeyRotation;
+import io.roster.net.membership.crypto.KeyRotation.Despite;
+import io.roster.net.membership.crypto.KeyTable;
+import io.roster.net.membership.crypto.Keyring;
+import io.roster.net.membership.crypto.Rejection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +24,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys change on every node while gossip goes on. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class KeyRotationIT {
 
   private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
 
-  /* These nodes have neither a disk nor a file: a restart would begin with the first key again. */
+  /*
+   * These nodes have no data directory or key file, so a restart would restore the first key.
+   */
   private static final Set<Despite> NOT_KEPT = Set.of(Despite.NOT_KEPT);
 
   private final GossipNodes nodes = new GossipNodes();
@@ -49,7 +55,7 @@ class KeyRotationIT {
   }
 
   @Test
-  void a_rotation_from_any_node_reaches_all_and_costs_no_member() throws IOException {
+  void a_rotation_from_any_node_reaches_all_members() throws IOException {
     startAll();
     int old = GossipNodes.KEY.id();
     var next = GossipKey.generate();
@@ -73,11 +79,7 @@ class KeyRotationIT {
         1,
         0,
         settings ->
-            GossipSettings.of(
-                    settings.identity().self(),
-                    "test",
-                    Keyring.of(next),
-                    settings.endpoint().bind())
+            GossipSettings.of(settings.self, "test", Keyring.of(next), settings.bind)
                 .withSeeds(() -> List.of(nodes.node("a").self().gossipAddress())));
     nodes.awaitUp("a", "b", "c", "d", "e", "f");
     for (var name : NAMES) {
@@ -90,7 +92,7 @@ class KeyRotationIT {
   }
 
   @Test
-  void what_would_cut_somebody_off_is_refused_and_changes_nothing() throws IOException {
+  void an_unsafe_step_is_refused() throws IOException {
     startAll();
     int old = GossipNodes.KEY.id();
     var next = GossipKey.generate();
@@ -98,12 +100,13 @@ class KeyRotationIT {
     assertThat(at("a").remove(old, NOT_KEPT))
         .isInstanceOfSatisfying(
             KeyRotation.Refused.class,
-            refused -> assertThat(refused.reason()).contains("nobody seals with", "a#1", "e#1"));
+            refused ->
+                assertThat(refused.reason()).contains("is used for encryption", "a#1", "e#1"));
     assertThat(at("a").use(next.id(), NOT_KEPT))
         .isInstanceOfSatisfying(
             KeyRotation.Refused.class,
-            refused -> assertThat(refused.reason()).contains("every member has"));
-    // One node alone has it.
+            refused -> assertThat(refused.reason()).contains("is missing"));
+    // Only one node has the key.
     nodes.node("d").rotate(Keyring.of(GossipNodes.KEY, next));
     assertThat(at("a").use(next.id(), NOT_KEPT))
         .isInstanceOfSatisfying(
@@ -117,7 +120,7 @@ class KeyRotationIT {
   }
 
   @Test
-  void a_member_that_is_down_keeps_its_key_alive() throws IOException {
+  void a_dead_member_blocks_the_rotation() throws IOException {
     startAll();
     var next = GossipKey.generate();
     nodes.kill("e");
@@ -137,10 +140,10 @@ class KeyRotationIT {
   }
 
   @Test
-  void a_member_that_said_goodbye_keeps_its_key_alive_as_well() throws Exception {
+  void a_member_that_left_blocks_the_rotation() throws Exception {
     nodes.startAll("a", "b", "c");
     var next = GossipKey.generate();
-    nodes.node("c").leave(GossipNodes.PATIENCE);
+    nodes.node("c").leave(GossipNodes.TIMEOUT);
     nodes.kill("c");
     nodes.awaitState("a", "c", MemberState.LEFT);
     done(at("a").install(next));
@@ -156,7 +159,7 @@ class KeyRotationIT {
   }
 
   @Test
-  void a_member_that_is_down_is_shut_out_if_the_operator_says_so() throws IOException {
+  void the_operator_can_exclude_a_member_that_is_down() throws IOException {
     nodes.startAll("a", "b", "c");
     var next = GossipKey.generate();
     nodes.kill("c");
@@ -176,8 +179,7 @@ class KeyRotationIT {
   }
 
   @Test
-  void keys_survive_a_restart_in_a_file_of_their_owner_alone(@TempDir Path directory)
-      throws IOException {
+  void keys_survive_a_restart_in_an_owner_only_file(@TempDir Path directory) throws IOException {
     var memory = new NodeMemory(directory, new NodeName("b"));
     nodes.startAll("a");
     var seed = nodes.node("a").self().gossipAddress();
@@ -201,18 +203,13 @@ class KeyRotationIT {
         2,
         0,
         settings ->
-            GossipSettings.of(
-                    settings.identity().self(),
-                    "test",
-                    memory.keyring().orElseThrow(),
-                    settings.endpoint().bind())
+            GossipSettings.of(settings.self, "test", memory.keyring().orElseThrow(), settings.bind)
                 .withMemory(memory));
     nodes.awaitUp("a", "b");
   }
 
   @Test
-  void keys_that_a_restart_would_lose_are_used_when_the_next_start_is_given_them()
-      throws IOException {
+  void a_configured_key_counts_as_kept() throws IOException {
     var given = new AtomicReference<>(Keyring.of(GossipNodes.KEY));
     nodes.startAll("a");
     var seed = nodes.node("a").self().gossipAddress();
@@ -231,7 +228,7 @@ class KeyRotationIT {
         .isInstanceOfSatisfying(
             KeyRotation.Refused.class,
             refused ->
-                assertThat(refused.reason()).contains("lacking then at a#1").doesNotContain("b#1"));
+                assertThat(refused.reason()).contains("missing on a#1").doesNotContain("b#1"));
     assertThat(at("b").list().rows())
         .allMatch(row -> row.keys().getFirst() == GossipNodes.KEY.id());
   }

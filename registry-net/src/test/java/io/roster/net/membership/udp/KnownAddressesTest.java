@@ -18,7 +18,7 @@ class KnownAddressesTest {
   private static final NodeName SELF = new NodeName("self");
 
   @Test
-  void who_lives_comes_first_and_who_left_last() {
+  void addresses_are_ordered_by_member_state() {
     var view =
         List.of(
             member("a", 1, MemberState.LEFT),
@@ -31,7 +31,7 @@ class KnownAddressesTest {
   }
 
   @Test
-  void the_last_one_of_a_cluster_that_is_stopped_remembers_the_others() {
+  void members_that_left_are_kept() {
     var view =
         List.of(
             member("a", 1, MemberState.LEFT),
@@ -50,14 +50,14 @@ class KnownAddressesTest {
   }
 
   @Test
-  void a_node_that_knows_nobody_forgets_nobody() {
+  void a_node_without_peers_keeps_its_addresses() {
     var alone = List.of(member("self", 5, MemberState.ALIVE));
 
     assertThat(KnownAddresses.merge(List.of(at(2, 1)), alone, SELF)).containsExactly(at(2, 1));
   }
 
   @Test
-  void of_addresses_that_are_nobodys_the_latest_stay() {
+  void the_latest_unused_addresses_are_kept() {
     var earlier = new ArrayList<InetSocketAddress>();
     for (int round = 1; round <= 10; round++) {
       int first = 100 * round;

@@ -28,9 +28,7 @@ class ManyNodesIT {
   private static final List<String> LARGER = NAMES.subList(12, 30);
 
   /*
-   * They share a few cores with each other, with the compiler and with whatever else runs, so they
-   * ask each other as seldom and are as patient as over a wide area: with less patience they do lose
-   * each other on a busy machine. What is tested is who is lost, not how soon.
+   * The nodes share a few cores, so they need the long timeouts of the WAN preset.
    */
   private final GossipNodes nodes = new GossipNodes(GossipOptions.wan().withSuspicionGrowth(0.15));
 
@@ -40,8 +38,7 @@ class ManyNodesIT {
   }
 
   @Test
-  void thirty_nodes_start_at_once_lose_one_let_one_leave_and_take_nobody_else_for_dead()
-      throws Exception {
+  void thirty_nodes_detect_a_crash_and_a_leave_without_false_positives() throws Exception {
     nodes.startAtOnce(names(NAMES));
     nodes.awaitMet(names(NAMES));
     var names = new ArrayList<>(NAMES);
@@ -49,7 +46,7 @@ class ManyNodesIT {
     nodes.kill("n7");
     names.remove("n7");
     nodes.awaitState(names, List.of("n7"), MemberState.DEAD);
-    boolean said = nodes.node("n9").leave(GossipNodes.PATIENCE);
+    boolean said = nodes.node("n9").leave(GossipNodes.TIMEOUT);
     nodes.kill("n9");
     names.remove("n9");
     nodes.awaitState(names, List.of("n9"), MemberState.LEFT);
@@ -69,8 +66,7 @@ class ManyNodesIT {
   }
 
   @Test
-  void two_sides_of_a_cut_lose_each_other_once_and_nobody_else_and_meet_again_once()
-      throws Exception {
+  void a_split_and_heal_cause_one_down_and_one_up_per_remote_member() throws Exception {
     nodes.startAtOnce(names(NAMES));
     nodes.awaitMet(names(NAMES));
     var before = new HashMap<String, Integer>();
@@ -80,7 +76,7 @@ class ManyNodesIT {
     nodes.awaitState(SMALLER, LARGER, MemberState.DEAD);
     nodes.awaitState(LARGER, SMALLER, MemberState.DEAD);
     nodes.heal();
-    nodes.awaitCalm(names(NAMES));
+    nodes.awaitStable(names(NAMES));
 
     for (var name : NAMES) {
       var across = SMALLER.contains(name) ? LARGER : SMALLER;
@@ -91,7 +87,7 @@ class ManyNodesIT {
     }
   }
 
-  /** How members came and went in the eyes of one, after so many events. */
+  /** The observer's Up and Down events by member, skipping the first {@code after} events. */
   private Map<String, List<String>> upsAndDowns(String observer, int after) {
     return nodes.events(observer).stream()
         .skip(after)

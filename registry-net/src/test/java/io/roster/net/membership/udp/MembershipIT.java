@@ -9,9 +9,15 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.crypto.Ciphers;
+import io.roster.net.membership.crypto.Envelope;
+import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.crypto.Keyring;
+import io.roster.net.membership.crypto.Rejection;
 import io.roster.net.membership.swim.StreamMessage;
 import io.roster.proto.gossip.State;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.Socket;
@@ -52,8 +58,8 @@ class MembershipIT {
   }
 
   @Test
-  void views_are_compared_however_large_they_are() throws IOException {
-    // Nobody gossips of who is gone: others hear of them when views are compared.
+  void large_views_are_synced() throws IOException {
+    // Unknown members that have left spread only through syncs.
     var often = GossipOptions.loopback().withSyncInterval(Duration.ofMillis(200));
     var a = nodes.start("a", 1, 0, settings -> settings.withOptions(often));
     var seed = a.self().gossipAddress();
@@ -77,21 +83,19 @@ class MembershipIT {
     }
     try (var insider = Insider.opening(node.self().gossipAddress())) {
       var known = nodes.node("b").self();
-      insider.say(new StreamMessage.Compare(known, new StreamMessage.Digest(-1, -1)));
-      insider.hear();
-      insider.say(RawGossip.message(rows));
-      insider.hear();
+      insider.send(new StreamMessage.Compare(known, new StreamMessage.Digest(-1, -1)));
+      insider.receive();
+      insider.send(RawGossip.message(rows));
+      insider.receive();
     }
   }
 
   private void awaitMembers(String observer, int count) {
-    await()
-        .atMost(GossipNodes.PATIENCE)
-        .until(() -> nodes.node(observer).members().size() == count);
+    await().atMost(GossipNodes.TIMEOUT).until(() -> nodes.node(observer).members().size() == count);
   }
 
   @Test
-  void a_node_that_dies_is_seen_by_all() throws IOException {
+  void all_members_detect_a_crash() throws IOException {
     nodes.startAll("a", "b", "c", "d");
 
     nodes.kill("c");
@@ -103,10 +107,10 @@ class MembershipIT {
   }
 
   @Test
-  void a_node_that_leaves_is_not_called_dead() throws Exception {
+  void a_node_that_leaves_is_not_declared_dead() throws Exception {
     nodes.startAll("a", "b", "c");
 
-    boolean said = nodes.node("c").leave(GossipNodes.PATIENCE);
+    boolean said = nodes.node("c").leave(GossipNodes.TIMEOUT);
     nodes.kill("c");
 
     assertThat(said).isTrue();
@@ -120,7 +124,7 @@ class MembershipIT {
   }
 
   @Test
-  void two_sides_of_a_cut_lose_each_other_and_meet_again() throws IOException {
+  void a_split_is_detected_and_heals() throws IOException {
     nodes.startAll("a", "b", "c", "d", "e");
 
     nodes.cut(Set.of("a", "b"), Set.of("c", "d", "e"));
@@ -133,7 +137,7 @@ class MembershipIT {
     nodes.heal();
 
     nodes.awaitUp("a", "b", "c", "d", "e");
-    // Each side lost the other once, and nobody of its own.
+    // Only the members of the other side went down, once each.
     assertThat(nodes.events("a"))
         .filteredOn(MemberEvent.Down.class::isInstance)
         .extracting(event -> event.member().id().name().value())
@@ -153,7 +157,7 @@ class MembershipIT {
     nodes.start("c", 2, port, nodes.node("a").self().gossipAddress());
     nodes.awaitUp("a", "b", "c");
     await()
-        .atMost(GossipNodes.PATIENCE)
+        .atMost(GossipNodes.TIMEOUT)
         .until(
             () -> nodes.node("a").member(new NodeName("c")).orElseThrow().id().incarnation() == 2);
 
@@ -166,13 +170,13 @@ class MembershipIT {
   }
 
   @Test
-  void what_a_node_says_of_itself_reaches_all() throws IOException {
+  void metadata_reaches_all_members() throws IOException {
     nodes.startAll("a", "b", "c");
 
     nodes.node("b").updateMetadata(old -> old.withArbiterReady(true).withWeight(3));
 
     await()
-        .atMost(GossipNodes.PATIENCE)
+        .atMost(GossipNodes.TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(List.of("a", "c"))
@@ -189,7 +193,7 @@ class MembershipIT {
   }
 
   @Test
-  void what_a_node_cannot_say_is_refused_and_changes_nothing() throws IOException {
+  void oversized_metadata_is_rejected() throws IOException {
     nodes.startAll("a", "b");
     var before = nodes.node("a").self();
     var roles = new TreeSet<String>();
@@ -205,8 +209,7 @@ class MembershipIT {
   }
 
   @Test
-  void each_change_of_metadata_has_a_version_of_its_own_and_the_last_one_stays()
-      throws IOException {
+  void each_metadata_change_raises_the_version() throws IOException {
     nodes.startAll("a", "b", "c");
     long before = nodes.node("b").self().version();
 
@@ -217,7 +220,7 @@ class MembershipIT {
 
     for (String name : List.of("a", "c")) {
       await()
-          .atMost(GossipNodes.PATIENCE)
+          .atMost(GossipNodes.TIMEOUT)
           .until(
               () ->
                   nodes.node(name).member(new NodeName("b")).orElseThrow().metadata().weight()
@@ -228,17 +231,17 @@ class MembershipIT {
   }
 
   @Test
-  void a_taken_port_is_refused_with_the_address() throws IOException {
+  void a_port_in_use_is_reported_with_its_address() throws IOException {
     nodes.startAll("a");
     int port = nodes.node("a").self().gossipAddress().getPort();
 
     assertThatThrownBy(() -> nodes.start("b", 1, port))
-        .isInstanceOf(PortInUse.class)
+        .isInstanceOf(BindException.class)
         .hasMessageContaining(Integer.toString(port));
   }
 
   @Test
-  void who_has_another_key_or_cluster_name_stays_outside() throws IOException {
+  void a_node_with_another_key_or_cluster_name_cannot_join() throws IOException {
     nodes.startAll("a", "b");
     var seed = nodes.node("a").self().gossipAddress();
 
@@ -248,25 +251,18 @@ class MembershipIT {
         0,
         settings ->
             GossipSettings.of(
-                    settings.identity().self(),
-                    "test",
-                    Keyring.of(GossipKey.generate()),
-                    settings.endpoint().bind())
+                    settings.self, "test", Keyring.of(GossipKey.generate()), settings.bind)
                 .withSeeds(() -> List.of(seed)));
     nodes.start(
         "d",
         1,
         0,
         settings ->
-            GossipSettings.of(
-                    settings.identity().self(),
-                    "other",
-                    settings.identity().keyring(),
-                    settings.endpoint().bind())
+            GossipSettings.of(settings.self, "other", settings.keyring, settings.bind)
                 .withSeeds(() -> List.of(seed)));
 
     await()
-        .atMost(GossipNodes.PATIENCE)
+        .atMost(GossipNodes.TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(nodes.node("a").stats().rejected())
@@ -280,7 +276,7 @@ class MembershipIT {
   }
 
   @Test
-  void garbage_on_the_port_is_counted_and_disturbs_nobody() throws IOException {
+  void random_bytes_are_counted_and_ignored() throws IOException {
     nodes.startAll("a", "b");
     var target = nodes.node("a").self().gossipAddress();
     var random = new Random(7);
@@ -291,7 +287,7 @@ class MembershipIT {
         byte[] garbage = new byte[random.nextInt(2_000)];
         random.nextBytes(garbage);
         if (garbage.length > 0 && i % 2 == 0) {
-          garbage[0] = Envelope.SEALED;
+          garbage[0] = Envelope.ENCRYPTED;
         }
         socket.send(new DatagramPacket(garbage, garbage.length, target));
       }
@@ -304,8 +300,8 @@ class MembershipIT {
       random.nextBytes(garbage);
       garbage[0] = 0x7f;
       socket.getOutputStream().write(garbage);
-      // The challenge, then the end: garbage gets no answer.
-      assertThat(socket.getInputStream().readAllBytes()).hasSize(4 + Seals.CHALLENGE);
+      // The node sends only the challenge.
+      assertThat(socket.getInputStream().readAllBytes()).hasSize(4 + Ciphers.CHALLENGE);
     }
 
     assertThat(
@@ -334,11 +330,7 @@ class MembershipIT {
         1,
         0,
         settings ->
-            GossipSettings.of(
-                    settings.identity().self(),
-                    "test",
-                    Keyring.of(next),
-                    settings.endpoint().bind())
+            GossipSettings.of(settings.self, "test", Keyring.of(next), settings.bind)
                 .withSeeds(() -> List.of(nodes.node("a").self().gossipAddress())));
 
     nodes.awaitUp("a", "b", "c", "d");
@@ -346,7 +338,7 @@ class MembershipIT {
   }
 
   @Test
-  void an_incarnation_is_above_what_the_cluster_remembers(@TempDir Path directory)
+  void a_new_incarnation_exceeds_the_last_one_known_to_the_cluster(@TempDir Path directory)
       throws IOException {
     nodes.startAll("a");
     var seed = nodes.node("a").self().gossipAddress();
@@ -367,7 +359,7 @@ class MembershipIT {
   }
 
   @Test
-  void who_is_replaced_by_a_later_start_is_told() throws IOException {
+  void a_superseded_node_is_notified() throws IOException {
     nodes.startAll("a", "b");
     var replacedBy = new CompletableFuture<NodeId>();
     var seed = nodes.node("a").self().gossipAddress();
@@ -407,15 +399,15 @@ class MembershipIT {
   }
 
   @Test
-  void nodes_that_all_left_meet_again_without_a_seed(@TempDir Path directory) throws Exception {
+  void nodes_that_all_left_rejoin_without_a_seed(@TempDir Path directory) throws Exception {
     var memory = new NodeMemory(directory, new NodeName("b"));
     var first = nodes.start("a", 1, 0).self().gossipAddress();
     nodes.start("b", 1, 0, settings -> settings.withMemory(memory).withSeeds(() -> List.of(first)));
     nodes.awaitUp("a", "b");
-    nodes.node("a").leave(GossipNodes.PATIENCE);
+    nodes.node("a").leave(GossipNodes.TIMEOUT);
     nodes.kill("a");
     nodes.awaitState("b", "a", MemberState.LEFT);
-    nodes.node("b").leave(GossipNodes.PATIENCE);
+    nodes.node("b").leave(GossipNodes.TIMEOUT);
     nodes.kill("b");
 
     nodes.start("a", 2, first.getPort());

@@ -26,10 +26,10 @@ class NodeMemoryTest {
   @TempDir private Path directory;
 
   @Test
-  void the_last_start_is_remembered() {
+  void the_last_incarnation_is_saved() {
     var last = new NodeId(NAME, NodeId.INCARNATION_MAX - 1);
 
-    new NodeMemory(directory, NAME).note(last);
+    new NodeMemory(directory, NAME).saveIncarnation(last);
 
     assertThat(new NodeMemory(directory, NAME).incarnation()).isEqualTo(last.incarnation());
   }
@@ -56,7 +56,7 @@ class NodeMemoryTest {
   }
 
   @Test
-  void a_directory_is_made_and_tried_and_nothing_is_left_of_it() {
+  void the_check_creates_the_directory_and_leaves_it_empty() {
     var made = directory.resolve("new").resolve("one");
 
     new NodeMemory(made, NAME).checked();
@@ -65,7 +65,7 @@ class NodeMemoryTest {
   }
 
   @Test
-  void a_directory_that_cannot_be_is_refused_by_name() throws Exception {
+  void an_unusable_directory_is_reported_with_its_path() throws Exception {
     var file = Files.createFile(directory.resolve("file"));
 
     assertThatIllegalArgumentException()
@@ -76,7 +76,7 @@ class NodeMemoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-1", "9223372036854775807", "4611686018427387904", "soon", ""})
-  void an_incarnation_that_none_can_come_after_is_forgotten(String written) throws Exception {
+  void an_invalid_incarnation_is_ignored(String written) throws Exception {
     Files.write(directory.resolve("gossip-a.txt"), List.of("incarnation " + written));
 
     assertThat(new NodeMemory(directory, NAME).incarnation()).isZero();

@@ -31,12 +31,12 @@ class PublishedViewTest {
   private long now = 1_000_000_000L;
 
   @Test
-  void a_view_shows_the_machine_itself_at_first() {
+  void the_initial_view_contains_this_node() {
     assertThat(view.members()).containsExactly(swim.self());
   }
 
   @Test
-  void a_view_follows_a_member_from_its_first_word_until_it_is_forgotten() {
+  void the_view_follows_a_member_from_join_to_expiry() {
     step(new GossipInput.Start(List.of()));
     var news = new Packet(PEER.id(), new Packet.News(), List.of(new Rumor.Told(PEER)));
     step(new GossipInput.Received(PEER.gossipAddress(), news));
@@ -52,7 +52,7 @@ class PublishedViewTest {
   }
 
   @Test
-  void a_view_shows_what_a_node_says_of_itself() {
+  void the_view_shows_local_metadata_changes() {
     step(new GossipInput.Publish(NodeMetadata.PLAIN.withWeight(7)));
 
     assertThat(view.members()).extracting(each -> each.metadata().weight()).containsExactly(7);
@@ -71,17 +71,17 @@ class PublishedViewTest {
   }
 
   private void step(GossipInput input) {
-    for (var effect : swim.handle(input, now)) {
+    for (var effect : view.handle(input, now)) {
       if (effect instanceof GossipEffect.Echo(long sequence)) {
-        // Whoever does not hear itself accuses nobody.
+        // The machine needs its self-ping before it suspects a member.
         var own = new Packet.Ping(sequence, new Packet.Named(swim.self().id().name()));
-        swim.handle(
+        view.handle(
             new GossipInput.Received(
                 swim.self().gossipAddress(), new Packet(swim.self().id(), own, List.of())),
             now);
       }
     }
-    view.publish();
+
     assertThat(view.members()).isEqualTo(swim.members());
   }
 

@@ -16,7 +16,7 @@ import io.roster.proto.gossip.StreamMessage;
 import io.roster.proto.gossip.Versions;
 import java.net.InetAddress;
 
-/** Messages as they are on the wire, that may say what no node says. */
+/** Builds protobuf messages, including invalid ones. */
 final class RawGossip {
 
   private static final int METADATA_BYTES_MAX = 512;
@@ -30,7 +30,7 @@ final class RawGossip {
         .build();
   }
 
-  /** A member that nobody knows yet, and that there may be. */
+  /** A valid, unknown member. */
   static Member.Builder newcomer() {
     return Member.newBuilder()
         .setId(id(Insider.SELF))
@@ -48,8 +48,8 @@ final class RawGossip {
     return Address.newBuilder().setIp(ByteString.copyFrom(ip)).setPort(9);
   }
 
-  /** One byte more than a node may say of itself. */
-  static void fatten(Member.Builder member) {
+  /** Makes the metadata one byte too large. */
+  static void oversizeMetadata(Member.Builder member) {
     var metadata = member.getMetadataBuilder();
     int head = 3;
     int rest = METADATA_BYTES_MAX + 1 - metadata.build().getSerializedSize() - head;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SeedWatchTest {
 
   @Test
-  void discovery_is_asked_each_second_only_by_a_node_that_is_alone_and_finds_nobody() {
+  void only_a_node_without_peers_and_seeds_retries_every_second() {
     assertThat(SeedWatch.pause(true, true)).isEqualTo(Duration.ofSeconds(1));
     assertThat(SeedWatch.pause(true, false)).isEqualTo(Duration.ofSeconds(10));
     assertThat(SeedWatch.pause(false, true)).isEqualTo(Duration.ofSeconds(10));

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Messages survive the wire, and nothing malformed does. */
 class GossipCodecTest {
 
   private static final NodeName NAME = new NodeName("a".repeat(63));
@@ -59,13 +58,13 @@ class GossipCodecTest {
 
   @ParameterizedTest
   @MethodSource("packets")
-  void a_packet_survives(Packet packet) throws MalformedGossip {
+  void a_packet_round_trips(Packet packet) throws MalformedGossip {
     assertThat(PacketCodec.decode(PacketCodec.encode(packet))).isEqualTo(packet);
   }
 
   @ParameterizedTest
   @MethodSource("streamMessages")
-  void a_stream_message_survives(StreamMessage message) throws MalformedGossip {
+  void a_stream_message_round_trips(StreamMessage message) throws MalformedGossip {
     assertThat(StreamCodec.decode(StreamCodec.encode(message))).isEqualTo(message);
   }
 
@@ -78,20 +77,20 @@ class GossipCodecTest {
   }
 
   @Test
-  void a_question_is_as_long_as_the_bare_answer_whatever_the_names() {
+  void a_ping_is_at_least_as_long_as_a_bare_ack() {
     var asker = new NodeId(new NodeName("a"), 1);
     byte[] answer = PacketCodec.encode(new Packet(ID, new Packet.Ack(9, ID), List.of()));
 
     for (var addressee : List.of(new Packet.Anybody(), new Packet.Named(NAME))) {
-      byte[] question =
+      byte[] request =
           PacketCodec.encode(new Packet(asker, new Packet.Ping(9, addressee), List.of()));
 
-      assertThat(question.length).isGreaterThanOrEqualTo(answer.length);
+      assertThat(request.length).isGreaterThanOrEqualTo(answer.length);
     }
   }
 
   @Test
-  void an_absurd_version_is_malformed() {
+  void a_huge_version_is_malformed() {
     var rumor = new Rumor.Accused(ID, Long.MAX_VALUE, MemberState.DEAD, List.of());
     byte[] bytes = PacketCodec.encode(new Packet(ID, new Packet.News(), List.of(rumor)));
 
@@ -101,16 +100,16 @@ class GossipCodecTest {
   }
 
   @Test
-  void more_than_one_latest_start_is_malformed() {
+  void a_lookup_reply_with_two_members_is_malformed() {
     byte[] bytes = StreamCodec.encode(new StreamMessage.ThisIs(List.of(member(), member())));
 
     assertThatThrownBy(() -> StreamCodec.decode(bytes))
         .isInstanceOf(MalformedGossip.class)
-        .hasMessageContaining("expected one latest start");
+        .hasMessageContaining("expected at most one member");
   }
 
   @Test
-  void an_absurd_incarnation_is_malformed() throws Exception {
+  void a_huge_incarnation_is_malformed() throws Exception {
     byte[] bytes = PacketCodec.encode(new Packet(ID, new Packet.News(), List.of()));
     var packet = io.roster.proto.gossip.Packet.parseFrom(bytes).toBuilder();
     packet.getFromBuilder().setIncarnation(Long.MAX_VALUE);
@@ -121,7 +120,7 @@ class GossipCodecTest {
   }
 
   @Test
-  void metadata_beyond_the_limit_are_malformed() {
+  void oversized_metadata_is_malformed() {
     var roles = new TreeSet<String>();
     for (int i = 0; i < 100; i++) {
       roles.add("a-rather-long-role-" + i);
@@ -157,7 +156,7 @@ class GossipCodecTest {
     }
 
     @Test
-    void news_are_left_out_and_the_answer_with_them_is_heard() throws Exception {
+    void unknown_rumors_are_skipped_and_the_ack_is_kept() throws Exception {
       byte[] bytes = answer().addRumors(0, news()).addRumors(news()).build().toByteArray();
 
       var packet = PacketCodec.decode(bytes, unknown::incrementAndGet);
@@ -167,7 +166,7 @@ class GossipCodecTest {
     }
 
     @Test
-    void states_leave_out_the_news_that_have_them() throws Exception {
+    void rumors_with_unknown_states_are_skipped() throws Exception {
       var packet = answer();
       packet.getRumorsBuilder(0).getToldBuilder().setStateValue(9);
       packet.getRumorsBuilder(2).getAccusedBuilder().setStateValue(9);
@@ -180,7 +179,7 @@ class GossipCodecTest {
     }
 
     @Test
-    void states_leave_out_the_rows_that_have_them() throws Exception {
+    void rows_with_unknown_states_are_skipped() throws Exception {
       var row = new StreamMessage.Row(ID, MemberState.SUSPECT, 8);
       var known = new StreamMessage.Known(member(), 12);
       var versions = stream(new StreamMessage.Versions(ID, List.of(row, row)));
@@ -190,14 +189,15 @@ class GossipCodecTest {
       var latest = stream(new StreamMessage.ThisIs(List.of(member(), member())));
       latest.getThisIsBuilder().getLatestBuilder(0).setStateValue(9);
 
-      assertThat(heard(versions)).isEqualTo(new StreamMessage.Versions(ID, List.of(row)));
-      assertThat(heard(rows)).isEqualTo(new StreamMessage.Rows(ID, List.of(known), List.of(NAME)));
-      assertThat(heard(latest)).isEqualTo(new StreamMessage.ThisIs(List.of(member())));
+      assertThat(received(versions)).isEqualTo(new StreamMessage.Versions(ID, List.of(row)));
+      assertThat(received(rows))
+          .isEqualTo(new StreamMessage.Rows(ID, List.of(known), List.of(NAME)));
+      assertThat(received(latest)).isEqualTo(new StreamMessage.ThisIs(List.of(member())));
       assertThat(unknown).hasValue(3);
     }
 
     @Test
-    void nothing_excuses_what_is_known_and_malformed() throws Exception {
+    void malformed_known_fields_are_still_rejected() throws Exception {
       var packet = answer().addRumors(0, news());
       packet.getRumorsBuilder(1).getToldBuilder().setVersion(-1);
       var unsaid = answer();
@@ -209,7 +209,7 @@ class GossipCodecTest {
           .isInstanceOf(MalformedGossip.class);
       assertThatThrownBy(() -> PacketCodec.decode(unsaid.build().toByteArray()))
           .isInstanceOf(MalformedGossip.class);
-      assertThatThrownBy(() -> heard(compare)).isInstanceOf(MalformedGossip.class);
+      assertThatThrownBy(() -> received(compare)).isInstanceOf(MalformedGossip.class);
     }
 
     private static io.roster.proto.gossip.StreamMessage.Builder stream(StreamMessage message)
@@ -218,7 +218,7 @@ class GossipCodecTest {
           .toBuilder();
     }
 
-    private StreamMessage heard(io.roster.proto.gossip.StreamMessage.Builder message)
+    private StreamMessage received(io.roster.proto.gossip.StreamMessage.Builder message)
         throws MalformedGossip {
       return StreamCodec.decode(message.build().toByteArray(), unknown::incrementAndGet);
     }

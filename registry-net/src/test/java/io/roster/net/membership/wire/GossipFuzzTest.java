@@ -1,5 +1,6 @@
 package io.roster.net.membership.wire;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.fuzz.Fuzz;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Gossip as it is after decryption, damaged in every way. */
 class GossipFuzzTest {
 
   @Test
@@ -20,7 +20,7 @@ class GossipFuzzTest {
   }
 
   @Test
-  void messages_of_a_stream() {
+  void stream_messages() {
     Fuzz.codec(
         GossipCodecTest.streamMessages().map(StreamCodec::encode).toList(),
         StreamCodec::decode,
@@ -29,18 +29,18 @@ class GossipFuzzTest {
   }
 
   @Test
-  void orders_about_keys() {
-    var install = new KeyOrder(KeyOrder.Verb.INSTALL, 7, new byte[32]);
+  void key_commands() {
+    var install = new KeyOrder(KeyOrder.Verb.INSTALL, 7, ByteString.copyFrom(new byte[32]));
 
     Fuzz.codec(
         Stream.of(install, KeyOrder.of(KeyOrder.Verb.LIST, 0)).map(KeyCodec::encode).toList(),
-        KeyCodec::order,
-        order -> order.map(KeyCodec::encode).orElse(new byte[0]),
+        KeyCodec::command,
+        command -> command.map(KeyCodec::encode).orElse(new byte[0]),
         MalformedGossip.class);
   }
 
   @Test
-  void reports_about_keys() {
+  void key_reports() {
     var from = new NodeId(new NodeName("a"), 3);
 
     Fuzz.codec(

@@ -10,11 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a node says of itself, with nodes of before and with nonsense. */
 class MetadataCodecTest {
 
   @Test
-  void a_node_that_tells_no_protocol_speaks_the_first_alone() throws MalformedGossip {
+  void the_protocol_version_defaults_to_one() throws MalformedGossip {
     var before = Metadata.newBuilder().setWeight(1).build();
 
     assertThat(Values.read(before)).isEqualTo(NodeMetadata.PLAIN);
@@ -22,7 +21,7 @@ class MetadataCodecTest {
   }
 
   @Test
-  void protocols_survive() throws MalformedGossip {
+  void protocol_versions_round_trip() throws MalformedGossip {
     var told = NodeMetadata.PLAIN.withProtocols(new ProtocolVersions(1, 3));
 
     assertThat(Values.read(Values.write(told))).isEqualTo(told);
@@ -42,7 +41,7 @@ class MetadataCodecTest {
 
   @ParameterizedTest
   @CsvSource({"3, 2", "2, 0", "1, 65536", "-1, -1", "-5, 3"})
-  void protocols_that_make_no_sense_are_malformed(int oldest, int newest) {
+  void invalid_protocol_versions_are_malformed(int oldest, int newest) {
     var nonsense =
         Metadata.newBuilder().setOldestProtocol(oldest).setNewestProtocol(newest).build();
 

@@ -14,22 +14,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Questions that are lost, and those that are asked in vain. */
-class LostQuestionsTest extends OneMachine {
+class ProbeRetriesTest extends OneMachine {
 
   @Test
-  void a_member_is_asked_again_until_it_answers() {
-    know(PEER);
-    know(OTHER);
+  void a_ping_is_repeated_until_it_is_acknowledged() {
+    join(PEER);
+    join(OTHER);
 
-    var question = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
+    var probe = firstPing(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     now = swim.wakeNanos();
     var again = step(new GossipInput.Wake());
-    var answered = questions(OTHER, packet(OTHER, new Packet.Ack(question.sequence(), OTHER.id())));
-    var unanswered = questions(PEER, step(new GossipInput.Check(PEER.id().name())));
+    var answered = pingsTo(OTHER, packet(OTHER, new Packet.Ack(probe.sequence(), OTHER.id())));
+    var unanswered = pingsTo(PEER, step(new GossipInput.Check(PEER.id().name())));
 
     assertThat(sentTo(again, OTHER)).hasSize(1);
-    assertThat(question(OTHER, again).addressee()).isEqualTo(question.addressee());
+    assertThat(firstPing(OTHER, again).addressee()).isEqualTo(probe.addressee());
     assertThat(answered).isEmpty();
     assertThat(unanswered)
         .extracting(Packet::body)
@@ -39,12 +38,12 @@ class LostQuestionsTest extends OneMachine {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void an_answer_is_as_late_as_the_question_that_it_answers(boolean toTheRepeat) {
-    know(OTHER);
+  void the_round_trip_is_measured_from_the_acknowledged_ping(boolean toTheRepeat) {
+    join(OTHER);
     long askedAt = now;
-    var first = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
+    var first = firstPing(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     now = swim.wakeNanos();
-    var again = question(OTHER, step(new GossipInput.Wake()));
+    var again = firstPing(OTHER, step(new GossipInput.Wake()));
     long gap = now - askedAt;
     now += 1_000_000;
 
@@ -55,23 +54,23 @@ class LostQuestionsTest extends OneMachine {
   }
 
   @Test
-  void an_answer_ends_the_question_and_its_alarms() {
-    know(OTHER);
+  void an_ack_ends_the_probe_and_its_timers() {
+    join(OTHER);
     long before = swim.wakeNanos();
 
-    var question = question(OTHER, step(new GossipInput.Check(OTHER.id().name())));
+    var probe = firstPing(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     for (int repeat = 1; repeat <= 2; repeat++) {
       now = swim.wakeNanos();
       assertThat(sentTo(step(new GossipInput.Wake()), OTHER)).hasSize(1);
     }
-    var answered = packet(OTHER, new Packet.Ack(question.sequence(), OTHER.id()));
+    var answered = packet(OTHER, new Packet.Ack(probe.sequence(), OTHER.id()));
 
     assertThat(swim.wakeNanos()).isEqualTo(before);
-    assertThat(questions(OTHER, answered)).isEmpty();
+    assertThat(pingsTo(OTHER, answered)).isEmpty();
   }
 
   @Test
-  void the_first_to_itself_is_sent_again_though_all_others_answer() {
+  void the_first_self_ping_is_retried_without_a_failed_probe() {
     var echoes = new ArrayList<GossipEffect.Echo>();
     step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
 
@@ -84,8 +83,8 @@ class LostQuestionsTest extends OneMachine {
   }
 
   @Test
-  void a_second_stream_goes_beside_one_that_says_nothing_when_the_datagram_is_late() {
-    know(PEER);
+  void a_second_stream_is_opened_at_the_probe_timeout() {
+    join(PEER);
     long lateAt = now + GossipOptions.lan().probeTimeout().toNanos() * (swim.localHealth() + 1);
     var first = step(new GossipInput.Check(PEER.id().name()));
     var before = new ArrayList<GossipEffect>();
@@ -97,7 +96,7 @@ class LostQuestionsTest extends OneMachine {
 
     now = lateAt;
     var beside = step(new GossipInput.Wake());
-    var answered = packet(PEER, new Packet.Ack(question(PEER, first).sequence(), PEER.id()));
+    var answered = packet(PEER, new Packet.Ack(firstPing(PEER, first).sequence(), PEER.id()));
 
     assertThat(opens(beside))
         .extracting(GossipEffect.Open::to)
@@ -110,25 +109,25 @@ class LostQuestionsTest extends OneMachine {
   }
 
   @Test
-  void whose_death_is_told_while_it_is_asked_is_dead_as_soon_as_its_port_is_found_closed() {
-    know(PEER);
-    know(OTHER);
-    var asked = packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
+  void a_closed_port_confirms_a_death_reported_during_a_probe() {
+    join(PEER);
+    join(OTHER);
+    var probed = packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     var told = packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
     var refused = step(new GossipInput.StreamFailed(opens(told).getFirst().stream(), true));
 
-    assertThat(opens(asked)).isEmpty();
+    assertThat(opens(probed)).isEmpty();
     assertThat(events(refused)).hasAtLeastOneElementOfType(MemberEvent.Down.class);
   }
 
   @Test
-  void whose_port_is_closed_is_dead_as_soon_as_its_death_is_told() {
-    know(PEER);
-    know(OTHER);
-    var asked = step(new GossipInput.Check(PEER.id().name()));
+  void a_reported_death_confirms_a_closed_port() {
+    join(PEER);
+    join(OTHER);
+    var probed = step(new GossipInput.Check(PEER.id().name()));
 
-    var refused = step(new GossipInput.StreamFailed(opens(asked).getFirst().stream(), true));
+    var refused = step(new GossipInput.StreamFailed(opens(probed).getFirst().stream(), true));
     var told = packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
 
     assertThat(events(refused)).isEmpty();
@@ -136,9 +135,9 @@ class LostQuestionsTest extends OneMachine {
   }
 
   @Test
-  void a_charge_that_was_contradicted_does_not_make_a_closed_port_enough() {
-    know(PEER);
-    know(OTHER);
+  void a_refuted_accusation_does_not_confirm_a_closed_port() {
+    join(PEER);
+    join(OTHER);
     var told = packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
 
     packet(OTHER, ping(), new Rumor.Told(member("peer", 1, 1)));
@@ -149,9 +148,9 @@ class LostQuestionsTest extends OneMachine {
   }
 
   @Test
-  void of_two_charges_the_one_with_more_accusers_is_put() {
-    know(PEER);
-    know(OTHER);
+  void the_accusation_with_more_accusers_is_sent() {
+    join(PEER);
+    join(OTHER);
     var two =
         new Rumor.Accused(
             PEER.id(), 0, MemberState.DEAD, List.of(new NodeName("one"), new NodeName("another")));
@@ -165,24 +164,24 @@ class LostQuestionsTest extends OneMachine {
   }
 
   @Test
-  void a_question_is_over_when_another_start_takes_the_place_of_the_one_that_was_asked() {
+  void a_probe_ends_when_its_target_is_replaced() {
     var elsewhere = member("elsewhere", 1, 0).gossipAddress();
     var later =
         new Member(member("peer", 2, 0).id(), elsewhere, MemberState.ALIVE, 0, PEER.metadata());
-    know(PEER);
-    know(OTHER);
-    var asked =
+    join(PEER);
+    join(OTHER);
+    var probed =
         bodies(sentTo(step(new GossipInput.Check(PEER.id().name())), PEER), Packet.Ping.class);
 
     var replaced =
         packet(OTHER, ping(), new Rumor.Told(later), accused(later, 0, MemberState.SUSPECT));
 
-    assertThat(asked).hasSize(1);
-    assertThat(questions(PEER, replaced)).isEmpty();
+    assertThat(probed).hasSize(1);
+    assertThat(pingsTo(PEER, replaced)).isEmpty();
   }
 
   @Test
-  void a_start_that_took_the_place_of_one_that_is_asked_is_asked_at_once() {
+  void the_replacement_of_a_probed_member_can_be_probed_at_once() {
     var later =
         new Member(
             member("peer", 2, 0).id(),
@@ -190,8 +189,8 @@ class LostQuestionsTest extends OneMachine {
             MemberState.ALIVE,
             0,
             PEER.metadata());
-    know(PEER);
-    know(OTHER);
+    join(PEER);
+    join(OTHER);
     step(new GossipInput.Check(PEER.id().name()));
     packet(OTHER, ping(), new Rumor.Told(later));
 
@@ -204,9 +203,9 @@ class LostQuestionsTest extends OneMachine {
   }
 
   @Test
-  void a_question_that_is_put_again_carries_what_is_held_by_then() {
-    know(PEER);
-    know(OTHER);
+  void a_repeated_ping_carries_the_current_accusation() {
+    join(PEER);
+    join(OTHER);
     packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
 
     packet(OTHER, ping(), accused(PEER, 3, MemberState.SUSPECT));
@@ -216,56 +215,55 @@ class LostQuestionsTest extends OneMachine {
     assertThat(bodies(sentTo(again, PEER), Packet.Ping.class))
         .isNotEmpty()
         .allSatisfy(
-            question ->
-                assertThat(question.rumors()).extracting(Rumor::version).containsExactly(3L));
+            probe -> assertThat(probe.rumors()).extracting(Rumor::version).containsExactly(3L));
   }
 
   @Test
-  void a_death_that_was_told_is_looked_into_again_while_the_node_is_not_sure_that_it_hears() {
-    know(PEER);
-    know(OTHER);
+  void a_death_is_verified_again_while_the_self_ping_fails() {
+    join(PEER);
+    join(OTHER);
     var echoes = new ArrayList<GossipEffect.Echo>();
     step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
     echo(echoes.getLast());
 
-    var told = questions(PEER, packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD)));
+    var told = pingsTo(PEER, packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD)));
 
-    long charged =
+    long accusing =
         told.stream()
-            .filter(question -> question.rumors().contains(accused(PEER, 0, MemberState.DEAD)))
+            .filter(probe -> probe.rumors().contains(accused(PEER, 0, MemberState.DEAD)))
             .count();
     int each = 1 + GossipOptions.lan().probeRepeats();
-    assertThat(charged).isBetween(2L * each, 3L * each);
+    assertThat(accusing).isBetween(2L * each, 3L * each);
   }
 
   @Test
-  void a_suspect_is_asked_no_more_once_others_are_since_all_ask_it() {
-    know(PEER);
-    know(OTHER);
+  void pings_to_a_suspect_stop_at_the_probe_timeout() {
+    join(PEER);
+    join(OTHER);
 
-    var questions = questions(PEER, packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT)));
+    var pings = pingsTo(PEER, packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT)));
 
     var options = GossipOptions.lan();
     long step = options.probeInterval().dividedBy(options.probeRepeats() + 1).toMillis();
-    assertThat(questions).hasSize((int) (options.probeTimeout().toMillis() / step));
+    assertThat(pings).hasSize((int) (options.probeTimeout().toMillis() / step));
   }
 
   @Test
-  void others_are_looked_at_after_a_failure_but_not_because_a_suspect_is_still_silent() {
+  void only_the_first_failure_of_a_member_triggers_extra_probes() {
     var third = member("third", 1, 0);
-    know(PEER);
-    know(OTHER);
-    know(third);
+    join(PEER);
+    join(OTHER);
+    join(third);
 
-    var verified = questions(third, packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT)));
-    var checked = questions(third, step(new GossipInput.Check(OTHER.id().name())));
+    var verified = pingsTo(third, packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT)));
+    var checked = pingsTo(third, step(new GossipInput.Check(OTHER.id().name())));
 
     assertThat(verified).isEmpty();
     assertThat(checked).isNotEmpty();
   }
 
-  /** What is asked of a member now and within ten seconds. */
-  private List<Packet> questions(Member member, List<GossipEffect> now) {
+  /** The pings to a member now and in the next ten seconds. */
+  private List<Packet> pingsTo(Member member, List<GossipEffect> now) {
     var effects = new ArrayList<>(now);
     long until = this.now + 10_000_000_000L;
     while (swim.wakeNanos() < until) {

@@ -1,14 +1,16 @@
 package io.roster.net.membership.udp;
 
 import io.roster.net.membership.MemberEvent;
+import io.roster.net.membership.crypto.Rejection;
 import io.roster.net.membership.swim.Packet;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what passes. Thread-safe. */
-final class Traffic {
+/** The counters behind {@link GossipStats}. Thread-safe. */
+final class GossipCounters {
 
   final LongAdder datagramsSent = new LongAdder();
   final LongAdder datagramsReceived = new LongAdder();
@@ -22,19 +24,10 @@ final class Traffic {
   private final LongAdder ends = new LongAdder();
   private final LongAdder pauses = new LongAdder();
   private final LongAdder pausedNanos = new LongAdder();
-  private final Map<Rejection, LongAdder> rejected = new EnumMap<>(Rejection.class);
-
-  Traffic() {
-    for (Rejection why : Rejection.values()) {
-      rejected.put(why, new LongAdder());
-    }
-  }
+  private final Map<Rejection, Long> rejected = new ConcurrentHashMap<>();
 
   void reject(Rejection why) {
-    var adder = rejected.get(why);
-    if (adder != null) {
-      adder.increment();
-    }
+    rejected.merge(why, 1L, Long::sum);
   }
 
   void sent(Packet.Body body) {
@@ -43,14 +36,12 @@ final class Traffic {
     }
   }
 
-  void happened(MemberEvent event) {
+  void onEvent(MemberEvent event) {
     switch (event) {
       case MemberEvent.Suspected _ -> suspicions.increment();
       case MemberEvent.Refuted _ -> refutations.increment();
       case MemberEvent.Down _ -> ends.increment();
-      case MemberEvent.Up _, MemberEvent.Updated _ -> {
-        // Nobody was judged.
-      }
+      case MemberEvent.Up _, MemberEvent.Updated _ -> {}
     }
   }
 
@@ -59,17 +50,31 @@ final class Traffic {
     pausedNanos.add(time.toNanos());
   }
 
-  GossipStats.Pauses pauses() {
-    return new GossipStats.Pauses(pauses.sum(), Duration.ofNanos(pausedNanos.sum()));
-  }
-
   GossipStats.Judgements judgements() {
     return new GossipStats.Judgements(pings.sum(), suspicions.sum(), refutations.sum(), ends.sum());
   }
 
   Map<Rejection, Long> rejected() {
     var counts = new EnumMap<Rejection, Long>(Rejection.class);
-    rejected.forEach((why, count) -> counts.put(why, count.sum()));
+    for (Rejection why : Rejection.values()) {
+      counts.put(why, rejected.getOrDefault(why, 0L));
+    }
     return counts;
+  }
+
+  GossipStats stats(int localHealth, int suspects, int pendingRumors) {
+    return new GossipStats(
+        datagramsSent.sum(),
+        datagramsReceived.sum(),
+        bytesSent.sum(),
+        bytesReceived.sum(),
+        streamsOpened.sum(),
+        streamsAccepted.sum(),
+        rejected(),
+        judgements(),
+        new GossipStats.Pauses(pauses.sum(), Duration.ofNanos(pausedNanos.sum())),
+        localHealth,
+        suspects,
+        pendingRumors);
   }
 }

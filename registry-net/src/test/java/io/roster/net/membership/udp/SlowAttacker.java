@@ -1,5 +1,6 @@
 package io.roster.net.membership.udp;
 
+import io.roster.net.membership.crypto.Ciphers;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,44 +13,43 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Somebody without a key who opens streams to a node and keeps them, sending a byte at times. */
-final class WaitingStranger implements AutoCloseable {
+/** An attacker without a key that holds streams open. */
+final class SlowAttacker implements AutoCloseable {
 
-  /* The head of a frame that a stranger may send; too long to be whole within any test. */
+  /*
+   * The length prefix of a permitted frame that never completes.
+   */
   private static final byte[] HEAD = {0, 0, 0x0f, 0};
 
   private final InetSocketAddress target;
   private final List<Socket> sockets = new ArrayList<>();
   private final ScheduledExecutorService trickle = Executors.newSingleThreadScheduledExecutor();
 
-  WaitingStranger(InetSocketAddress target) {
+  SlowAttacker(InetSocketAddress target) {
     this.target = target;
   }
 
-  /** Opens streams from {@code local}, the first ones first. */
   void open(int count, InetAddress local) throws IOException {
     for (int i = 0; i < count; i++) {
       var socket = new Socket(target.getAddress(), target.getPort(), local, 0);
       sockets.add(socket);
-      socket.setSoTimeout((int) GossipNodes.PATIENCE.toMillis());
-      // With the challenge the node has the stream.
-      new DataInputStream(socket.getInputStream()).skipNBytes(4 + Seals.CHALLENGE);
+      socket.setSoTimeout((int) GossipNodes.TIMEOUT.toMillis());
+      // The challenge shows that the node has accepted the stream.
+      new DataInputStream(socket.getInputStream()).skipNBytes(4 + Ciphers.CHALLENGE);
       socket.getOutputStream().write(HEAD);
     }
   }
 
-  /** Sends a byte over each stream from time to time. */
   void trickle(Duration interval) {
     var all = List.copyOf(sockets);
     var _ =
         trickle.scheduleAtFixedRate(
-            () -> all.forEach(WaitingStranger::sendByte),
+            () -> all.forEach(SlowAttacker::sendByte),
             0,
             interval.toMillis(),
             TimeUnit.MILLISECONDS);
   }
 
-  /** Waits until the node has ended the first {@code count} streams. */
   void awaitEnd(int count) {
     for (Socket socket : sockets.subList(0, count)) {
       HostileInputIT.assertEnd(socket);
@@ -68,7 +68,7 @@ final class WaitingStranger implements AutoCloseable {
     try {
       socket.getOutputStream().write(0);
     } catch (IOException e) {
-      // The node has ended this one.
+      // The node has closed this stream.
     }
   }
 }

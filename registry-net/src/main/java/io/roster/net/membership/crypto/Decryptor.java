@@ -1,4 +1,4 @@
-package io.roster.net.membership.udp;
+package io.roster.net.membership.crypto;
 
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -9,21 +9,15 @@ import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 
-/**
- * Opens what others sealed: each message once, and nothing that was not sealed with a key of the
- * ring for this cluster and context. Confined to one thread.
- */
-final class Opener {
+/** Authenticates and decrypts messages, and rejects replays. Not thread-safe. */
+public final class Decryptor {
 
-  /** What became of some bytes. */
-  sealed interface Opened {}
+  public sealed interface Result {}
 
-  /** They are authentic. */
-  @SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
-  record Message(byte[] bytes) implements Opened {}
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Message(byte[] bytes) implements Result {}
 
-  /** They are not to be looked at. */
-  record Rejected(Rejection why) implements Opened {}
+  public record Rejected(Rejection why) implements Result {}
 
   private final Supplier<Keyring> keyring;
   private final String cluster;
@@ -31,7 +25,7 @@ final class Opener {
   private final int sendersMax;
   private final Cipher cipher = Envelope.cipher();
 
-  /** Only senders of authentic messages get in here, so that strangers cannot crowd others out. */
+  /** Holds only authenticated senders, so that an attacker cannot evict members. */
   private final Map<Sender, Session> sessions =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -46,22 +40,22 @@ final class Opener {
 
   private record Session(SecretKey subkey, ReplayWindow window) {}
 
-  Opener(Supplier<Keyring> keyring, String cluster, byte[] context, int sendersMax) {
+  Decryptor(Supplier<Keyring> keyring, String cluster, byte[] context, int sendersMax) {
     this.keyring = keyring;
     this.cluster = cluster;
     this.associated = Envelope.associated(cluster, context);
     this.sendersMax = sendersMax;
   }
 
-  Opened open(byte[] bytes) {
+  public Result decrypt(byte[] bytes) {
     var keys = keyring.get();
     if (bytes.length == 0) {
       return new Rejected(Rejection.TRUNCATED);
     }
     if (keys.isInsecure()) {
-      return openPlain(bytes);
+      return readPlaintext(bytes);
     }
-    if (bytes[0] != Envelope.SEALED) {
+    if (bytes[0] != Envelope.ENCRYPTED) {
       return new Rejected(Rejection.NOT_GOSSIP);
     }
     if (bytes.length < Envelope.HEADER + Envelope.TAG) {
@@ -69,10 +63,10 @@ final class Opener {
     }
     int keyId = ByteBuffer.wrap(bytes, 1, 4).getInt();
     var key = keys.byId(keyId);
-    return key.isEmpty() ? new Rejected(Rejection.UNKNOWN_KEY) : unseal(bytes, key.get());
+    return key.isEmpty() ? new Rejected(Rejection.UNKNOWN_KEY) : decryptWith(bytes, key.get());
   }
 
-  private Opened unseal(byte[] bytes, GossipKey key) {
+  private Result decryptWith(byte[] bytes, GossipKey key) {
     var header = ByteBuffer.wrap(bytes);
     byte[] salt = Arrays.copyOfRange(bytes, 5, 5 + Envelope.SALT);
     long counter = header.getLong(5 + Envelope.SALT);
@@ -87,7 +81,7 @@ final class Opener {
       cipher.updateAAD(bytes, 0, Envelope.HEADER);
       cipher.updateAAD(associated);
       byte[] message = cipher.doFinal(bytes, Envelope.HEADER, bytes.length - Envelope.HEADER);
-      session.window().note(counter);
+      session.window().markSeen(counter);
       if (known == null) {
         sessions.put(sender, session);
       }
@@ -97,16 +91,16 @@ final class Opener {
     }
   }
 
-  private Opened openPlain(byte[] bytes) {
-    if (bytes[0] != Envelope.OPEN) {
+  private Result readPlaintext(byte[] bytes) {
+    if (bytes[0] != Envelope.PLAINTEXT) {
       return new Rejected(Rejection.NOT_GOSSIP);
     }
-    if (bytes.length < Envelope.OPEN_HEADER) {
+    if (bytes.length < Envelope.PLAINTEXT_HEADER) {
       return new Rejected(Rejection.TRUNCATED);
     }
     if (ByteBuffer.wrap(bytes, 1, 8).getLong() != Envelope.clusterHash(cluster)) {
       return new Rejected(Rejection.OTHER_CLUSTER);
     }
-    return new Message(Arrays.copyOfRange(bytes, Envelope.OPEN_HEADER, bytes.length));
+    return new Message(Arrays.copyOfRange(bytes, Envelope.PLAINTEXT_HEADER, bytes.length));
   }
 }

@@ -1,9 +1,6 @@
-package io.roster.net.membership.udp;
+package io.roster.net.membership.crypto;
 
-/**
- * Which numbers of one sender have been seen: all of the last 1,024, and everything older. Numbers
- * may arrive in any order.
- */
+/** Tracks the last 1,024 counters of one sender, in any order. Older ones count as seen. */
 final class ReplayWindow {
 
   private static final int BITS = 1_024;
@@ -11,7 +8,6 @@ final class ReplayWindow {
   private final long[] seen = new long[BITS / 64];
   private long highest = -1;
 
-  /** Whether {@code number} has not been seen and is recent enough to tell. */
   boolean isNew(long number) {
     if (number < 0 || number <= highest - BITS) {
       return false;
@@ -19,8 +15,7 @@ final class ReplayWindow {
     return number > highest || (seen[word(number)] & bit(number)) == 0;
   }
 
-  /** Notes a number that is new. */
-  void note(long number) {
+  void markSeen(long number) {
     if (number > highest) {
       if (number - highest >= BITS) {
         java.util.Arrays.fill(seen, 0);

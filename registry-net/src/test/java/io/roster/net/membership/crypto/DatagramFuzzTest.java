@@ -1,4 +1,4 @@
-package io.roster.net.membership.udp;
+package io.roster.net.membership.crypto;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,21 +11,20 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Datagrams as they arrive, and keys as people write them, damaged in every way. */
 class DatagramFuzzTest {
 
   private static final GossipKey KEY = GossipKey.of(new byte[GossipKey.BYTES]);
 
   private static void open(Keyring keyring) {
-    var seals = new Seals(() -> keyring, "prod");
-    var sealer = seals.datagramSealer();
-    var opener = seals.datagramOpener(8);
+    var ciphers = new Ciphers(() -> keyring, "prod");
+    var encryptor = ciphers.datagramEncryptor();
+    var decryptor = ciphers.datagramDecryptor(8);
     var from = new NodeId(new NodeName("a"), 3);
     byte[] message = PacketCodec.encode(new Packet(from, new Packet.Nack(4), List.of()));
 
     Fuzz.decoder(
-        Stream.generate(() -> sealer.seal(message)).limit(16).toList(),
-        bytes -> opener.open(bytes));
+        Stream.generate(() -> encryptor.encrypt(message)).limit(16).toList(),
+        bytes -> decryptor.decrypt(bytes));
   }
 
   @Test
@@ -34,12 +33,12 @@ class DatagramFuzzTest {
   }
 
   @Test
-  void datagrams_of_a_cluster_without_keys() {
+  void plaintext_datagrams() {
     open(Keyring.insecure());
   }
 
   @Test
-  void files_of_keys() {
+  void key_files() {
     byte[] file = (KEY.encoded() + "\n\n" + GossipKey.generate().encoded() + "\n").getBytes(UTF_8);
 
     Fuzz.decoder(
@@ -49,7 +48,7 @@ class DatagramFuzzTest {
   }
 
   @Test
-  void ids_of_keys() {
+  void key_ids() {
     Fuzz.codec(
         List.of(GossipKey.text(KEY.id()).getBytes(UTF_8)),
         bytes -> GossipKey.parseId(new String(bytes, UTF_8)),

@@ -1,5 +1,6 @@
-package io.roster.net.membership.udp;
+package io.roster.net.membership.crypto;
 
+import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -15,14 +16,11 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * One secret that the members of a cluster share. Immutable; its text form hides the secret.
- *
- * <p>Whoever holds it can say anything in the name of anybody: it tells members from strangers, not
- * one member from another.
+ * A secret that all members share. {@link #toString} hides it. The key does not distinguish
+ * members: any holder can impersonate any member.
  */
 public final class GossipKey {
 
-  /** Bytes of a secret. */
   public static final int BYTES = 32;
 
   private static final int PASSPHRASE_ROUNDS = 120_000;
@@ -35,14 +33,13 @@ public final class GossipKey {
     this.id = idOf(secret);
   }
 
-  /** A fresh random key. */
   public static GossipKey generate() {
     byte[] secret = new byte[BYTES];
     new SecureRandom().nextBytes(secret);
     return new GossipKey(secret);
   }
 
-  /** The key that {@link #encoded} wrote: 32 bytes in Base64. */
+  /** Parses the result of {@link #encoded}. */
   public static GossipKey parse(String base64) {
     byte[] secret;
     try {
@@ -58,10 +55,7 @@ public final class GossipKey {
     return new GossipKey(secret);
   }
 
-  /**
-   * The key that everybody derives from one passphrase and cluster name. Slow on purpose; still no
-   * stronger than the passphrase.
-   */
+  /** Derives a key with PBKDF2. Deliberately slow, and no stronger than the passphrase. */
   public static GossipKey fromPassphrase(String passphrase, String cluster) {
     if (passphrase.isEmpty()) {
       throw new IllegalArgumentException("expected a passphrase, got an empty one");
@@ -80,21 +74,16 @@ public final class GossipKey {
     }
   }
 
-  /** What tells keys apart in the open; it says nothing of the secret. */
+  /** A public identifier that reveals nothing about the secret. */
   public int id() {
     return id;
   }
 
-  /** An id as people read it. */
+  /** Formats a key ID for {@link #parseId}. */
   public static String text(int id) {
     return HexFormat.of().toHexDigits(id);
   }
 
-  /**
-   * The id that {@link #text(int)} wrote.
-   *
-   * @throws IllegalArgumentException if it is none
-   */
   public static int parseId(String text) {
     if (!text.matches("[0-9a-f]{8}")) {
       throw new IllegalArgumentException(
@@ -105,7 +94,6 @@ public final class GossipKey {
     return HexFormat.fromHexDigits(text);
   }
 
-  /** A key of these bytes. */
   static GossipKey of(byte[] secret) {
     if (secret.length != BYTES) {
       throw new IllegalArgumentException(
@@ -114,17 +102,15 @@ public final class GossipKey {
     return new GossipKey(secret.clone());
   }
 
-  /** The secret itself. */
-  byte[] secret() {
-    return secret.clone();
+  ByteString secret() {
+    return ByteString.copyFrom(secret);
   }
 
-  /** The secret in Base64, for a file that nobody else reads. */
+  /** The secret in Base64. */
   public String encoded() {
     return Base64.getEncoder().encodeToString(secret);
   }
 
-  /** The key of one start of one sender. */
   SecretKey subkey(byte[] salt) {
     try {
       var spec =

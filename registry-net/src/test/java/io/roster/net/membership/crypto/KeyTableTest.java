@@ -1,11 +1,11 @@
-package io.roster.net.membership.udp;
+package io.roster.net.membership.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.membership.udp.KeyRotation.Despite;
+import io.roster.net.membership.crypto.KeyRotation.Despite;
 import io.roster.net.membership.wire.KeyCodec;
 import io.roster.net.membership.wire.KeyOrder;
 import io.roster.net.membership.wire.KeyReport;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What may be done with keys, and what would cut somebody off. */
 class KeyTableTest {
 
   private static final NodeId AWAY = id("z");
@@ -36,8 +35,7 @@ class KeyTableTest {
   }
 
   /*
-   * "1 2;1>3;-": a has the keys 1 and 2, also after a restart, and seals with 1, b has 1 and would
-   * begin again with 3, c does not answer.
+   * "1 2;1>3;-": a has keys 1 (primary) and 2; b has 1, but 3 after a restart; c does not reply.
    */
   private static KeyTable table(String words, NodeId... away) {
     var rows = new ArrayList<KeyTable.Row>();
@@ -65,7 +63,7 @@ class KeyTableTest {
 
   @ParameterizedTest(name = "{0}: {1}")
   @CsvSource({"1;1;1, true", "1 2;1 2, true", "1 2;2 1, false", "1 2;1, false", "1;-, false"})
-  void members_agree_if_all_have_the_same_keys_and_seal_with_the_same(String keys, boolean agreed) {
+  void members_agree_if_they_have_the_same_keys_and_primary_key(String keys, boolean agreed) {
     assertThat(table(keys).agreed()).isEqualTo(agreed);
   }
 
@@ -76,18 +74,16 @@ class KeyTableTest {
       value = {
         "1 2;1 2|allowed",
         "2 1;1 2|allowed",
-        "1 2;1|expected a key that every member has, got: 00000002, lacking at b#1",
-        "1;1|expected a key that every member has, got: 00000002, lacking at a#1, b#1",
-        "1 2;-|expected every member to say that the key is there, got no answer from b#1",
+        "1 2;1|key 00000002 is missing on b#1",
+        "1;1|key 00000002 is missing on a#1, b#1",
+        "1 2;-|no reply from b#1",
         "1 2;1 2>2 3|allowed",
         "2 1>1 2;1 2|allowed",
-        "1 2;1 2>1|expected a key that every member would have again after a restart"
-            + " (even-if-not-kept goes on without), got: 00000002, lacking then at b#1",
-        "1 2;1 2>|expected a key that every member would have again after a restart"
-            + " (even-if-not-kept goes on without), got: 00000002, lacking then at b#1",
+        "1 2;1 2>1|after a restart, key 00000002 is missing on b#1 (override with even-if-not-kept)",
+        "1 2;1 2>|after a restart, key 00000002 is missing on b#1 (override with even-if-not-kept)",
       })
-  void nobody_seals_with_a_key_that_somebody_lacks(String keys, String refusal) {
-    assertThat(table(keys).againstUse(2, Set.of())).isEqualTo(Optional.ofNullable(refusal));
+  void a_missing_key_cannot_be_used(String keys, String refusal) {
+    assertThat(table(keys).refusalToUse(2, Set.of())).isEqualTo(Optional.ofNullable(refusal));
   }
 
   @ParameterizedTest(name = "remove 1 of {0}: {1}")
@@ -97,58 +93,56 @@ class KeyTableTest {
       value = {
         "2 1;2 1|allowed",
         "2 1;2|allowed",
-        "2 1;1 2|expected a key that nobody seals with, got: 00000001, sealing at b#1",
-        "2;2|expected a key that a member has, got: 00000001",
-        "2 1;-|expected every member to say that nothing is sealed with the key, got no answer from"
-            + " b#1",
+        "2 1;1 2|key 00000001 is used for encryption on b#1",
+        "2;2|no member has key 00000001",
+        "2 1;-|no reply from b#1",
         "2 1>2;2 1>2 1|allowed",
-        "2 1;2 1>1 2|expected a key that nobody would seal with again after a restart"
-            + " (even-if-not-kept goes on without), got: 00000001, sealing then at b#1",
+        "2 1;2 1>1 2|after a restart, key 00000001 is used for encryption on b#1"
+            + " (override with even-if-not-kept)",
       })
-  void nobody_drops_a_key_that_is_still_needed(String keys, String refusal) {
-    assertThat(table(keys).againstRemoval(1, Set.of())).isEqualTo(Optional.ofNullable(refusal));
+  void a_primary_key_cannot_be_removed(String keys, String refusal) {
+    assertThat(table(keys).refusalToRemove(1, Set.of())).isEqualTo(Optional.ofNullable(refusal));
   }
 
   @Test
-  void a_member_that_is_down_may_need_the_key_unless_the_operator_says_otherwise() {
+  void a_member_that_is_down_blocks_removal_unless_overridden() {
     var table = table("2 1;2 1", AWAY);
 
-    assertThat(table.againstRemoval(1, Set.of()).orElse(""))
-        .contains("when it comes back (even-if-away shuts it out)", "z#1");
-    assertThat(table.againstRemoval(1, Set.of(Despite.AWAY))).isEmpty();
+    assertThat(table.refusalToRemove(1, Set.of()).orElse(""))
+        .contains("override with even-if-away", "z#1");
+    assertThat(table.refusalToRemove(1, Set.of(Despite.AWAY))).isEmpty();
   }
 
   @Test
-  void a_member_that_is_away_may_lack_the_key_that_all_others_would_seal_with() {
+  void a_member_that_is_down_blocks_use_unless_overridden() {
     var table = table("1 2;1 2", AWAY);
 
-    assertThat(table.againstUse(2, Set.of()).orElse(""))
-        .contains("may lack the key when it comes back", "z#1");
-    assertThat(table.againstUse(2, Set.of(Despite.AWAY))).isEmpty();
+    assertThat(table.refusalToUse(2, Set.of()).orElse("")).contains("unable to rejoin", "z#1");
+    assertThat(table.refusalToUse(2, Set.of(Despite.AWAY))).isEmpty();
   }
 
   @Test
-  void keys_that_a_restart_would_lose_are_used_and_removed_if_the_operator_says_so() {
+  void the_restart_check_can_be_overridden() {
     var notKept = Set.of(Despite.NOT_KEPT);
 
-    assertThat(table("1 2;1 2>1").againstUse(2, notKept)).isEmpty();
-    assertThat(table("2 1;2 1>1").againstRemoval(1, notKept)).isEmpty();
-    assertThat(table("1 2;1 2>1", AWAY).againstUse(2, notKept).orElse("")).contains("z#1");
-    assertThat(table("1;1 2>1").againstUse(2, notKept).orElse("")).contains("lacking at a#1");
+    assertThat(table("1 2;1 2>1").refusalToUse(2, notKept)).isEmpty();
+    assertThat(table("2 1;2 1>1").refusalToRemove(1, notKept)).isEmpty();
+    assertThat(table("1 2;1 2>1", AWAY).refusalToUse(2, notKept).orElse("")).contains("z#1");
+    assertThat(table("1;1 2>1").refusalToUse(2, notKept).orElse("")).contains("missing on a#1");
   }
 
   @ParameterizedTest(name = "{0}: {1}")
   @CsvSource({"1 2, true", "1 2>1 2 3, true", "1 2>1, false", "1 2>2 1, false", "1 2>, false"})
-  void keys_are_kept_if_a_restart_begins_with_all_of_them_and_seals_with_the_same(
+  void keys_are_kept_if_a_restart_has_all_of_them_and_the_same_primary_key(
       String keys, boolean kept) {
     assertThat(table(keys).rows().getFirst().kept()).isEqualTo(kept);
   }
 
   @Test
-  void the_next_start_begins_with_what_is_kept_before_what_it_is_given(@TempDir Path folder) {
-    var memory = new NodeMemory(folder, AWAY.name());
+  void saved_keys_override_configured_keys(@TempDir Path folder) {
+    var memory = new KeyringFile(folder.resolve("keys"));
     var given = new AtomicReference<>(Keyring.of(GossipKey.generate()));
-    var keys = new Keys(AWAY, given.get(), Optional.of(memory), given::get);
+    var keys = new LocalKeys(AWAY, given.get(), Optional.of(memory), given::get);
     var list = KeyOrder.of(KeyOrder.Verb.LIST, 0);
     var before = keys.perform(list);
     var next = GossipKey.generate();
@@ -163,10 +157,10 @@ class KeyTableTest {
   }
 
   @Test
-  void the_next_start_begins_with_what_it_is_given_then_and_with_nothing_if_that_cannot_be_read() {
+  void configured_keys_are_read_for_each_report() {
     var given = new AtomicReference<>(Keyring.of(GossipKey.generate()));
     var keys =
-        new Keys(
+        new LocalKeys(
             AWAY,
             given.get(),
             Optional.empty(),
@@ -190,14 +184,14 @@ class KeyTableTest {
   void keys_that_cannot_be_written_are_refused_and_change_nothing(@TempDir Path folder)
       throws IOException {
     var notDirectory = Files.createFile(folder.resolve("file"));
-    var memory = new NodeMemory(notDirectory, AWAY.name());
+    var memory = new KeyringFile(notDirectory.resolve("keys"));
     var old = Keyring.of(GossipKey.generate());
-    var keys = new Keys(AWAY, old, Optional.of(memory), () -> old);
+    var keys = new LocalKeys(AWAY, old, Optional.of(memory), () -> old);
     var next = GossipKey.generate();
 
     var report = keys.perform(new KeyOrder(KeyOrder.Verb.INSTALL, next.id(), next.secret()));
 
-    assertThat(report.refusal()).contains("expected a data directory");
+    assertThat(report.refusal()).contains("cannot write the keys");
     assertThat(report.keyIds()).isEqualTo(old.ids());
     assertThat(keys.ring()).isEqualTo(old);
   }
@@ -209,31 +203,31 @@ class KeyTableTest {
     private final GossipKey two = GossipKey.generate();
 
     @Test
-    void a_key_is_taken_in_last_used_first_and_dropped() {
+    void a_key_can_be_added_used_and_removed() {
       var both = Keyring.of(one).with(two);
       assertThat(both.keys()).containsExactly(one, two);
       assertThat(both.with(two)).isEqualTo(both);
 
-      var used = both.sealingWith(two.id());
+      var used = both.withPrimary(two.id());
       assertThat(used.keys()).containsExactly(two, one);
       assertThat(used.without(one.id()).keys()).containsExactly(two);
       assertThat(used.without(one.id()).without(one.id()).keys()).containsExactly(two);
     }
 
     @Test
-    void what_would_leave_nothing_to_seal_with_is_refused() {
+    void invalid_changes_are_rejected() {
       var ring = Keyring.of(one);
 
       assertThatThrownBy(() -> ring.without(one.id()))
-          .hasMessageContaining("expected a key that this node does not seal with");
-      assertThatThrownBy(() -> ring.sealingWith(two.id()))
+          .hasMessageContaining("cannot remove the primary key");
+      assertThatThrownBy(() -> ring.withPrimary(two.id()))
           .hasMessageContaining("expected a key that is installed");
       assertThatThrownBy(() -> Keyring.insecure().with(one))
           .hasMessageContaining("expected a cluster that has keys");
     }
 
     @Test
-    void a_ring_of_eight_takes_no_more() {
+    void a_ring_holds_at_most_eight_keys() {
       var ring = Keyring.of(one);
       for (int i = 0; i < 7; i++) {
         ring = ring.with(GossipKey.generate());
@@ -257,18 +251,19 @@ class KeyTableTest {
   class Wire {
 
     @Test
-    void orders_and_reports_survive_and_show_no_secret() throws MalformedGossip {
+    void commands_and_reports_round_trip_and_hide_the_secret() throws MalformedGossip {
       var key = GossipKey.generate();
-      var order = new KeyOrder(KeyOrder.Verb.INSTALL, key.id(), key.secret());
+      var command = new KeyOrder(KeyOrder.Verb.INSTALL, key.id(), key.secret());
       var report = new KeyReport(AWAY, List.of(7, -9), List.of(-9, 7), "expected this, got: that");
 
-      assertThat(KeyCodec.order(KeyCodec.encode(order))).contains(order);
+      assertThat(KeyCodec.command(KeyCodec.encode(command))).contains(command);
       assertThat(KeyCodec.report(KeyCodec.encode(report))).isEqualTo(report);
-      assertThat(order.toString()).isEqualTo("KeyOrder[INSTALL " + GossipKey.text(key.id()) + "]");
+      assertThat(command.toString())
+          .isEqualTo("KeyOrder[INSTALL " + GossipKey.text(key.id()) + "]");
     }
 
     @Test
-    void of_an_older_node_it_is_known_whether_it_keeps_what_it_has() throws Exception {
+    void a_report_from_an_older_node_uses_the_kept_flag() throws Exception {
       var keeps = KeyCodec.encode(new KeyReport(AWAY, List.of(7, 9), List.of(7, 9), ""));
       var loses = KeyCodec.encode(new KeyReport(AWAY, List.of(7, 9), List.of(9), ""));
 
@@ -283,12 +278,12 @@ class KeyTableTest {
     }
 
     @Test
-    void membership_takes_no_order_for_a_message_of_its_own() throws MalformedGossip {
-      var order = KeyCodec.encode(KeyOrder.of(KeyOrder.Verb.LIST, 0));
+    void a_key_command_is_not_a_membership_message() throws MalformedGossip {
+      var command = KeyCodec.encode(KeyOrder.of(KeyOrder.Verb.LIST, 0));
 
-      assertThatThrownBy(() -> StreamCodec.decode(order)).isInstanceOf(MalformedGossip.class);
-      assertThat(KeyCodec.order(new byte[0])).isEmpty();
-      assertThatThrownBy(() -> KeyCodec.order(new byte[] {1, 2, 3}))
+      assertThatThrownBy(() -> StreamCodec.decode(command)).isInstanceOf(MalformedGossip.class);
+      assertThat(KeyCodec.command(new byte[0])).isEmpty();
+      assertThatThrownBy(() -> KeyCodec.command(new byte[] {1, 2, 3}))
           .isInstanceOf(MalformedGossip.class);
     }
   }

@@ -5,18 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.MemberState;
 import org.junit.jupiter.api.Test;
 
-/** What a node makes of news about others. */
-class NewsTest extends OneMachine {
+class ViewTest extends OneMachine {
 
   @Test
-  void it_believes_no_death_of_a_member_that_it_holds_to_be_alive() {
-    know(PEER);
-    know(OTHER);
+  void a_reported_death_is_verified() {
+    join(PEER);
+    join(OTHER);
 
     var effects = packet(PEER, ping(), accused(OTHER, 0, MemberState.DEAD));
 
     assertThat(state(OTHER)).isEqualTo(MemberState.ALIVE);
-    // It looks for itself, over a stream too.
+    // The node verifies the death, also over a stream.
     assertThat(sentTo(effects, OTHER))
         .extracting(Packet::body)
         .hasAtLeastOneElementOfType(Packet.Ping.class);
@@ -24,20 +23,20 @@ class NewsTest extends OneMachine {
   }
 
   @Test
-  void it_believes_no_death_without_putting_it_to_the_one_it_is_about() {
-    know(PEER);
-    know(OTHER);
-    var charge = accused(OTHER, 0, MemberState.DEAD);
+  void the_verifying_ping_carries_the_accusation() {
+    join(PEER);
+    join(OTHER);
+    var accusation = accused(OTHER, 0, MemberState.DEAD);
 
-    var effects = packet(PEER, ping(), charge);
+    var effects = packet(PEER, ping(), accusation);
 
-    assertThat(sentTo(effects, OTHER)).flatExtracting(Packet::rumors).contains(charge);
+    assertThat(sentTo(effects, OTHER)).flatExtracting(Packet::rumors).contains(accusation);
   }
 
   @Test
-  void it_believes_a_contradiction_that_it_can_follow() {
-    know(PEER);
-    know(OTHER);
+  void a_refutation_ends_a_suspicion() {
+    join(PEER);
+    join(OTHER);
     packet(PEER, ping(), accused(OTHER, 0, MemberState.SUSPECT));
 
     packet(PEER, ping(), new Rumor.Refuted(OTHER.id(), 1, 0));
@@ -47,11 +46,11 @@ class NewsTest extends OneMachine {
   }
 
   @Test
-  void it_believes_no_contradiction_whose_content_it_lacks_but_asks_for_it() {
-    know(PEER);
-    know(OTHER);
+  void a_refutation_with_unknown_metadata_triggers_a_sync() {
+    join(PEER);
+    join(OTHER);
     for (long stream = 1; stream <= 20; stream++) {
-      // Comparisons with those that it has met are over.
+      // End the syncs that the joins started.
       step(new GossipInput.StreamFailed(stream, false));
     }
 
@@ -65,15 +64,15 @@ class NewsTest extends OneMachine {
   }
 
   @Test
-  void it_believes_no_contradiction_of_an_accusation_that_came_before_what_the_member_had_said() {
-    know(PEER);
-    know(OTHER);
+  void an_accusation_does_not_hide_missing_metadata() {
+    join(PEER);
+    join(OTHER);
     for (long stream = 1; stream <= 20; stream++) {
       step(new GossipInput.StreamFailed(stream, false));
     }
     packet(PEER, ping(), accused(OTHER, 1, MemberState.SUSPECT));
 
-    // It said something new with version 1, of which nothing was heard but that it is suspected.
+    // Version 1 changed the metadata, but this node received only the suspicion.
     var effects = packet(PEER, ping(), new Rumor.Refuted(OTHER.id(), 2, 1));
 
     assertThat(state(OTHER)).isEqualTo(MemberState.SUSPECT);
@@ -84,9 +83,9 @@ class NewsTest extends OneMachine {
   }
 
   @Test
-  void it_believes_no_accusation_older_than_what_the_member_said() {
-    know(member("peer", 1, 4));
-    know(OTHER);
+  void an_outdated_accusation_is_ignored() {
+    join(member("peer", 1, 4));
+    join(OTHER);
 
     packet(OTHER, ping(), accused(PEER, 3, MemberState.SUSPECT));
 
@@ -94,9 +93,9 @@ class NewsTest extends OneMachine {
   }
 
   @Test
-  void it_believes_a_goodbye_for_good() {
-    know(PEER);
-    know(OTHER);
+  void a_leave_is_final() {
+    join(PEER);
+    join(OTHER);
     packet(PEER, ping(), accused(PEER, 1, MemberState.LEFT));
 
     packet(OTHER, ping(), accused(PEER, 9, MemberState.SUSPECT));
@@ -106,8 +105,8 @@ class NewsTest extends OneMachine {
   }
 
   @Test
-  void it_believes_a_later_start_whose_earlier_one_goes_down_first() {
-    know(PEER);
+  void the_old_incarnation_goes_down_before_the_new_one_comes_up() {
+    join(PEER);
 
     var events = events(packet(OTHER, ping(), new Rumor.Told(member("peer", 2, 0))));
 
@@ -117,13 +116,13 @@ class NewsTest extends OneMachine {
   }
 
   @Test
-  void it_believes_no_earlier_start() {
-    know(member("peer", 2, 0));
+  void an_earlier_incarnation_is_ignored() {
+    join(member("peer", 2, 0));
 
     var effects = packet(PEER, ping(), new Rumor.Told(PEER));
 
     assertThat(swim.member(PEER.id().name()).orElseThrow().id().incarnation()).isEqualTo(2);
-    // And it says so, for the earlier one to fall silent.
+    // The reply stops the earlier incarnation.
     assertThat(sentTo(effects, PEER))
         .flatExtracting(Packet::rumors)
         .contains(new Rumor.Told(member("peer", 2, 0)));

@@ -6,88 +6,87 @@ import io.roster.net.membership.GossipOptions;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
 
-/** How late something that a node sent to itself is taken to be. */
-class EchoTest {
+class SelfPingTest {
 
   private static final long QUICK = 30_000;
   private static final long OVERDUE = GossipOptions.lan().probeTimeout().toNanos() + 1;
 
   private final Context context = context();
-  private final Echo echo = new Echo(context);
+  private final SelfPing echo = new SelfPing(context);
 
   @Test
-  void one_that_is_held_up_is_as_late_as_it_comes() {
+  void a_delayed_ping_reports_its_full_delay() {
     long first = ask();
     ask();
     context.nowNanos += QUICK;
 
-    assertThat(echo.heard(first)).isGreaterThan(OVERDUE);
+    assertThat(echo.received(first)).isGreaterThan(OVERDUE);
   }
 
   @Test
-  void one_that_is_lost_does_not_make_the_next_late() {
+  void one_lost_ping_does_not_count_as_delay() {
     ask();
     long second = ask();
-    long asked = context.nowNanos;
+    long probed = context.nowNanos;
     context.nowNanos += QUICK;
 
-    assertThat(echo.heard(second)).isEqualTo(QUICK);
-    assertThat(echo.hearsSince(asked)).isTrue();
-    assertThat(echo.hearsSince(asked + 1)).isFalse();
+    assertThat(echo.received(second)).isEqualTo(QUICK);
+    assertThat(echo.canReceiveSince(probed)).isTrue();
+    assertThat(echo.canReceiveSince(probed + 1)).isFalse();
   }
 
   @Test
-  void many_that_are_lost_are_no_chance() {
+  void repeated_loss_counts_as_delay() {
     ask();
     ask();
     long third = ask();
     context.nowNanos += QUICK;
 
-    assertThat(echo.heard(third)).isGreaterThan(2 * OVERDUE);
+    assertThat(echo.received(third)).isGreaterThan(2 * OVERDUE);
   }
 
   @Test
-  void one_that_comes_after_another_is_not_waited_for() {
+  void only_the_first_returned_ping_counts() {
     ask();
     long second = ask();
     long third = ask();
 
-    assertThat(echo.heard(second)).isPositive();
-    assertThat(echo.heard(third)).isZero();
+    assertThat(echo.received(second)).isPositive();
+    assertThat(echo.received(third)).isZero();
   }
 
   @Test
-  void it_asks_again_until_the_first_has_come_back() {
+  void pings_are_retried_until_one_returns() {
     ask();
     context.nowNanos += OVERDUE;
-    echo.askFirst();
+    echo.pingUntilReturned();
     long second = sequenceSent();
     context.nowNanos += QUICK;
-    echo.heard(second);
+    echo.received(second);
     context.nowNanos += OVERDUE;
 
-    echo.askFirst();
+    echo.pingUntilReturned();
 
     assertThat(context.drainEffects()).isEmpty();
   }
 
   @Test
-  void where_none_ever_comes_back_it_gives_up() {
+  void retries_stop_if_no_ping_ever_returns() {
     int sent = 0;
     for (int tick = 0; tick < 1_000; tick++) {
       context.nowNanos += OVERDUE;
-      echo.askFirst();
+      echo.pingUntilReturned();
       sent += context.drainEffects().size();
     }
 
     assertThat(sent).isBetween(10, 30);
-    assertThat(echo.hearsSince(context.nowNanos)).isTrue();
+    assertThat(echo.canReceiveSince(context.nowNanos)).isTrue();
   }
 
-  /** Asks when whatever was asked before is overdue. */
+  /** Pings after the previous ping is overdue. */
   private long ask() {
     context.nowNanos += OVERDUE;
-    echo.ask();
+    echo.ping();
     return sequenceSent();
   }
 

@@ -13,7 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 
-class TrafficTest {
+class GossipCountersTest {
 
   private static final Member MEMBER =
       new Member(
@@ -23,19 +23,19 @@ class TrafficTest {
           1,
           NodeMetadata.PLAIN);
 
-  private final Traffic traffic = new Traffic();
+  private final GossipCounters counters = new GossipCounters();
 
   @Test
-  void questions_are_counted_and_answers_are_not() {
-    traffic.sent(new Packet.Ping(1, new Packet.Anybody()));
-    traffic.sent(new Packet.Ack(1, MEMBER.id()));
-    traffic.sent(new Packet.News());
+  void pings_are_counted_and_acks_are_not() {
+    counters.sent(new Packet.Ping(1, new Packet.Anybody()));
+    counters.sent(new Packet.Ack(1, MEMBER.id()));
+    counters.sent(new Packet.News());
 
-    assertThat(traffic.judgements()).isEqualTo(new GossipStats.Judgements(1, 0, 0, 0));
+    assertThat(counters.judgements()).isEqualTo(new GossipStats.Judgements(1, 0, 0, 0));
   }
 
   @Test
-  void each_judgement_has_a_count_of_its_own() {
+  void each_event_type_has_its_own_counter() {
     for (var event :
         new MemberEvent[] {
           new MemberEvent.Up(MEMBER),
@@ -47,9 +47,9 @@ class TrafficTest {
           new MemberEvent.Refuted(MEMBER),
           new MemberEvent.Down(MEMBER)
         }) {
-      traffic.happened(event);
+      counters.onEvent(event);
     }
 
-    assertThat(traffic.judgements()).isEqualTo(new GossipStats.Judgements(0, 3, 2, 1));
+    assertThat(counters.judgements()).isEqualTo(new GossipStats.Judgements(0, 3, 2, 1));
   }
 }
