@@ -1,6 +1,7 @@
 package io.roster.node;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.HybridClock;
 import io.roster.core.time.Ticker;
@@ -99,6 +100,7 @@ final class NodeStarter {
         settings(id, keyring, memory)
             .withNextKeys(given)
             .withSeeds(discovery)
+            .withBackground(stops.push("seed lookups", Part.start(system, "gossip")))
             .onSuperseded(replacement::heardOf);
     var membership = stops.push("gossip", GossipMembership.start(gossip));
 

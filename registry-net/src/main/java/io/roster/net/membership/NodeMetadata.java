@@ -4,7 +4,6 @@ import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * What a node publishes about itself. It should change rarely. Start with {@link #PLAIN}.
@@ -24,13 +23,10 @@ public record NodeMetadata(
     int weight,
     SortedSet<String> roles,
     ProtocolVersions protocols,
-    int load,
     boolean arbiterOutnumbered) {
 
   /** The limit of the encoded size. */
   public static final int BYTES_MAX = 512;
-
-  public static final int LOAD_MAX = 4;
 
   /** Weight one, no addresses, no roles. */
   public static final NodeMetadata PLAIN =
@@ -40,9 +36,8 @@ public record NodeMetadata(
           false,
           false,
           1,
-          Collections.unmodifiableSortedSet(new TreeSet<>()),
+          Collections.emptySortedSet(),
           ProtocolVersions.FIRST,
-          0,
           false);
 
   public NodeMetadata withLink(InetSocketAddress address) {
@@ -54,7 +49,6 @@ public record NodeMetadata(
         weight,
         roles,
         protocols,
-        load,
         arbiterOutnumbered);
   }
 
@@ -67,7 +61,6 @@ public record NodeMetadata(
         weight,
         roles,
         protocols,
-        load,
         arbiterOutnumbered);
   }
 
@@ -80,21 +73,12 @@ public record NodeMetadata(
         weight,
         roles,
         protocols,
-        load,
         arbiterOutnumbered);
   }
 
   public NodeMetadata withArbiterReady(boolean ready) {
     return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        ready,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        load,
-        arbiterOutnumbered);
+        linkAddress, arbiterAddress, ready, leaving, weight, roles, protocols, arbiterOutnumbered);
   }
 
   public NodeMetadata asLeaving() {
@@ -106,50 +90,10 @@ public record NodeMetadata(
         weight,
         roles,
         protocols,
-        load,
         arbiterOutnumbered);
   }
 
-  public NodeMetadata withWeight(int share) {
-    return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        share,
-        roles,
-        protocols,
-        load,
-        arbiterOutnumbered);
-  }
-
-  public NodeMetadata withRoles(SortedSet<String> words) {
-    return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        weight,
-        words,
-        protocols,
-        load,
-        arbiterOutnumbered);
-  }
-
-  public NodeMetadata withProtocols(ProtocolVersions spoken) {
-    return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        weight,
-        roles,
-        spoken,
-        load,
-        arbiterOutnumbered);
-  }
-
-  public NodeMetadata withLoad(int quarters) {
+  public NodeMetadata withWeight(int weight) {
     return new NodeMetadata(
         linkAddress,
         arbiterAddress,
@@ -158,20 +102,35 @@ public record NodeMetadata(
         weight,
         roles,
         protocols,
-        quarters,
+        arbiterOutnumbered);
+  }
+
+  public NodeMetadata withRoles(SortedSet<String> roles) {
+    return new NodeMetadata(
+        linkAddress,
+        arbiterAddress,
+        arbiterReady,
+        leaving,
+        weight,
+        roles,
+        protocols,
+        arbiterOutnumbered);
+  }
+
+  public NodeMetadata withProtocols(ProtocolVersions protocols) {
+    return new NodeMetadata(
+        linkAddress,
+        arbiterAddress,
+        arbiterReady,
+        leaving,
+        weight,
+        roles,
+        protocols,
         arbiterOutnumbered);
   }
 
   public NodeMetadata withArbiterOutnumbered(boolean outnumbered) {
     return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        load,
-        outnumbered);
+        linkAddress, arbiterAddress, arbiterReady, leaving, weight, roles, protocols, outnumbered);
   }
 }

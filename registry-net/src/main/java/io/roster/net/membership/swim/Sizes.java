@@ -16,7 +16,6 @@ public final class Sizes {
   private static final int FRAME = 8;
   private static final int PROTOCOLS = 8;
   private static final int FLAG = 2;
-  private static final int LOAD = 2;
 
   private Sizes() {}
 
@@ -44,7 +43,6 @@ public final class Sizes {
             + metadata.linkAddress().map(Sizes::of).orElse(0)
             + metadata.arbiterAddress().map(Sizes::of).orElse(0)
             + (metadata.protocols().equals(ProtocolVersions.FIRST) ? 0 : PROTOCOLS)
-            + (metadata.load() == 0 ? 0 : LOAD)
             + (metadata.arbiterOutnumbered() ? FLAG : 0);
     for (String role : metadata.roles()) {
       bytes += 3 + 3 * role.length();

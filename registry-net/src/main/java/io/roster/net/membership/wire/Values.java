@@ -78,8 +78,7 @@ final class Values {
             .setArbiterOutnumbered(metadata.arbiterOutnumbered())
             .setLeaving(metadata.leaving())
             .setWeight(metadata.weight())
-            .addAllRoles(metadata.roles())
-            .setLoad(metadata.load());
+            .addAllRoles(metadata.roles());
     var protocols = metadata.protocols();
     if (!protocols.equals(ProtocolVersions.FIRST)) {
       builder.setOldestProtocol(protocols.oldest()).setNewestProtocol(protocols.newest());
@@ -106,16 +105,7 @@ final class Values {
         metadata.getWeight(),
         Collections.unmodifiableSortedSet(new TreeSet<>(metadata.getRolesList())),
         protocols(metadata),
-        load(metadata.getLoad()),
         metadata.getArbiterOutnumbered());
-  }
-
-  private static int load(int load) throws MalformedGossip {
-    if (load < 0 || load > NodeMetadata.LOAD_MAX) {
-      throw new MalformedGossip(
-          "expected a load from 0 to %d, got: %d".formatted(NodeMetadata.LOAD_MAX, load));
-    }
-    return load;
   }
 
   private static ProtocolVersions protocols(Metadata metadata) throws MalformedGossip {

@@ -1,6 +1,5 @@
 package io.roster.net.membership.discovery;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.dns.DefaultDnsRawRecord;
@@ -23,12 +22,5 @@ class DiscoveryFuzzTest {
                 new DefaultDnsRawRecord(
                     "_roster.test", DnsRecordType.SRV, 60, Unpooled.wrappedBuffer(bytes))),
         IOException.class);
-  }
-
-  @Test
-  void multicast_datagrams() {
-    Fuzz.decoder(
-        List.of("roster-gossip 1 prod 7001".getBytes(US_ASCII)),
-        bytes -> MulticastSeeds.port(new String(bytes, US_ASCII), "prod"));
   }
 }

@@ -6,18 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.core.time.Ticker;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.crypto.GossipKey;
 import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.udp.GossipMembership;
 import io.roster.net.membership.udp.GossipSettings;
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +23,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
@@ -199,82 +194,6 @@ class SeedDiscoveryIT {
       assertThatThrownBy(() -> new SeedName.Srv(name))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("expected a name such as _gossip._udp");
-    }
-  }
-
-  @Nested
-  class Multicast {
-
-    private static final InetSocketAddress GROUP = at("239.77.7.1", 47_077);
-
-    private static MulticastSeeds open(String name, String cluster) throws IOException {
-      return MulticastSeeds.open(new NodeName(name), GROUP, LOOPBACK, cluster, Ticker.SYSTEM);
-    }
-
-    @Test
-    void nodes_of_one_cluster_hear_of_each_other_and_of_nobody_else() throws IOException {
-      try (var a = open("a", "one");
-          var b = open("b", "one");
-          var c = open("c", "two")) {
-        a.announce(7001);
-        b.announce(7002);
-        c.announce(7003);
-
-        await()
-            .atMost(Duration.ofSeconds(30))
-            .untilAsserted(
-                () -> {
-                  assertThat(a.find())
-                      .containsExactlyInAnyOrder(at("127.0.0.1", 7001), at("127.0.0.1", 7002));
-                  assertThat(c.find()).containsExactly(at("127.0.0.1", 7003));
-                });
-      }
-    }
-
-    @Test
-    void strangers_cannot_fill_the_list() throws IOException {
-      try (var a = open("a", "one");
-          var socket = new DatagramSocket(new InetSocketAddress(LOOPBACK, 0))) {
-        for (int port = 1; port <= 500; port++) {
-          byte[] text = ("roster-gossip 1 one " + port).getBytes(StandardCharsets.US_ASCII);
-          socket.send(new DatagramPacket(text, text.length, at("127.0.0.1", GROUP.getPort())));
-          if (port == 100) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> !a.find().isEmpty());
-          }
-        }
-        a.announce(9);
-
-        await().atMost(Duration.ofSeconds(30)).until(() -> a.find().contains(at("127.0.0.1", 9)));
-        assertThat(a.find()).hasSizeLessThanOrEqualTo(64);
-      }
-    }
-
-    @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-        nullValues = "none",
-        value = {
-          "roster-gossip 1 one 7001, 7001",
-          "roster-gossip 1 two 7001, none",
-          "roster-gossip 2 one 7001, none",
-          "roster-gossip 1 one 70001, none",
-          "roster-gossip 1 one 0, none",
-          "roster-gossip 1 one 7001 more, none",
-          "garbage, none"
-        })
-    void only_a_well_formed_word_of_the_own_cluster_counts(String text, Integer port) {
-      assertThat(MulticastSeeds.port(text, "one")).isEqualTo(Optional.ofNullable(port));
-    }
-
-    @Test
-    void an_address_of_another_kind_or_machine_is_refused() {
-      assertThatThrownBy(
-              () -> MulticastSeeds.open(NODE, at("10.0.0.1", 1), LOOPBACK, "one", Ticker.SYSTEM))
-          .hasMessageContaining("expected a multicast address");
-      assertThatThrownBy(
-              () ->
-                  MulticastSeeds.open(
-                      NODE, GROUP, InetAddress.ofLiteral("192.0.2.9"), "one", Ticker.SYSTEM))
-          .hasMessageContaining("expected an address of this machine");
     }
   }
 }

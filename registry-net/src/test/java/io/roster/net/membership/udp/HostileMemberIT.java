@@ -120,8 +120,7 @@ class HostileMemberIT {
         new Invalid("a group's address", at(RawGossip.at("224.0.0.1"))),
         new Invalid("a group's address of IPv6", at(RawGossip.at("ff02::1"))),
         new Invalid("metadata of 513 bytes", RawGossip::oversizeMetadata),
-        new Invalid("a negative weight", member -> member.getMetadataBuilder().setWeight(-1)),
-        new Invalid("a load of five quarters", member -> member.getMetadataBuilder().setLoad(5)));
+        new Invalid("a negative weight", member -> member.getMetadataBuilder().setWeight(-1)));
   }
 
   @ParameterizedTest(name = "{0}")

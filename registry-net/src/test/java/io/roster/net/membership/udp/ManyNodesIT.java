@@ -1,6 +1,7 @@
 package io.roster.net.membership.udp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
@@ -54,6 +55,13 @@ class ManyNodesIT {
     assertThat(said).isTrue();
     nodes.awaitMet(names(names));
     for (var name : names) {
+      await()
+          .until(
+              () ->
+                  upsAndDowns(name, 0).values().stream()
+                          .filter(seen -> seen.contains("Down"))
+                          .count()
+                      >= 2);
       assertThat(upsAndDowns(name, 0))
           .as("seen by " + name)
           .containsOnlyKeys(NAMES)
@@ -69,6 +77,8 @@ class ManyNodesIT {
   void a_split_and_heal_cause_one_down_and_one_up_per_remote_member() throws Exception {
     nodes.startAtOnce(names(NAMES));
     nodes.awaitMet(names(NAMES));
+    await()
+        .until(() -> NAMES.stream().allMatch(name -> upsAndDowns(name, 0).size() == NAMES.size()));
     var before = new HashMap<String, Integer>();
     NAMES.forEach(name -> before.put(name, nodes.events(name).size()));
 

@@ -116,11 +116,14 @@ class MembershipIT {
     assertThat(said).isTrue();
     nodes.awaitState("a", "c", MemberState.LEFT);
     nodes.awaitState("b", "c", MemberState.LEFT);
-    assertThat(nodes.events("a"))
-        .filteredOn(MemberEvent.Down.class::isInstance)
-        .singleElement()
-        .extracting(event -> event.member().state())
-        .isEqualTo(MemberState.LEFT);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(nodes.events("a"))
+                    .filteredOn(MemberEvent.Down.class::isInstance)
+                    .singleElement()
+                    .extracting(event -> event.member().state())
+                    .isEqualTo(MemberState.LEFT));
   }
 
   @Test
@@ -138,10 +141,13 @@ class MembershipIT {
 
     nodes.awaitUp("a", "b", "c", "d", "e");
     // Only the members of the other side went down, once each.
-    assertThat(nodes.events("a"))
-        .filteredOn(MemberEvent.Down.class::isInstance)
-        .extracting(event -> event.member().id().name().value())
-        .containsExactlyInAnyOrder("c", "d", "e");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(nodes.events("a"))
+                    .filteredOn(MemberEvent.Down.class::isInstance)
+                    .extracting(event -> event.member().id().name().value())
+                    .containsExactlyInAnyOrder("c", "d", "e"));
     var judgements = nodes.node("a").stats().judgements();
     assertThat(judgements.ends()).isEqualTo(3);
     assertThat(judgements.suspicions()).isGreaterThanOrEqualTo(3);
@@ -161,12 +167,20 @@ class MembershipIT {
         .until(
             () -> nodes.node("a").member(new NodeName("c")).orElseThrow().id().incarnation() == 2);
 
-    assertThat(nodes.events("a"))
-        .filteredOn(event -> event.member().id().name().value().equals("c"))
-        .filteredOn(event -> event instanceof MemberEvent.Up || event instanceof MemberEvent.Down)
-        .extracting(
-            event -> event.getClass().getSimpleName() + " " + event.member().id().incarnation())
-        .containsExactly("Up 1", "Down 1", "Up 2");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(nodes.events("a"))
+                    .filteredOn(event -> event.member().id().name().value().equals("c"))
+                    .filteredOn(
+                        event ->
+                            event instanceof MemberEvent.Up || event instanceof MemberEvent.Down)
+                    .extracting(
+                        event ->
+                            event.getClass().getSimpleName()
+                                + " "
+                                + event.member().id().incarnation())
+                    .containsExactly("Up 1", "Down 1", "Up 2"));
   }
 
   @Test

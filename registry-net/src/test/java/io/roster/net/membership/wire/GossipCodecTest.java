@@ -245,7 +245,6 @@ class GossipCodecTest {
             .asLeaving()
             .withWeight(Integer.MAX_VALUE)
             .withRoles(new TreeSet<>(Set.of("workers", "ä-ö")))
-            .withProtocols(new ProtocolVersions(ProtocolVersions.MAX, ProtocolVersions.MAX))
-            .withLoad(NodeMetadata.LOAD_MAX));
+            .withProtocols(new ProtocolVersions(ProtocolVersions.MAX, ProtocolVersions.MAX)));
   }
 }

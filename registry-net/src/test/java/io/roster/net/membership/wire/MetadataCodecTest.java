@@ -27,18 +27,6 @@ class MetadataCodecTest {
     assertThat(Values.read(Values.write(told))).isEqualTo(told);
   }
 
-  @Test
-  void a_load_survives_and_five_quarters_are_malformed() throws MalformedGossip {
-    var busy = NodeMetadata.PLAIN.withLoad(4);
-
-    assertThat(Values.read(Values.write(busy))).isEqualTo(busy);
-    for (int nonsense : new int[] {5, -1}) {
-      assertThatThrownBy(() -> Values.read(Metadata.newBuilder().setLoad(nonsense).build()))
-          .isInstanceOf(MalformedGossip.class)
-          .hasMessageContaining("expected a load from 0 to 4, got: " + nonsense);
-    }
-  }
-
   @ParameterizedTest
   @CsvSource({"3, 2", "2, 0", "1, 65536", "-1, -1", "-5, 3"})
   void invalid_protocol_versions_are_malformed(int oldest, int newest) {
@@ -48,5 +36,12 @@ class MetadataCodecTest {
     assertThatThrownBy(() -> Values.read(nonsense))
         .isInstanceOf(MalformedGossip.class)
         .hasMessageContaining("expected protocol versions from 1 to 65535, the oldest first, got:");
+  }
+
+  @Test
+  void the_load_field_of_older_nodes_is_ignored() throws Exception {
+    byte[] weightOneLoadFour = {5 << 3, 1, 9 << 3, 4};
+
+    assertThat(Values.read(Metadata.parseFrom(weightOneLoadFour))).isEqualTo(NodeMetadata.PLAIN);
   }
 }
