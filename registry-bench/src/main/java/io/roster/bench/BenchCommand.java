@@ -1,18 +1,34 @@
 package io.roster.bench;
 
+import io.roster.bench.jmh.ProcessBenchmark;
+import io.roster.bench.local.FootprintWorkloads;
+import io.roster.bench.local.MessageWorkloads;
+import io.roster.bench.local.RegistryWorkloads;
+import io.roster.bench.local.SupervisionWorkloads;
+import io.roster.bench.remote.BenchCluster;
+import io.roster.bench.remote.RemoteWorkloads;
+import io.roster.bench.stress.StressWorkloads;
+import io.roster.bench.workers.CallWorkloads;
+import io.roster.bench.workers.FleetWorkloads;
 import io.roster.node.cli.RosterCommand;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.openjdk.jmh.runner.Runner;
+import org.openjdk.jmh.runner.options.OptionsBuilder;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code roster bench}: figures, each beside a peer's. */
-@Command(
-    name = "bench",
-    description = "Measures works beside other systems, which run them in the same session.",
-    subcommands = {LocalCommand.class, RemoteCommand.class, WorkersCommand.class, JmhCommand.class})
+/** {@code roster bench} and its suites. */
+@Command(name = "bench", description = "Runs benchmarks and compares Roster with other systems.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class BenchCommand implements RosterCommand {
+  private static final String EXIT_CODES =
+      "%nExit codes: 0 success; 1 a measurement failed, or --check found a missed goal;"
+          + " 2 invalid arguments.";
 
   @Spec private CommandSpec spec;
 
@@ -20,5 +36,47 @@ public final class BenchCommand implements RosterCommand {
   public Integer call() {
     throw new ParameterException(
         spec.commandLine(), "expected a suite: local, remote, workers or jmh");
+  }
+
+  @Command(description = "Processes on one node.", footer = EXIT_CODES)
+  int local(@Mixin BenchOptions options) throws Exception {
+    var groups =
+        List.of(
+            MessageWorkloads.group(),
+            FootprintWorkloads.group(),
+            RegistryWorkloads.group(),
+            SupervisionWorkloads.group(),
+            StressWorkloads.group());
+    return options.run(new Suite("local", groups), spec);
+  }
+
+  @Command(description = "Three nodes on this machine, one JVM each.", footer = EXIT_CODES)
+  int remote(@Mixin BenchOptions options) throws Exception {
+    try (var plain = RemoteWorkloads.start();
+        var encrypted = RemoteWorkloads.startEncrypted()) {
+      return options.run(new Suite("remote", plain.groups(encrypted)), spec);
+    }
+  }
+
+  @Command(description = "Workers on three nodes, compared with Hazelcast.", footer = EXIT_CODES)
+  int workers(@Mixin BenchOptions options) throws Exception {
+    try (var cluster = BenchCluster.start("bench-b", "bench-c")) {
+      var groups = List.of(new CallWorkloads(cluster).group(), new FleetWorkloads(cluster).group());
+      return options.run(new Suite("workers", groups), spec);
+    }
+  }
+
+  @Command(description = "Single operations on one node, measured with JMH.")
+  int jmh(
+      @Option(
+              names = "--only",
+              paramLabel = "WORD",
+              defaultValue = "",
+              description = "Run only the benchmarks whose name contains WORD.")
+          String only)
+      throws Exception {
+    String named = Pattern.quote(ProcessBenchmark.class.getName()) + ".*" + Pattern.quote(only);
+    var _ = new Runner(new OptionsBuilder().include(named).shouldFailOnError(true).build()).run();
+    return OK;
   }
 }

@@ -7,40 +7,30 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** What every suite can be asked for; used as a picocli mixin. */
+/** The options of all suites, as a picocli mixin. */
 public final class BenchOptions {
 
   @Option(
       names = "--only",
       paramLabel = "WORD",
-      description =
-          "Measure the groups called WORD and the works with WORD in their titles alone. May be"
-              + " given several times.")
+      description = "Run only the group WORD and workloads whose title contains WORD. Repeatable.")
   private List<String> only = new ArrayList<>();
 
-  @Option(
-      names = "--quick",
-      description = "See that everything runs, in seconds; the figures mean nothing.")
+  @Option(names = "--quick", description = "Run a short smoke test. The results are meaningless.")
   private boolean quick;
 
   @Option(names = "--check", description = "Fail if a goal is missed.")
   private boolean check;
 
-  @Option(
-      names = "--json",
-      description = "End with one line of JSON for programs, beneath the table for people.")
+  @Option(names = "--json", description = "Print one line of JSON after the table.")
   private boolean json;
 
-  /**
-   * Measures what was asked for of {@code suite} and prints it.
-   *
-   * @return the exit code
-   */
+  /** Runs the selected workloads, prints the results and returns the exit code. */
   int run(Suite suite, CommandSpec spec) throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     Effort effort = quick ? Effort.QUICK : Effort.FULL;
-    var result = Session.run(suite.only(only), effort, line -> tell(err, line));
+    var result = Session.run(suite.only(only), effort, line -> print(err, line));
     ResultPrinter.print(result, out, json);
     result.failures().forEach(failure -> err.println("roster: " + failure));
     err.flush();
@@ -50,7 +40,7 @@ public final class BenchOptions {
         : RosterCommand.FAILED;
   }
 
-  private static void tell(PrintWriter err, String line) {
+  private static void print(PrintWriter err, String line) {
     err.println("bench: " + line);
     err.flush();
   }

@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.HdrHistogram.Histogram;
 
-/** Processes that call and cast, and wait until all is done. */
+/** Generates load from processes. Every method blocks until they are done. */
 public final class Clients {
 
   private static final long FULL_WAIT_NANOS = 10_000;
 
   private Clients() {}
 
-  /** One process for each server of the list makes {@code calls} calls, one after the other. */
+  /** Starts one process per list element, which makes {@code calls} sequential calls. */
   public static void call(
       ProcessSystem system, List<ServerRef<EchoServer.Message>> servers, int calls)
       throws InterruptedException {
@@ -28,16 +28,16 @@ public final class Clients {
         servers,
         server -> {
           for (int i = 0; i < calls; i++) {
-            var _ = server.call(EchoServer.Get::new, Stage.PATIENCE).orElseThrow();
+            var _ = server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow();
           }
         });
   }
 
-  /** How many nanoseconds each of {@code count} calls takes that one process makes in turn. */
+  /** The latencies of {@code count} sequential calls, in nanoseconds. */
   public static Histogram times(ProcessSystem system, int count, IntConsumer call)
       throws InterruptedException {
     var times = new Histogram(3);
-    Stage.run(
+    Harness.run(
         system,
         _ -> {
           for (int i = 0; i < count; i++) {
@@ -49,14 +49,15 @@ public final class Clients {
     return times;
   }
 
-  /** One process for each server of the list casts, and then asks once, so that all has arrived. */
+  /**
+   * Starts one process per list element, which casts and then waits until the casts are handled.
+   */
   public static void cast(
       ProcessSystem system, List<ServerRef<EchoServer.Message>> servers, int casts)
       throws InterruptedException {
     cast(system, servers, casts, new EchoServer.Add(1));
   }
 
-  /** The same with another message. */
   public static void cast(
       ProcessSystem system,
       List<ServerRef<EchoServer.Message>> servers,
@@ -68,7 +69,7 @@ public final class Clients {
         servers,
         server -> {
           for (int i = 0; i < casts; i++) {
-            // A full buffer refuses; the sender waits for the receiver, as the BEAM's would.
+            // Wait while the buffer is full, as a BEAM sender would.
             while (!(server.cast(message) instanceof Delivered)) {
               LockSupport.parkNanos(FULL_WAIT_NANOS);
             }
@@ -77,10 +78,10 @@ public final class Clients {
         });
   }
 
-  /** Other senders may keep the mailbox full, which refuses a call too. */
+  /** Retries, because other senders may keep the mailbox full. */
   private static void awaitHandled(ServerRef<EchoServer.Message> server) {
     while (true) {
-      var result = server.call(EchoServer.Get::new, Stage.PATIENCE);
+      var result = server.call(EchoServer.Get::new, Harness.TIMEOUT);
       if (!(result instanceof CallResult.Failed<?>(CallFailure.Overloaded _))) {
         var _ = result.orElseThrow();
         return;
@@ -94,7 +95,7 @@ public final class Clients {
       List<ServerRef<EchoServer.Message>> servers,
       Consumer<ServerRef<EchoServer.Message>> body)
       throws InterruptedException {
-    Stage.runAll(
+    Harness.runAll(
         system, servers.stream().<ProcessBody>map(server -> _ -> body.accept(server)).toList());
   }
 }

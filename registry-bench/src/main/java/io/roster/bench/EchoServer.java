@@ -6,28 +6,17 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 
-/** Counts what is cast at it and answers with the count: as little as a server can do. */
+/** A minimal server: counts casts and replies with the count. */
 public final class EchoServer implements GenServer<Long, EchoServer.Message> {
 
-  /** What it takes. */
   public sealed interface Message {}
 
-  /**
-   * One more.
-   *
-   * @param amount how many
-   */
   public record Add(long amount) implements Message {}
 
-  /** One more, with a payload. */
+  /** Adds one and carries a payload. */
   @SuppressWarnings("ArrayRecordComponent") // never compared or changed
   public record Load(byte[] bytes) implements Message {}
 
-  /**
-   * How many so far? What was cast before by the same sender is counted in.
-   *
-   * @param replyTo who asks
-   */
   public record Get(ReplyTo<Long> replyTo) implements Message {}
 
   @Override

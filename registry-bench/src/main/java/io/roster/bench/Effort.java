@@ -2,17 +2,17 @@ package io.roster.bench;
 
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
+import java.util.concurrent.Callable;
 
 /** How thoroughly to measure. */
 public enum Effort {
-  /** For figures that count. */
   FULL(3, 5, 5, 3, 1),
-  /** To see that everything runs; the figures mean nothing. */
+  /** A smoke test. Its results are meaningless. */
   QUICK(0, 0, 1, 1, 1_000);
 
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** A warm-up goes on while the compiler takes more than this, up to so many times its length. */
+  /** The warm-up is extended while the JIT compiler uses more time than this. */
   private static final int QUIET_MILLIS_PER_SECOND = 20;
 
   private static final int WARM_UP_TIMES_MAX = 4;
@@ -31,40 +31,26 @@ public enum Effort {
     this.divisor = divisor;
   }
 
-  /** A piece of work. */
-  @FunctionalInterface
   public interface Body {
 
-    /** Does it once; returns when all of it is done. */
     void run() throws Exception;
   }
 
-  /** A figure that a program of its own measures. */
-  @FunctionalInterface
-  public interface Probe {
-
-    /** Runs the program once. */
-    double measure() throws Exception;
-  }
-
-  /** By how much a full count is divided. */
   public int divisor() {
     return divisor;
   }
 
-  /** How many to do, out of a full count; at least one for each of {@code parties}. */
+  /** Scales {@code full} down, to no less than {@code parties}. */
   public int count(int full, int parties) {
     return Math.max(full / divisor, parties);
   }
 
-  /** How many to do, out of a full count. */
   public int count(int full) {
     return count(full, 1);
   }
 
   /**
-   * The rate at which {@code body}, which does {@code count} things, does one: the median of the
-   * rounds, which one bad moment does not move.
+   * The median rate over all rounds. Each run of {@code body} performs {@code count} operations.
    */
   public double perSecond(int count, Body body) throws Exception {
     warmUp(body);
@@ -77,11 +63,11 @@ public enum Effort {
     return median(rates);
   }
 
-  /** The median of several runs of one program: the compiler does not do the same in each. */
-  public double medianOfPrograms(Probe probe) throws Exception {
+  /** The median over several JVMs, because JIT compilation differs between runs. */
+  public double medianOfJvms(Callable<Double> probe) throws Exception {
     var figures = new double[programs];
     for (int i = 0; i < programs; i++) {
-      figures[i] = probe.measure();
+      figures[i] = probe.call();
     }
     return median(figures);
   }
@@ -91,7 +77,7 @@ public enum Effort {
     return figures[figures.length / 2];
   }
 
-  /** The compiler needs its time, however short a round is. */
+  /** Runs {@code body} until the JIT compiler is idle or the time limit is reached. */
   public void warmUp(Body body) throws Exception {
     long begun = System.nanoTime();
     for (int i = 0; i < warmUps || secondsSince(begun) < warmUpSeconds; i++) {

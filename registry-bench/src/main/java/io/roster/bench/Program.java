@@ -1,22 +1,25 @@
 package io.roster.bench;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs a program in a folder of its own, which is gone afterwards. */
+/** Runs external programs in a temporary directory. */
 public final class Program implements AutoCloseable {
 
   private static final int TAIL_MAX = 2_000;
 
   private final Path folder;
 
-  /** Makes the folder. */
   public Program() throws IOException {
     folder = Files.createTempDirectory("roster-bench");
   }
@@ -29,22 +32,15 @@ public final class Program implements AutoCloseable {
             program -> Stream.of(folders).anyMatch(on -> Files.isExecutable(Path.of(on, program))));
   }
 
-  /** Puts a resource beside {@code owner} into the folder. */
+  /** Copies a resource of {@code owner} into the directory. */
   public void copy(Class<?> owner, String resource) throws IOException {
     try (var in = owner.getResourceAsStream(resource)) {
-      if (in == null) {
-        throw new IllegalStateException("invariant: on the class path: " + resource);
-      }
-      Files.copy(in, folder.resolve(resource));
+
+      Files.copy(Objects.requireNonNull(in, resource), folder.resolve(resource));
     }
   }
 
-  /**
-   * Runs a command and waits for it.
-   *
-   * @return what it wrote to its output, and to its errors
-   * @throws IOException if it fails or takes longer than {@code within}; then it is killed
-   */
+  /** Runs a command and returns its stdout and stderr. Throws if it fails or times out. */
   public String run(Duration within, List<String> command)
       throws IOException, InterruptedException {
     Path output = Files.createTempFile(folder, "output", ".txt");
@@ -69,6 +65,26 @@ public final class Program implements AutoCloseable {
       return Files.readString(output, StandardCharsets.UTF_8);
     } finally {
       process.destroyForcibly().waitFor();
+    }
+  }
+
+  /**
+   * Runs {@code main} in a child JVM and returns its results. The child inherits the class path and
+   * the {@code --add-opens} flags, which Roster's scheduler needs.
+   */
+  public static Map<String, Double> runJava(
+      Class<?> main, List<String> flags, List<String> arguments)
+      throws IOException, InterruptedException {
+    var command = new ArrayList<String>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(flag -> flag.startsWith("--add-opens"))
+        .forEach(command::add);
+    command.addAll(flags);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(arguments);
+    try (var program = new Program()) {
+      return ResultLines.parse(program.run(Duration.ofMinutes(3), command));
     }
   }
 

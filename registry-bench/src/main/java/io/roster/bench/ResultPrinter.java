@@ -9,7 +9,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Shows results: a table for people, one line of JSON for programs. */
+/** Prints results as a table and as one line of JSON. */
 final class ResultPrinter {
 
   private static final Gson JSON = new GsonBuilder().serializeNulls().create();
@@ -18,7 +18,7 @@ final class ResultPrinter {
 
   static void print(Suite.Result result, PrintWriter out, boolean json) {
     var table = new Table("work", "unit", "ours", "peer", "theirs", "ratio", "goal", "met");
-    for (Row row : result.rows()) {
+    for (ResultRow row : result.rows()) {
       table.row(
           row.work(),
           row.unit(),
@@ -36,7 +36,6 @@ final class ResultPrinter {
     out.flush();
   }
 
-  /** One line. */
   static String json(Suite.Result result) {
     var rows = new JsonArray();
     result.rows().forEach(row -> rows.add(json(row)));
@@ -46,7 +45,7 @@ final class ResultPrinter {
     return JSON.toJson(all);
   }
 
-  private static JsonObject json(Row row) {
+  private static JsonObject json(ResultRow row) {
     var object = new JsonObject();
     object.addProperty("work", row.work());
     object.addProperty("unit", row.unit());
@@ -55,21 +54,21 @@ final class ResultPrinter {
     object.addProperty("theirs", row.theirs());
     object.addProperty("ratio", row.ratio());
     switch (row.goal()) {
-      case Goal.None() -> object.addProperty("goal", (Double) null);
-      case Goal.Ratio(double factor) -> object.addProperty("goal", factor);
-      case Goal.AtMost(double bound) -> object.addProperty("atMost", bound);
-      case Goal.AtLeast(double bound) -> object.addProperty("atLeast", bound);
+      case Threshold.None() -> object.addProperty("goal", (Double) null);
+      case Threshold.Ratio(double factor) -> object.addProperty("goal", factor);
+      case Threshold.AtMost(double bound) -> object.addProperty("atMost", bound);
+      case Threshold.AtLeast(double bound) -> object.addProperty("atLeast", bound);
     }
     object.addProperty("met", row.met());
     return object;
   }
 
-  private static String goal(Goal goal) {
+  private static String goal(Threshold goal) {
     return switch (goal) {
-      case Goal.None() -> "-";
-      case Goal.Ratio(double factor) -> "ratio ≥ " + bound(factor);
-      case Goal.AtMost(double bound) -> "≤ " + bound(bound);
-      case Goal.AtLeast(double bound) -> "≥ " + bound(bound);
+      case Threshold.None() -> "-";
+      case Threshold.Ratio(double factor) -> "ratio ≥ " + bound(factor);
+      case Threshold.AtMost(double bound) -> "≤ " + bound(bound);
+      case Threshold.AtLeast(double bound) -> "≥ " + bound(bound);
     };
   }
 
@@ -79,7 +78,7 @@ final class ResultPrinter {
   }
 
   private static String figure(@Nullable Double value) {
-    return value == null ? "-" : Figures.text(value);
+    return value == null ? "-" : ResultLines.text(value);
   }
 
   private static String ratio(@Nullable Double value) {

@@ -1,6 +1,5 @@
 package io.roster.bench;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,17 +8,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One run of a suite. What cannot be measured costs its own row and no other. Confined to one
- * thread.
- */
+/** One run of a suite. A failed measurement affects only its own row. */
 public final class Session {
 
   private final Suite suite;
   private final Effort effort;
   private final Consumer<String> progress;
-  private final int works;
-  private final List<Row> rows = new ArrayList<>();
+  private final int workloads;
+  private final List<ResultRow> rows = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
   private int measured;
 
@@ -27,10 +23,9 @@ public final class Session {
     this.suite = suite;
     this.effort = effort;
     this.progress = progress;
-    this.works = suite.groups().stream().mapToInt(group -> group.works().size()).sum();
+    this.workloads = suite.groups().stream().mapToInt(group -> group.workloads().size()).sum();
   }
 
-  /** Measures everything and tells {@code progress} how far it is. */
   public static Suite.Result run(Suite suite, Effort effort, Consumer<String> progress)
       throws InterruptedException {
     return new Session(suite, effort, progress).run();
@@ -44,9 +39,9 @@ public final class Session {
   }
 
   private void measure(Group group) throws InterruptedException {
-    tellDistance();
-    var ours = new HashMap<Work, Double>();
-    for (Work work : group.works()) {
+    reportCoreLatency();
+    var ours = new HashMap<Workload, Double>();
+    for (Workload work : group.workloads()) {
       measured++;
       Double figure = ours(work);
       if (figure != null) {
@@ -54,30 +49,34 @@ public final class Session {
         progress.accept(
             "[%d/%d] %s: %s %s"
                 .formatted(
-                    measured, works, work.title(), Figures.text(figure), work.unit().symbol()));
+                    measured,
+                    workloads,
+                    work.title(),
+                    ResultLines.text(figure),
+                    work.unit().symbol()));
       }
     }
-    tellDistance();
+    reportCoreLatency();
     var theirs = new HashMap<Peer, Map<String, Double>>();
     for (var asked : group.keysByPeer().entrySet()) {
       theirs.put(asked.getKey(), theirs(group, asked.getKey(), asked.getValue()));
     }
-    for (Work work : group.works()) {
-      for (Comparison comparison : work.comparisons()) {
+    for (Workload work : group.workloads()) {
+      for (Workload.Comparison comparison : work.comparisons()) {
         Peer peer = comparison.peer();
         Double figure =
             peer == null ? null : theirs.getOrDefault(peer, Map.of()).get(comparison.key());
-        rows.add(Row.of(work, comparison, ours.get(work), figure));
+        rows.add(ResultRow.of(work, comparison, ours.get(work), figure));
       }
     }
   }
 
-  /** Figures of moments that differ in this cannot be compared. */
-  private void tellDistance() throws InterruptedException {
-    progress.accept("a number takes %d ns from core to core".formatted(CoreDistance.nanos()));
+  /** Results are comparable only if this latency is similar. */
+  private void reportCoreLatency() throws InterruptedException {
+    progress.accept("core-to-core latency: %d ns".formatted(CoreLatency.nanos()));
   }
 
-  private @Nullable Double ours(Work work) throws InterruptedException {
+  private @Nullable Double ours(Workload work) throws InterruptedException {
     try {
       return work.measurement().measure(effort);
     } catch (InterruptedException e) {
@@ -103,7 +102,9 @@ public final class Session {
         }
       }
       return figures;
-    } catch (IOException e) {
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
       fail(peer.title(), e);
       return Map.of();
     }

@@ -8,33 +8,18 @@ import io.roster.core.server.ReplyTo;
 import io.roster.node.ModuleContext;
 import io.roster.node.fleet.WorkerType;
 
-/**
- * A worker that counts: each call changes its state, which is as large as that of a small worker.
- */
+/** A worker with about 200 bytes of state, which every call changes. */
 public final class StoredCounter
     implements GenServer<StoredCounter.Total, StoredCounter.Increment> {
 
-  /** The alias of its type. */
   public static final String TYPE = "bench-counter";
 
   private static final String REST = "x".repeat(190);
 
-  /**
-   * Its state.
-   *
-   * @param count calls so far
-   * @param rest what else a worker keeps, about 200 bytes in all
-   */
   public record Total(long count, String rest) {}
 
-  /**
-   * One more.
-   *
-   * @param replyTo gets the count
-   */
   public record Increment(ReplyTo<Long> replyTo) {}
 
-  /** Lets a node run such workers. */
   public static void register(ModuleContext context) {
     context.worker(
         WorkerType.of(TYPE, StoredCounter.class, String.class, (_, _) -> new StoredCounter()));

@@ -1,20 +1,13 @@
 package io.roster.bench;
 
-/** What a figure counts, and whether more of it is better. */
+/** The unit of a result, and whether a higher value is better. */
 public enum Unit {
-  /** Times per second. */
   PER_SECOND("1/s", true),
-  /** Microseconds. */
   MICROSECONDS("µs", false),
-  /** Milliseconds. */
   MILLISECONDS("ms", false),
-  /** Seconds. */
   SECONDS("s", false),
-  /** Bytes. */
   BYTES("B", false),
-  /** How many times as much. */
   TIMES("×", false),
-  /** Hundredths of one core's time. */
   PERCENT_OF_A_CORE("% of a core", false);
 
   private final String symbol;
@@ -25,12 +18,11 @@ public enum Unit {
     this.moreIsBetter = moreIsBetter;
   }
 
-  /** As printed. */
   public String symbol() {
     return symbol;
   }
 
-  /** The factor by which {@code ours} is better than {@code theirs}; more is better always. */
+  /** The factor by which {@code ours} is better than {@code theirs}. */
   public double ratio(double ours, double theirs) {
     return moreIsBetter ? ours / theirs : theirs / ours;
   }

@@ -1,4 +1,4 @@
-/** Measurements in rows, each beside a peer that ran in the same session. */
+/** The {@code roster bench} command: runs workloads and compares them with other systems. */
 @NullMarked
 package io.roster.bench;
 

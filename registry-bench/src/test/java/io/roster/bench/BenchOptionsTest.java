@@ -15,28 +15,30 @@ import picocli.CommandLine.Spec;
 
 class BenchOptionsTest {
 
-  private static final Work MET = Work.rate("met", _ -> 2).alone(new Goal.AtLeast(1));
-  private static final Work MISSED = Work.rate("missed", _ -> 2).alone(new Goal.AtLeast(3));
-  private static final Work BROKEN =
-      Work.rate(
+  private static final Workload MET =
+      Workload.rate("met", _ -> 2).withGoal(new Threshold.AtLeast(1));
+  private static final Workload MISSED =
+      Workload.rate("missed", _ -> 2).withGoal(new Threshold.AtLeast(3));
+  private static final Workload BROKEN =
+      Workload.rate(
               "broken",
               _ -> {
                 throw new IllegalStateException("no luck");
               })
-          .alone(new Goal.AtLeast(3));
+          .withGoal(new Threshold.AtLeast(3));
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
   @Test
-  void a_missed_goal_is_a_failure_where_goals_are_checked_alone() {
+  void a_missed_goal_fails_only_with_check() {
     assertThat(run(List.of(MET, MISSED))).isEqualTo(RosterCommand.OK);
     assertThat(run(List.of(MET, MISSED), "--check")).isEqualTo(RosterCommand.FAILED);
     assertThat(run(List.of(MET), "--check")).isEqualTo(RosterCommand.OK);
   }
 
   @Test
-  void what_cannot_be_measured_is_a_failure_and_is_told_after_the_table() {
+  void a_failed_measurement_is_reported_after_the_table() {
     assertThat(run(List.of(MET, BROKEN))).isEqualTo(RosterCommand.FAILED);
 
     assertThat(out.toString()).contains("met").contains("broken");
@@ -44,7 +46,7 @@ class BenchOptionsTest {
   }
 
   @Test
-  void the_last_line_is_json_where_it_is_asked_for() {
+  void the_json_option_adds_a_last_line() {
     run(List.of(MET), "--json");
     assertThat(out.toString().lines().toList().getLast()).startsWith("{\"suite\":\"stub\"");
 
@@ -53,14 +55,14 @@ class BenchOptionsTest {
   }
 
   @Test
-  void only_what_was_asked_for_is_measured() {
+  void only_selected_workloads_run() {
     run(List.of(MET, MISSED), "--only", "missed");
 
     assertThat(err.toString()).contains("[1/1] missed");
   }
 
-  private int run(List<Work> works, String... arguments) {
-    return new CommandLine(new Stub(new Suite("stub", List.of(new Group("group", works)))))
+  private int run(List<Workload> workloads, String... arguments) {
+    return new CommandLine(new Stub(new Suite("stub", List.of(new Group("group", workloads)))))
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(arguments);

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the whole suite, so small that its figures mean nothing, with the peers that are here. */
+/** A smoke test of the whole suite with the installed peers. */
 class LocalCommandIT {
 
   private final StringWriter out = new StringWriter();
@@ -91,7 +91,7 @@ class LocalCommandIT {
     }
   }
 
-  /** Of the BEAM some programs may be installed and others not. */
+  /** Erlang may be installed without Elixir. */
   private static boolean isWhollyInstalled(String peer) {
     return !peer.equals(BeamPeer.ERLANG.title())
         || Arrays.stream(BeamPeer.values()).allMatch(BeamPeer::isInstalled);

@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 
 class ResultPrinterTest {
 
-  private static final Work CALL = Work.rate("call 1→1", _ -> 0);
+  private static final Workload CALL = Workload.rate("call 1→1", _ -> 0);
 
   @Test
-  void a_ratio_is_told_as_the_goal() {
-    var row = row(CALL.beside(StubPeer.ABSENT, "call", 1.5), 300.0, 100.0);
+  void a_ratio_is_printed_as_the_goal() {
+    var row = row(CALL.versus(StubPeer.ABSENT, "call", 1.5), 300.0, 100.0);
 
     assertThat(ResultPrinter.json(new Suite.Result("local", List.of(row), List.of())))
         .isEqualTo(
@@ -21,17 +21,17 @@ class ResultPrinterTest {
   }
 
   @Test
-  void what_the_absent_peer_would_tell_is_null() {
-    var row = row(CALL.beside(StubPeer.ABSENT, "call", 1.5), 300.0, null);
+  void the_values_of_a_missing_peer_are_null() {
+    var row = row(CALL.versus(StubPeer.ABSENT, "call", 1.5), 300.0, null);
 
     assertThat(ResultPrinter.json(new Suite.Result("local", List.of(row), List.of())))
         .endsWith("\"peer\":\"peer\",\"theirs\":null,\"ratio\":null,\"goal\":1.5,\"met\":null}]}");
   }
 
   @Test
-  void a_bound_stands_in_place_of_the_goal_and_is_met_without_a_peer() {
-    var atMost = row(CALL.alone(new Goal.AtMost(400)), 300.0, null);
-    var atLeast = row(CALL.alone(new Goal.AtLeast(400)), 300.0, null);
+  void a_bound_replaces_the_goal_key() {
+    var atMost = row(CALL.withGoal(new Threshold.AtMost(400)), 300.0, null);
+    var atLeast = row(CALL.withGoal(new Threshold.AtLeast(400)), 300.0, null);
 
     assertThat(ResultPrinter.json(new Suite.Result("local", List.of(atMost, atLeast), List.of())))
         .contains("\"peer\":null,\"theirs\":null,\"ratio\":null,\"atMost\":400.0,\"met\":true}")
@@ -39,7 +39,7 @@ class ResultPrinterTest {
         .doesNotContain("goal");
   }
 
-  private static Row row(Work work, @Nullable Double ours, @Nullable Double theirs) {
-    return Row.of(work, work.comparisons().getFirst(), ours, theirs);
+  private static ResultRow row(Workload work, @Nullable Double ours, @Nullable Double theirs) {
+    return ResultRow.of(work, work.comparisons().getFirst(), ours, theirs);
   }
 }

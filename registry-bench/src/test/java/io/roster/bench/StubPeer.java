@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A peer whose figures are given. */
+/** A peer with fixed results. */
 record StubPeer(boolean isInstalled, Optional<Map<String, Double>> figures) implements Peer {
 
   static final StubPeer ABSENT = new StubPeer(false, Optional.empty());

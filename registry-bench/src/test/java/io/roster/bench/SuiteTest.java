@@ -16,13 +16,13 @@ class SuiteTest {
               new Group("names", List.of(work("lookup"), work("call by name")))));
 
   @Test
-  void without_words_all_of_it_is_meant() {
+  void an_empty_filter_selects_everything() {
     assertThat(titles(SUITE.only(List.of())))
         .containsExactly("call 1→1", "cast 1→1", "lookup", "call by name");
   }
 
   @Test
-  void a_word_chooses_works_by_a_part_of_their_titles_whatever_the_case() {
+  void a_word_matches_part_of_a_title_ignoring_case() {
     assertThat(titles(SUITE.only(List.of("CALL")))).containsExactly("call 1→1", "call by name");
   }
 
@@ -37,21 +37,21 @@ class SuiteTest {
   }
 
   @Test
-  void a_word_that_is_in_no_title_is_refused_even_beside_one_that_is() {
+  void every_word_must_match_a_title() {
     assertThatThrownBy(() -> SUITE.only(List.of("lookup", "memory")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "expected a part of the title of a group (messages, names) or of a work, got: memory");
+            "expected a part of the title of a group (messages, names) or workload, got: memory");
   }
 
-  private static Work work(String title) {
-    return Work.rate(title, _ -> 1);
+  private static Workload work(String title) {
+    return Workload.rate(title, _ -> 1);
   }
 
   private static List<String> titles(Suite suite) {
     return suite.groups().stream()
-        .flatMap(group -> group.works().stream())
-        .map(Work::title)
+        .flatMap(group -> group.workloads().stream())
+        .map(Workload::title)
         .toList();
   }
 }

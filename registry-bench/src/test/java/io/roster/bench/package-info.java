@@ -1,4 +1,4 @@
-/** How rows are judged and peers are read. */
+/** Tests of the benchmark harness. */
 @NullMarked
 package io.roster.bench;
 

@@ -3,11 +3,11 @@ package io.roster.demo;
 import io.roster.core.server.CallResult;
 import io.roster.demo.chat.Lobby;
 import io.roster.demo.input.ChatInput;
-import io.roster.demo.replay.Audit;
 import io.roster.demo.replay.ClientRooms;
 import io.roster.demo.replay.Pace;
 import io.roster.demo.replay.Replay;
 import io.roster.demo.replay.ReplayResult;
+import io.roster.demo.replay.RoomVerifier;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import java.time.Duration;
@@ -15,17 +15,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The story of the demo: three nodes, a client that replays an input, a fourth node that joins, one
- * that is killed, and a look at every room at the end. Good for one run.
+ * One run of the demo: starts three nodes, replays the input, adds a node, kills another, and
+ * verifies every room.
  */
 final class Demo {
+  static final int NODES_AT_START = 3;
+  static final int NODES_STARTED = 4;
+  static final int NODES_AT_END = 3;
 
-  private static final Duration ATTEMPT = Duration.ofSeconds(3);
-  private static final Duration CONNECT_WITHIN = Duration.ofSeconds(30);
-  private static final Duration OPEN_WITHIN = Duration.ofSeconds(70);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(70);
   private static final Duration SPREAD = Duration.ofSeconds(3);
   private static final Duration REDRAW = Duration.ofMillis(200);
 
@@ -43,36 +48,29 @@ final class Demo {
     this.progress = progress;
   }
 
-  /**
-   * What came of it.
-   *
-   * @param result the verdict
-   * @param replay what the client was told
-   * @param findings what the rooms hold
-   */
-  record Outcome(DemoResult result, ReplayResult replay, Audit.Findings findings) {}
+  record Outcome(DemoResult result, ReplayResult replay, RoomVerifier.Findings findings) {}
 
   Outcome run() throws InterruptedException {
     progress.step(
         """
-        Chat rooms run on three nodes, each a program of its own on this machine. A client posts to
+        Chat rooms run on three nodes, each a separate JVM on this machine. A client posts to
         all of them at once. Meanwhile a fourth node joins and another one is killed. At the end every
         room must hold every post that it has acknowledged, once and in order.
         """);
     progress.step("starting nodes a, b and c");
     cluster.start(List.of(OBSERVER, VICTIM, "c"));
     try (var client = cluster.client()) {
-      if (!client.awaitConnected(CONNECT_WITHIN)) {
-        throw new IllegalStateException("expected a connection to a node, got: none");
+      if (!client.awaitConnected(CONNECT_TIMEOUT)) {
+        throw new IllegalStateException("cannot connect to any node");
       }
       open(client);
-      var rooms = new ClientRooms(client, ATTEMPT);
+      var rooms = new ClientRooms(client, CALL_TIMEOUT);
       var replay =
           new Replay(input, rooms, new Pace(SPREAD), () -> join(client), () -> kill(client));
-      var told = replay(replay);
-      progress.step("asking every room what it holds");
-      var findings = new Audit(rooms).run(input, told.acknowledged());
-      return new Outcome(result(client, told, findings), told, findings);
+      var replayed = replay(replay);
+      progress.step("verifying every room");
+      var findings = new RoomVerifier(rooms).run(input, replayed.acknowledged());
+      return new Outcome(result(client, replayed, findings), replayed, findings);
     }
   }
 
@@ -82,17 +80,18 @@ final class Demo {
         client.call(
             ClientTarget.onNode(Lobby.NAME, OBSERVER),
             replyTo -> new Lobby.Open(new ArrayList<>(input.rooms().keySet()), replyTo),
-            OPEN_WITHIN);
+            OPEN_TIMEOUT);
     var problems = opened.orElseThrow().problems();
     if (!problems.isEmpty()) {
       throw new IllegalStateException(
-          "%d rooms are not open, the first: %s".formatted(problems.size(), problems.getFirst()));
+          "%d rooms failed to open; first error: %s"
+              .formatted(problems.size(), problems.getFirst()));
     }
-    var placed = cluster.awaitInPlace(client, OBSERVER, DemoPlan.NODES_AT_BEGIN);
-    progress.step("rooms on each node: " + tell(placed));
+    var placed = cluster.awaitInPlace(client, OBSERVER, Demo.NODES_AT_START);
+    progress.step("rooms on each node: " + format(placed));
   }
 
-  private static String tell(Map<String, Long> roomsByNode) {
+  private static String format(Map<String, Long> roomsByNode) {
     return new TreeMap<>(roomsByNode)
         .entrySet().stream()
             .map(node -> node.getKey() + " " + node.getValue())
@@ -101,54 +100,42 @@ final class Demo {
 
   private ReplayResult replay(Replay replay) throws InterruptedException {
     progress.step("replaying %d posts".formatted(input.posts()));
-    var drawing =
-        Thread.ofPlatform()
-            .daemon()
-            .name("progress")
-            .start(
-                () -> {
-                  try {
-                    while (true) {
-                      progress.bar(replay.acknowledged(), input.posts());
-                      Thread.sleep(REDRAW);
-                    }
-                  } catch (InterruptedException e) {
-                    progress.bar(replay.acknowledged(), input.posts());
-                  }
-                });
-    try {
+    Runnable draw = () -> progress.bar(replay.acknowledged(), input.posts());
+    try (var timer = Executors.newSingleThreadScheduledExecutor()) {
+      var _ = timer.scheduleWithFixedDelay(draw, 0, REDRAW.toMillis(), TimeUnit.MILLISECONDS);
       return replay.run();
     } finally {
-      drawing.interrupt();
-      drawing.join();
+      draw.run();
     }
   }
 
   private void join(RosterClient client) throws InterruptedException {
     progress.step("node d joins");
     cluster.start(List.of(JOINER));
-    var placed = cluster.awaitInPlace(client, OBSERVER, DemoPlan.NODES_STARTED);
-    progress.step("some rooms have moved to node d with their posts: " + tell(placed));
+    var placed = cluster.awaitInPlace(client, OBSERVER, Demo.NODES_STARTED);
+    progress.step("some rooms have moved to node d with their posts: " + format(placed));
   }
 
   private void kill(RosterClient client) throws InterruptedException {
-    progress.step("kill -9 of node b: its rooms can save nothing any more");
+    progress.step("kill -9 of node b: no graceful shutdown");
     long killedNanos = System.nanoTime();
     cluster.kill(VICTIM);
-    var placed = cluster.awaitInPlace(client, OBSERVER, DemoPlan.NODES_AT_END);
+    var placed = cluster.awaitInPlace(client, OBSERVER, Demo.NODES_AT_END);
     progress.step(
         "%d ms later they run on the other nodes: %s"
-            .formatted(Duration.ofNanos(System.nanoTime() - killedNanos).toMillis(), tell(placed)));
+            .formatted(
+                Duration.ofNanos(System.nanoTime() - killedNanos).toMillis(), format(placed)));
   }
 
-  private DemoResult result(RosterClient client, ReplayResult told, Audit.Findings findings) {
+  private DemoResult result(
+      RosterClient client, ReplayResult replayed, RoomVerifier.Findings findings) {
     int members =
         cluster.status(client, OBSERVER).map(status -> status.roomsByNode().size()).orElse(0);
     return new DemoResult(
         new DemoResult.Nodes(cluster.started(), Math.min(members, cluster.running())),
-        new DemoResult.Posts(input.rooms().size(), input.posts(), told.acknowledgedInAll()),
+        new DemoResult.Posts(input.rooms().size(), input.posts(), replayed.acknowledgedTotal()),
         findings.comparison(),
         findings.moves(),
-        told.timing().total());
+        replayed.timing().total());
   }
 }

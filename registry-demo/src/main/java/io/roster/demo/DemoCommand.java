@@ -17,14 +17,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code roster demo}: chat rooms that outlive the nodes that they run on. */
+/** {@code roster demo}: chat rooms that survive the loss of their node. */
 @Command(
     name = "demo",
     description =
-        "Starts three nodes and replays a chat into named rooms. A third of the way "
-            + "a fourth node joins, at two thirds one is killed; then every room is asked "
-            + "what it holds. Exit code 0 only if nothing was lost, applied twice or out "
-            + "of order.")
+        "Replays a chat into rooms on three nodes, while a fourth node joins and another is killed."
+            + " Exits with 0 if no post was lost, duplicated or reordered.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class DemoCommand implements RosterCommand {
 
@@ -35,17 +33,17 @@ public final class DemoCommand implements RosterCommand {
   @Option(
       names = "--input",
       paramLabel = "FILE",
-      description = "Lines of room<TAB>user<TAB>text. Default: a sample of some hundred posts.")
+      description = "Lines of room<TAB>user<TAB>text. Default: a sample of about 300 posts.")
   private @Nullable Path input;
 
-  @Option(names = "--json", description = "Print nothing but one last line of JSON.")
+  @Option(names = "--json", description = "Print the result as one line of JSON.")
   private boolean json;
 
   @Option(
       names = "--heap",
       paramLabel = "MB",
       defaultValue = "256",
-      description = "The largest heap of each node. Default: ${DEFAULT-VALUE}.")
+      description = "Maximum heap size of each node. Default: ${DEFAULT-VALUE}.")
   private int heapMegabytes;
 
   @Option(
@@ -110,7 +108,7 @@ public final class DemoCommand implements RosterCommand {
     outcome.findings().roomsByNode().forEach(rooms::row);
     rooms.print(out);
     out.println();
-    var numbers = new Table("what", "how much");
+    var numbers = new Table("metric", "value");
     numbers.row("nodes started", result.nodes().started());
     numbers.row("nodes at the end", result.nodes().atEnd());
     numbers.row("rooms", result.posts().rooms());
@@ -134,7 +132,7 @@ public final class DemoCommand implements RosterCommand {
         result.isOk()
             ? "Node b was killed in the middle of the traffic, and every post is in its room, once and"
                 + " in order."
-            : "The rooms do not hold what they should.");
+            : "Verification failed: see the table above.");
   }
 
   private static String millis(Duration duration) {

@@ -3,8 +3,7 @@ package io.roster.demo;
 import java.io.PrintWriter;
 
 /**
- * Tells people how far the demo is: lines for steps, and in between a bar that is drawn again and
- * again on a terminal, or a line at every tenth elsewhere. Confined to one thread at a time.
+ * Prints steps and a progress bar. Without a terminal, it prints a line every 10 %. Thread-safe.
  */
 final class Progress {
 
@@ -21,21 +20,18 @@ final class Progress {
     this.isTerminal = isTerminal;
   }
 
-  /** On this program's terminal, if it has one. */
-  @SuppressWarnings("SystemConsoleNull") // it is null where the JDK has no module for terminals
+  @SuppressWarnings("SystemConsoleNull") // null if the JDK has no console module
   static Progress to(PrintWriter out) {
     var console = System.console();
     return new Progress(out, console != null && console.isTerminal());
   }
 
-  /** A step. */
   synchronized void step(String text) {
     endBar();
     out.println(text);
     out.flush();
   }
 
-  /** How much is done. */
   synchronized void bar(int done, int all) {
     if (isTerminal) {
       int filled = (int) ((long) WIDTH * done / all);

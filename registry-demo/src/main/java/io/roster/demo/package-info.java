@@ -1,7 +1,4 @@
-/**
- * Chat at cluster size: the {@code roster demo} command. It starts nodes, replays an input into
- * named rooms while nodes come and go, and compares what the rooms hold with the input.
- */
+/** The {@code roster demo} command: replays a chat while nodes join and fail. */
 @NullMarked
 package io.roster.demo;
 

@@ -20,8 +20,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who may know whom. The map that these rules hold is the one in {@code docs/ARCHITECTURE.md};
- * here, where every module is on the class path, it is checked against the compiled code.
+ * Checks the dependencies in {@code docs/ARCHITECTURE.md} against the compiled code of all modules.
  */
 @AnalyzeClasses(packages = "io.roster", importOptions = DoNotIncludeTests.class)
 class ArrowsTest {

@@ -21,15 +21,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Names and state: rules of the house that a compiler does not know. */
+/** Project rules for names, logging and state that the compiler does not check. */
 @AnalyzeClasses(packages = "io.roster", importOptions = DoNotIncludeTests.class)
 class HouseRulesTest {
 
-  /** It would hide java.lang.Process, which every file imports unasked. */
+  /** It would shadow java.lang.Process. */
   @ArchTest
   static final ArchRule nothing_is_named_process = noClasses().should().haveSimpleName("Process");
 
-  /** Names that say nothing: what such a class does is its name. */
   @ArchTest
   static final ArchRule names_say_what_a_class_does =
       noClasses().should().haveNameMatching(".*(Manager|Helper|Utils?|Impl)$");
@@ -45,7 +44,7 @@ class HouseRulesTest {
           .should(ACCESS_STANDARD_STREAMS)
           .orShould(USE_JAVA_UTIL_LOGGING);
 
-  /** Many nodes fit in one JVM. */
+  /** Several nodes must be able to run in one JVM. */
   @ArchTest
   static final ArchRule no_static_field_changes =
       fields()
@@ -57,7 +56,7 @@ class HouseRulesTest {
           .should()
           .beFinal();
 
-  /** Decisions get the time, and chance, as arguments: one seed then replays a whole cluster. */
+  /** Protocols receive time and randomness as arguments, so that a seed reproduces a simulation. */
   @ArchTest
   static final ArchRule decisions_read_no_clock_and_start_nothing =
       noClasses()

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the command says to bad input, before it starts anything. */
+/** The command rejects bad input before it starts any node. */
 class DemoCommandTest {
 
   private final StringWriter err = new StringWriter();

@@ -8,7 +8,7 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The whole demo, with its sample. */
+/** Runs the whole demo on the sample input. */
 class DemoIT {
 
   @Test

@@ -12,8 +12,8 @@ class DemoResultTest {
   private static final DemoResult.Posts POSTS = new DemoResult.Posts(2, 10, 10);
 
   @Test
-  void a_flawless_run_is_ok_and_says_so_in_one_line() {
-    var result = new DemoResult(NODES, POSTS, RoomComparison.FLAWLESS, 5, Duration.ofMillis(1234));
+  void a_successful_run_prints_ok_in_one_line() {
+    var result = new DemoResult(NODES, POSTS, RoomComparison.MATCH, 5, Duration.ofMillis(1234));
 
     assertThat(result.toJson())
         .isEqualTo(
@@ -27,14 +27,14 @@ class DemoResultTest {
     assertThat(with(POSTS, new RoomComparison(1, 0, 0)).isOk()).isFalse();
     assertThat(with(POSTS, new RoomComparison(0, 1, 0)).isOk()).isFalse();
     assertThat(with(POSTS, new RoomComparison(0, 0, 1)).isOk()).isFalse();
-    assertThat(with(new DemoResult.Posts(2, 10, 9), RoomComparison.FLAWLESS).isOk()).isFalse();
+    assertThat(with(new DemoResult.Posts(2, 10, 9), RoomComparison.MATCH).isOk()).isFalse();
   }
 
   @Test
   void a_node_that_did_not_join_or_was_not_killed_is_not_ok() {
     var result =
         new DemoResult(
-            new DemoResult.Nodes(4, 4), POSTS, RoomComparison.FLAWLESS, 5, Duration.ofSeconds(1));
+            new DemoResult.Nodes(4, 4), POSTS, RoomComparison.MATCH, 5, Duration.ofSeconds(1));
 
     assertThat(result.isOk()).isFalse();
   }

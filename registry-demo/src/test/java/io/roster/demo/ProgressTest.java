@@ -21,7 +21,7 @@ class ProgressTest {
   }
 
   @Test
-  void on_a_terminal_one_line_is_drawn_again_and_steps_get_lines_of_their_own() {
+  void a_terminal_redraws_the_bar_and_prints_steps_on_new_lines() {
     var progress = new Progress(new PrintWriter(shown), true);
 
     progress.bar(50, 100);

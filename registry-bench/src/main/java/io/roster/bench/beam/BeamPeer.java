@@ -1,9 +1,9 @@
 package io.roster.bench.beam;
 
 import io.roster.bench.Effort;
-import io.roster.bench.Figures;
 import io.roster.bench.Peer;
 import io.roster.bench.Program;
+import io.roster.bench.ResultLines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,23 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The BEAM, measured by programs of ours that {@code erl} and {@code elixir} run where they are
- * installed, with the flags that they have by default and room for enough processes.
- */
+/** Runs the workloads on Erlang and Elixir, with default flags and a higher process limit. */
 public enum BeamPeer implements Peer {
-  /** OTP's processes in one virtual machine. */
+  /** One VM. */
   ERLANG,
-  /** OTP's processes in three virtual machines. */
+  /** Three VMs. */
   ERLANG_NODES,
-  /** What Elixir adds: its registry, its dynamic supervisors, its tasks. */
+  /** Registry, DynamicSupervisor and Task. */
   ELIXIR;
 
   private static final String ERLANG_MODULE = "roster_peer";
   private static final String ERLANG_PROGRAM = ERLANG_MODULE + ".erl";
   private static final String ELIXIR_PROGRAM = "roster_peer.exs";
   private static final String PROCESSES_MAX = "+P 5000000";
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   @Override
   public String title() {
@@ -46,7 +43,7 @@ public enum BeamPeer implements Peer {
   public Map<String, Double> measure(Set<String> keys, Effort effort)
       throws IOException, InterruptedException {
     try (var program = new Program()) {
-      return Figures.parse(
+      return ResultLines.parse(
           switch (this) {
             case ERLANG -> erlang(program, keys, effort, List.of());
             case ERLANG_NODES -> erlang(program, keys, effort, List.of("-sname", nodeName()));
@@ -59,7 +56,7 @@ public enum BeamPeer implements Peer {
       Program program, Set<String> keys, Effort effort, List<String> options)
       throws IOException, InterruptedException {
     program.copy(BeamPeer.class, ERLANG_PROGRAM);
-    var _ = program.run(PATIENCE, List.of("erlc", ERLANG_PROGRAM));
+    var _ = program.run(TIMEOUT, List.of("erlc", ERLANG_PROGRAM));
     String call =
         "%s:main(%d, [%s]), halt()."
             .formatted(ERLANG_MODULE, effort.divisor(), String.join(", ", keys));
@@ -67,7 +64,7 @@ public enum BeamPeer implements Peer {
     command.addAll(List.of("erl", "+P", "5000000", "-noshell", "-pa", "."));
     command.addAll(options);
     command.addAll(List.of("-eval", call));
-    return program.run(PATIENCE, command);
+    return program.run(TIMEOUT, command);
   }
 
   private static String elixir(Program program, Set<String> keys, Effort effort)
@@ -77,7 +74,7 @@ public enum BeamPeer implements Peer {
     command.addAll(List.of("elixir", "--erl", PROCESSES_MAX, ELIXIR_PROGRAM));
     command.add(String.valueOf(effort.divisor()));
     command.addAll(keys);
-    return program.run(PATIENCE, command);
+    return program.run(TIMEOUT, command);
   }
 
   private static String nodeName() {

@@ -1,4 +1,4 @@
-/** The BEAM as a peer: the same works, written for OTP and run where Erlang is installed. */
+/** Runs the workloads on Erlang and Elixir. */
 @NullMarked
 package io.roster.bench.beam;
 

@@ -17,15 +17,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records in batches: each partition has one operation under way, and the next one takes
- * what has arrived meanwhile. Hazelcast answers this operation without waiting for its backups.
- * Thread-safe.
+ * Writes records in batches, with one operation in flight per partition. Hazelcast replies to this
+ * operation without waiting for backups. Thread-safe.
  */
 final class Batches {
 
   private final NodeEngineImpl engine;
 
-  /** Takes the answers: Hazelcast's own threads must not begin operations. */
+  /** Handles replies, because Hazelcast's own threads must not start operations. */
   private final Executor thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("batches").factory());
 

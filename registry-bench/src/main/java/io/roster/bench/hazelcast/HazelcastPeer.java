@@ -1,8 +1,8 @@
 package io.roster.bench.hazelcast;
 
 import io.roster.bench.Effort;
-import io.roster.bench.Figures;
 import io.roster.bench.Peer;
+import io.roster.bench.ResultLines;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.io.IOException;
@@ -19,23 +19,18 @@ import java.util.Set;
 /** Three Hazelcast members, the last of which writes records and measures. */
 public final class HazelcastPeer implements Peer {
 
-  /** Microseconds that {@code executeOnKey} takes one writer, median. */
+  /** The median latency of {@code executeOnKey} for one writer, in microseconds. */
   public static final String WRITE = "write_p50";
 
-  /** Writes a second of a thousand writers, in batches of one partition. */
+  /** Writes per second of 1,000 writers, batched by partition. */
   public static final String BATCHES = "batches_1000";
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int MEMBERS = 3;
 
   @Override
   public String title() {
     return "Hazelcast";
-  }
-
-  @Override
-  public boolean isInstalled() {
-    return true;
   }
 
   @Override
@@ -46,14 +41,12 @@ public final class HazelcastPeer implements Peer {
     try (var members =
         JvmCluster.open(Files.createTempDirectory("roster-bench"), RecordMember.READY::equals)) {
       for (int i = 1; i < MEMBERS; i++) {
-        var _ = members.start(launch(ports, i, List.of())).awaitReady(PATIENCE);
+        var _ = members.start(launch(ports, i, List.of())).awaitReady(TIMEOUT);
       }
       var divisor = List.of(String.valueOf(effort.divisor()));
-      var _ = members.start(launch(ports, 0, divisor), output::add).awaitReady(PATIENCE);
-    } catch (IllegalStateException e) {
-      throw new IOException(e);
+      var _ = members.start(launch(ports, 0, divisor), output::add).awaitReady(TIMEOUT);
     }
-    return Figures.parse(String.join("\n", output));
+    return ResultLines.parse(String.join("\n", output));
   }
 
   private static JvmLaunch launch(List<String> ports, int index, List<String> more) {

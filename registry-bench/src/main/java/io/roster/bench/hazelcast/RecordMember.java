@@ -6,17 +6,18 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
-import io.roster.bench.Figures;
+import io.roster.bench.ResultLines;
+import java.io.OutputStream;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** A JVM with one member, which may measure first; ends with its input. */
+/** A JVM with one Hazelcast member. Exits when stdin is closed. */
 final class RecordMember {
 
-  /** The line by which it says that it has joined, and measured if it was to. */
+  /** Printed after the member has joined and finished any measurement. */
   static final String READY = "member ready";
 
   static final String MAP = "records";
@@ -33,7 +34,7 @@ final class RecordMember {
 
   private RecordMember() {}
 
-  /** Replaces a record unless it has a later epoch, its first byte here. */
+  /** Replaces a record unless it has a later epoch. The first byte is the epoch. */
   record Write(Map<String, byte[]> records)
       implements EntryProcessor<String, byte[], Boolean>, Serializable {
 
@@ -51,16 +52,14 @@ final class RecordMember {
     }
   }
 
-  /** Runs a member: its port, the ports of all members, and the divisor if it is to measure. */
+  /** Arguments: this member's port, all ports, and the divisor if this member measures. */
   public static void main(String[] arguments) throws Exception {
     var instance = Hazelcast.newHazelcastInstance(config(arguments[0], arguments[1]));
     if (arguments.length > 2) {
       measure(instance, Integer.parseInt(arguments[2]));
     }
     System.out.println(READY);
-    while (System.in.read() >= 0) {
-      // What comes means nothing; the end of it does.
-    }
+    System.in.transferTo(OutputStream.nullOutputStream());
     instance.getLifecycleService().terminate();
   }
 
@@ -72,14 +71,14 @@ final class RecordMember {
     IMap<String, byte[]> map = instance.getMap(MAP);
     int writes = Math.max(KEYS, WRITES_OF_ONE / divisor);
     var _ = times(map, writes);
-    Figures.tell(
+    ResultLines.print(
         HazelcastPeer.WRITE, times(map, writes).getValueAtPercentile(50) / NANOS_PER_MICRO);
 
     var batches = new Batches(instance);
     int each = Math.max(1, WRITES_OF_ALL / WRITERS / divisor);
     var _ = perSecond(batches, each);
     var _ = perSecond(batches, each);
-    Figures.tell(HazelcastPeer.BATCHES, perSecond(batches, each));
+    ResultLines.print(HazelcastPeer.BATCHES, perSecond(batches, each));
   }
 
   private static Histogram times(IMap<String, byte[]> map, int writes) {

@@ -1,4 +1,4 @@
-/** Bare Hazelcast members that store small records: the bound for workers whose state is stored. */
+/** Plain Hazelcast writes: the baseline for workers. */
 @NullMarked
 package io.roster.bench.hazelcast;
 

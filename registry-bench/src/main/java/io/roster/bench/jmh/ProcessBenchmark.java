@@ -1,7 +1,7 @@
 package io.roster.bench.jmh;
 
 import io.roster.bench.EchoServer;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
@@ -42,13 +42,12 @@ public class ProcessBenchmark {
   private UniqueRegistry<String, Boolean> registry;
   private Pid receiver;
 
-  /** Starts what the benchmarks talk to. */
   @Setup
   public void start() {
-    system = Stage.system();
-    server = Stage.server(system);
+    system = Harness.system();
+    server = Harness.server(system);
     registry = new UniqueRegistry<>(system);
-    var _ = registry.register("key", Stage.idle(system), true);
+    var _ = registry.register("key", Harness.idle(system), true);
     receiver =
         system.spawn(
             self -> {
@@ -58,19 +57,17 @@ public class ProcessBenchmark {
             });
   }
 
-  /** Ends it. */
   @TearDown
   public void stop() {
     system.close();
   }
 
-  /** A question and its answer. */
   @Benchmark
   public long callRoundTrip() {
-    return server.call(EchoServer.Get::new, Stage.PATIENCE).orElseThrow();
+    return server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow();
   }
 
-  /** A cast, in a thousand with a call behind them. */
+  /** The final call waits until all casts are handled. */
   @Benchmark
   @OperationsPerInvocation(CASTS)
   public long cast() {
@@ -80,23 +77,21 @@ public class ProcessBenchmark {
     return callRoundTrip();
   }
 
-  /** A message through the mailbox of a process that waits for it, and back by a queue. */
+  /** Sends to a waiting process, which returns the message through a queue. */
   @Benchmark
   public Object mailboxHandOver() throws InterruptedException {
     SendResult _ = system.send(receiver, add);
     return answers.take();
   }
 
-  /** Who holds a key. */
   @Benchmark
   public Optional<?> registryLookup() {
     return registry.lookup("key");
   }
 
-  /** A process that has nothing to do, to its end. */
   @Benchmark
   public Object spawnAndExit() {
     Pid pid = system.spawn(_ -> {});
-    return system.awaitExit(pid, Stage.PATIENCE);
+    return system.awaitExit(pid, Harness.TIMEOUT);
   }
 }

@@ -1,4 +1,4 @@
-/** Single operations under JMH: what one of them costs, without the works around it. */
+/** JMH benchmarks of single operations. */
 @NullMarked
 package io.roster.bench.jmh;
 

@@ -1,49 +1,41 @@
 package io.roster.bench.local;
 
-import io.roster.bench.Figures;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
+import io.roster.bench.ResultLines;
 import io.roster.core.process.ProcessSystem;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Measures what a heap has to itself: what idle processes take, and how fast a heap full of them
- * comes up. A program of its own, so that it runs with flags of its own and on a clean heap; tells
- * one figure.
+ * Measures the memory and start time of idle processes. Runs in a separate JVM for a clean heap.
  */
 final class FootprintProbe {
 
   private static final int ROUNDS = 3;
 
-  /**
-   * One collection in four moves everything together; the others leave the dead in place where few
-   * are among many that live, and count them.
-   */
+  /** Only every fourth full GC compacts completely. The others may count garbage as used. */
   private static final int COLLECTIONS = 5;
 
   private static final int WARM_UP_DIVISOR = 5;
 
-  /**
-   * Frames of code that is not compiled yet are several times as large, and stay while one waits.
-   */
+  /** Interpreted stack frames are several times larger, and a waiting process retains them. */
   private static final int WARM_UPS = 10;
 
   private static final double NANOS_PER_SECOND = 1e9;
 
   private FootprintProbe() {}
 
-  /** Something that fills a system with processes, and returns when all of them are idle. */
-  @FunctionalInterface
+  /** Starts processes and returns when all are idle. */
   private interface Filling {
     void fill(ProcessSystem system, int count) throws InterruptedException;
   }
 
-  /** Measures the first argument, with as many processes as the second says. */
+  /** Arguments: the workload's key and the number of processes. */
   public static void main(String[] arguments) throws Exception {
     String what = arguments[0];
     int count = Integer.parseInt(arguments[1]);
-    Figures.tell(
+    ResultLines.print(
         what,
         switch (what) {
           case "server_bytes" -> bytes(FootprintProbe::servers, count);
@@ -54,15 +46,15 @@ final class FootprintProbe {
     System.exit(0);
   }
 
-  /** Heap for each process, its part of the process table among it. */
+  /** Heap per process, including its entry in the process table. */
   private static double bytes(Filling filling, int count) throws Exception {
-    // What is loaded once, and grown once, is no process's.
+    // Excludes one-time costs such as class loading.
     for (int i = 0; i < WARM_UPS; i++) {
-      try (var system = Stage.system()) {
+      try (var system = Harness.system()) {
         filling.fill(system, Math.max(1, count / WARM_UP_DIVISOR));
       }
     }
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       long before = usedBytes();
       filling.fill(system, count);
       long after = usedBytes();
@@ -75,12 +67,12 @@ final class FootprintProbe {
   }
 
   private static double seconds(int count) throws Exception {
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       servers(system, Math.max(1, count / WARM_UP_DIVISOR));
     }
     var seconds = new double[ROUNDS];
     for (int i = 0; i < ROUNDS; i++) {
-      try (var system = Stage.system()) {
+      try (var system = Harness.system()) {
         long started = System.nanoTime();
         servers(system, count);
         seconds[i] = (System.nanoTime() - started) / NANOS_PER_SECOND;
@@ -91,13 +83,13 @@ final class FootprintProbe {
     return seconds[ROUNDS / 2];
   }
 
-  /** One process starts all of them, one after the other, as a program would. */
+  /** One process starts all servers sequentially. */
   private static void servers(ProcessSystem system, int count) throws InterruptedException {
-    Stage.run(
+    Harness.run(
         system,
         _ -> {
           for (int i = 0; i < count; i++) {
-            var _ = Stage.server(system);
+            var _ = Harness.server(system);
           }
         });
   }

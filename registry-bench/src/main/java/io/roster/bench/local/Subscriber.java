@@ -6,20 +6,18 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import java.util.concurrent.CountDownLatch;
 
-/** Counts what it hears; tells when it has heard all messages of a round. */
+/** Counts down a latch when it has received all messages of a round. */
 final class Subscriber implements GenServer<Integer, String> {
 
   private final int messages;
-  private volatile CountDownLatch heard = new CountDownLatch(0);
+  private volatile CountDownLatch received = new CountDownLatch(0);
 
-  /** Expects so many messages in each round. */
   Subscriber(int messages) {
     this.messages = messages;
   }
 
-  /** Begins a round, at whose end {@code heard} is told. */
-  void expect(CountDownLatch heard) {
-    this.heard = heard;
+  void expect(CountDownLatch received) {
+    this.received = received;
   }
 
   @Override
@@ -32,7 +30,7 @@ final class Subscriber implements GenServer<Integer, String> {
     if (count + 1 < messages) {
       return Next.proceed(count + 1);
     }
-    heard.countDown();
+    received.countDown();
     return Next.proceed(0);
   }
 }

@@ -1,4 +1,4 @@
-/** What processes of one node cost. */
+/** Workloads on one node. */
 @NullMarked
 package io.roster.bench.local;
 

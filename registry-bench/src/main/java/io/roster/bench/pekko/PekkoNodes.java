@@ -2,8 +2,8 @@ package io.roster.bench.pekko;
 
 import com.typesafe.config.ConfigFactory;
 import io.roster.bench.Effort;
-import io.roster.bench.Figures;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
+import io.roster.bench.ResultLines;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.pattern.Patterns;
 
-/** The works of {@code roster bench remote}, done by Pekko with its built-in serializers. */
+/** The workloads of {@code roster bench remote} on Pekko, with its built-in serializers. */
 final class PekkoNodes {
 
   /** The default queue of 3,072 messages would drop most of a round. */
@@ -47,7 +47,7 @@ final class PekkoNodes {
     }
   }
 
-  /** Measures as {@link PekkoProgram} does. Without arguments it is the other node. */
+  /** Takes the arguments of {@link PekkoProgram}. Without arguments, runs the remote node. */
   public static void main(String[] arguments) throws Exception {
     var system = ActorSystem.create("bench", ConfigFactory.load(ConfigFactory.parseString(CONFIG)));
     if (arguments.length == 0) {
@@ -60,15 +60,15 @@ final class PekkoNodes {
             Files.createTempDirectory("roster-bench"), line -> line.startsWith("pekko://"))) {
       String other =
           jvms.start(JvmLaunch.of("pekko", PekkoNodes.class.getName(), List.of()))
-              .awaitReady(Stage.PATIENCE);
+              .awaitReady(Harness.TIMEOUT);
       var counter =
           system
               .actorSelection(other + "/user/counter")
-              .resolveOne(Stage.PATIENCE)
+              .resolveOne(Harness.TIMEOUT)
               .toCompletableFuture()
               .get();
       for (String key : List.of(arguments).subList(1, arguments.length)) {
-        Figures.tell(key, measure(key, counter, Effort.valueOf(arguments[0])));
+        ResultLines.print(key, measure(key, counter, Effort.valueOf(arguments[0])));
       }
     } finally {
       system.terminate();
@@ -83,7 +83,7 @@ final class PekkoNodes {
       case "remote_cast_8" -> rate(effort, 8, 200_000, count -> tell(counter, 1L, count));
       case "remote_cast_kib" ->
           rate(effort, 1, 50_000, count -> tell(counter, new byte[1024], count));
-      default -> throw new IllegalArgumentException("expected a work, got: " + key);
+      default -> throw new IllegalArgumentException("expected a workload, got: " + key);
     };
   }
 
@@ -103,7 +103,7 @@ final class PekkoNodes {
   }
 
   private static void ask(ActorRef counter) {
-    var _ = Patterns.ask(counter, "get", Stage.PATIENCE).toCompletableFuture().join();
+    var _ = Patterns.ask(counter, "get", Harness.TIMEOUT).toCompletableFuture().join();
   }
 
   private static void tell(ActorRef counter, Object message, int count) {

@@ -2,8 +2,8 @@ package io.roster.bench.pekko;
 
 import com.typesafe.config.ConfigFactory;
 import io.roster.bench.Effort;
-import io.roster.bench.Figures;
-import java.time.Duration;
+import io.roster.bench.Harness;
+import io.roster.bench.ResultLines;
 import java.util.Arrays;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -11,12 +11,11 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The works of {@code roster bench}, done by Pekko. Tells a figure for each. */
+/** The workloads of {@code roster bench local} on Pekko. */
 final class PekkoProgram {
 
   private static final int ASKS = 200_000;
   private static final int TELLS = 1_000_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private PekkoProgram() {}
 
@@ -26,14 +25,14 @@ final class PekkoProgram {
 
   private record Get(ActorRef<Long> replyTo) implements Message {}
 
-  /** Measures, as thoroughly as the first argument says, the works that the others name. */
+  /** Arguments: the {@link Effort}, then the keys of the workloads. */
   public static void main(String[] arguments) throws Exception {
     var effort = Effort.valueOf(arguments[0]);
     var silent = ConfigFactory.parseString("pekko { loglevel = OFF, stdout-loglevel = OFF }");
     var config = silent.withFallback(ConfigFactory.defaultReference());
     ActorSystem<Message> system = ActorSystem.create(counter(0), "bench", config);
     for (String key : Arrays.asList(arguments).subList(1, arguments.length)) {
-      Figures.tell(key, measure(key, system, effort));
+      ResultLines.print(key, measure(key, system, effort));
     }
     system.terminate();
   }
@@ -49,7 +48,7 @@ final class PekkoProgram {
         int count = effort.count(TELLS);
         yield effort.perSecond(count, () -> tell(counter, count));
       }
-      default -> throw new IllegalArgumentException("expected a work, got: " + key);
+      default -> throw new IllegalArgumentException("expected a workload, got: " + key);
     };
   }
 
@@ -77,7 +76,7 @@ final class PekkoProgram {
   private static void ask(ActorSystem<Message> counter, int count) throws Exception {
     for (int i = 0; i < count; i++) {
       var _ =
-          AskPattern.<Message, Long>ask(counter, Get::new, PATIENCE, counter.scheduler())
+          AskPattern.<Message, Long>ask(counter, Get::new, Harness.TIMEOUT, counter.scheduler())
               .toCompletableFuture()
               .get();
     }

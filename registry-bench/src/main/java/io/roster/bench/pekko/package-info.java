@@ -1,4 +1,4 @@
-/** Pekko as a peer: the same works, written for its typed actors and run in a JVM of its own. */
+/** Runs the workloads on Pekko. */
 @NullMarked
 package io.roster.bench.pekko;
 

@@ -1,5 +1,7 @@
 package io.roster.bench.remote;
 
+import static io.roster.bench.Harness.TIMEOUT;
+
 import io.roster.bench.EchoServer;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeName;
@@ -15,10 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Nodes on loopback: one in this JVM, the others in JVMs of their own. */
+/** Nodes on loopback: one in this JVM and the others in child JVMs. */
 public final class BenchCluster implements AutoCloseable {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final RosterNode node;
   private final JvmCluster others;
@@ -30,17 +30,12 @@ public final class BenchCluster implements AutoCloseable {
     this.certificates = certificates;
   }
 
-  /** Starts {@code bench-a} here, and the others, and waits until each is ready. */
+  /** Starts {@code bench-a} in this JVM and the other nodes, and waits until they are ready. */
   public static BenchCluster start(String... others) throws Exception {
     return start(Files.createTempDirectory("roster-bench"), Path.of(""), others);
   }
 
-  /**
-   * The same.
-   *
-   * @param folder where the logs go
-   * @param certificates their folder; the empty path for none
-   */
+  /** Logs go to {@code folder}. An empty {@code certificates} path disables TLS. */
   static BenchCluster start(Path folder, Path certificates, String... others) throws Exception {
     var node = BenchNode.start("bench-a", certificates);
     var jvms = JvmCluster.open(folder, line -> line.startsWith(BenchNode.READY));
@@ -66,16 +61,16 @@ public final class BenchCluster implements AutoCloseable {
             JvmLaunch.of(name, BenchNode.class.getName(), arguments)
                 .withJvmOptions(
                     List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", JvmLaunch.NODE_LOGGING)));
-    var _ = joined.awaitReady(PATIENCE);
+    var _ = joined.awaitReady(TIMEOUT);
     return joined;
   }
 
   private void awaitLinks(int peers) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (node.transport().peers().size() < peers || !node.awaitReady(Duration.ofSeconds(1))) {
       if (System.nanoTime() - deadline > 0) {
         throw new IllegalStateException(
-            "expected %d linked peers within %s".formatted(peers, PATIENCE));
+            "expected %d linked peers within %s".formatted(peers, TIMEOUT));
       }
     }
   }
@@ -85,13 +80,12 @@ public final class BenchCluster implements AutoCloseable {
     return node;
   }
 
-  /** The server that each node has under a local name, on the node {@code name}. */
   public ServerRef<EchoServer.Message> echoServer(String name) {
     var server = new Named(new ProcessName(EchoModule.SERVER), new NodeName(name));
     return ServerRef.of(node.system(), server);
   }
 
-  /** The nodes in JVMs of their own, in the order of their start. */
+  /** The nodes in child JVMs, in start order. */
   public List<JvmNode> others() {
     return others.nodes();
   }

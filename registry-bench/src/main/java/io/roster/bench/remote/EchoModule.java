@@ -20,13 +20,12 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Starts an {@link EchoServer} under a local name on its node, which can run a worker type too. */
+/** The servers, functions and worker type of every bench node. */
 final class EchoModule implements RosterModule {
 
-  /** The name of the server. */
   static final String SERVER = "bench-echo";
 
-  /** Room for all casts of a round: the bench measures the way there, not what is refused. */
+  /** Holds all casts of a round, so that none is refused. */
   private static final int MAILBOX_MAX = 1_000_000;
 
   static final RemoteFunction<Long, Long> ECHO =
@@ -40,10 +39,10 @@ final class EchoModule implements RosterModule {
   static final RemoteFunction<String, Integer> MEMBERS =
       new RemoteFunction<>("members", String.class, Integer.class);
 
-  /** Takes a message in so much time. */
+  /** Sleeps for the given time after each message. */
   static final ProcessType<Duration> SLOW = new ProcessType<>("slow", Duration.class);
 
-  /** Subscribes to a topic, and answers each {@link Pid} that is published. */
+  /** Subscribes to a topic and replies to each published {@link Pid}. */
   static final ProcessType<String> SUBSCRIBER = new ProcessType<>("subscriber", String.class);
 
   private final CompletableFuture<RosterNode> started = new CompletableFuture<>();

@@ -1,7 +1,7 @@
 package io.roster.bench.remote;
 
 import io.roster.bench.Effort;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/** What the network alone costs: 32 bytes to another JVM and back, over a blocking socket. */
+/** The network baseline: a round trip of 32 bytes to another JVM over a blocking socket. */
 final class PingPong {
 
   private static final int BYTES = 32;
@@ -30,7 +30,7 @@ final class PingPong {
             Files.createTempDirectory("roster-bench"), line -> line.matches("[0-9]+"))) {
       String port =
           jvms.start(JvmLaunch.of("pong", PingPong.class.getName(), List.of()))
-              .awaitReady(Stage.PATIENCE);
+              .awaitReady(Harness.TIMEOUT);
       try (var socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(port))) {
         socket.setTcpNoDelay(true);
         var _ = median(socket, effort.count(ROUNDS));
@@ -54,7 +54,7 @@ final class PingPong {
     return times.getValueAtPercentile(50);
   }
 
-  /** Prints a port, and sends back what one connection to it brings. */
+  /** Prints its port and echoes one connection. */
   public static void main(String[] arguments) throws IOException {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       System.out.println(server.getLocalPort());

@@ -1,4 +1,4 @@
-/** What crossing to another node costs, and what a global name does. */
+/** Workloads between nodes. */
 @NullMarked
 package io.roster.bench.remote;
 

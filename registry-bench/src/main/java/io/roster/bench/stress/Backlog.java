@@ -3,7 +3,7 @@ package io.roster.bench.stress;
 import io.roster.bench.Clients;
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
 import io.roster.core.server.ServerRef;
@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/** Mailboxes with very many messages in them, or through them. */
+/** The cost of long mailboxes and of many messages. */
 final class Backlog {
 
-  /** How many times more messages wait: in linear time a call takes that many times longer. */
+  /** The ratio of the two backlogs, and so of their latencies if the cost is linear. */
   static final int FACTOR = 100;
 
-  /** What a heap of gigabytes does not notice. */
+  /** Negligible in a heap of gigabytes. */
   static final int GROWTH_BYTES = 1_000_000;
 
   private static final int MANY = 100_000;
@@ -32,9 +32,9 @@ final class Backlog {
 
   private Backlog() {}
 
-  /** How many times longer a call waits behind many messages than behind few. */
+  /** The latency of a call behind a long backlog, relative to a short one. */
   static double ahead(Effort effort) {
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var server = system.start(new EchoServer(), StartOptions.DEFAULT.withMailboxMax(MANY + 1));
       for (int i = 0; i < effort.count(WARM_UPS); i++) {
         callBehind(system, server, MANY);
@@ -46,7 +46,7 @@ final class Backlog {
     }
   }
 
-  /** From the moment when the server may begin, to the answer. */
+  /** The time from resuming the server to the reply. */
   private static long callBehind(
       ProcessSystem system, ServerRef<EchoServer.Message> server, int messages) {
     var pid = server.pid().orElseThrow();
@@ -58,15 +58,15 @@ final class Backlog {
     var answer = server.ask(EchoServer.Get::new);
     long started = System.nanoTime();
     system.resume(pid);
-    var _ = answer.await(Stage.PATIENCE).orElseThrow();
+    var _ = answer.await(Harness.TIMEOUT).orElseThrow();
     return System.nanoTime() - started;
   }
 
-  /** How many times longer the calls of a process take with many messages in its own mailbox. */
+  /** The latency of calls from a process with a long mailbox, relative to an empty one. */
   static double own(Effort effort) throws Exception {
     int calls = effort.count(CALLS);
-    try (var system = Stage.system()) {
-      var server = Stage.server(system);
+    try (var system = Harness.system()) {
+      var server = Harness.server(system);
       long none = Long.MAX_VALUE;
       long many = Long.MAX_VALUE;
       for (int i = 0; i < effort.count(ROUNDS); i++) {
@@ -89,18 +89,18 @@ final class Backlog {
               }
               long started = System.nanoTime();
               for (int i = 0; i < calls; i++) {
-                var _ = server.call(EchoServer.Get::new, Stage.PATIENCE).orElseThrow();
+                var _ = server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow();
               }
               nanos.complete(System.nanoTime() - started);
             });
     return nanos.get();
   }
 
-  /** How much more of the heap is in use after very many messages than after some, in bytes. */
+  /** The heap growth over many messages, in bytes. */
   static double growth(Effort effort) throws Exception {
     int messages = effort.count(THROUGH);
-    try (var system = Stage.system()) {
-      var servers = List.of(Stage.server(system));
+    try (var system = Harness.system()) {
+      var servers = List.of(Harness.server(system));
       Clients.cast(system, servers, messages / COLLECTIONS);
       long before = usedBytes();
       Clients.cast(system, servers, messages);

@@ -1,7 +1,7 @@
 package io.roster.bench.stress;
 
 import io.roster.bench.Effort;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.GenServer;
@@ -9,7 +9,7 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import java.util.concurrent.CountDownLatch;
 
-/** Handlers that wait for something outside: who waits with them? Nobody should. */
+/** Measures whether blocked handlers delay other processes. */
 final class Blocked {
 
   private static final int HANDLERS = 10_000;
@@ -18,14 +18,14 @@ final class Blocked {
 
   static double others(Effort effort) throws Exception {
     int handlers = effort.count(HANDLERS);
-    try (var system = Stage.system()) {
-      var server = Stage.server(system);
-      return Delays.usual(() -> Delays.callNanos(server), () -> blocking(system, handlers), effort);
+    try (var system = Harness.system()) {
+      var server = Harness.server(system);
+      return Delays.p99(() -> Delays.callNanos(server), () -> blocking(system, handlers), effort);
     }
   }
 
-  /** Has that many handlers wait; returns when all do. */
-  private static Delays.Disturbance blocking(ProcessSystem system, int handlers)
+  /** Returns when all handlers are blocked. */
+  private static Delays.BackgroundLoad blocking(ProcessSystem system, int handlers)
       throws InterruptedException {
     var gate = new Gate(new CountDownLatch(handlers));
     for (int i = 0; i < handlers; i++) {
@@ -35,8 +35,8 @@ final class Blocked {
     return gate;
   }
 
-  /** Shut at first. Waits on a monitor, as old code does: that holds no carrier either. */
-  private static final class Gate implements Delays.Disturbance {
+  /** Blocks on a monitor, as legacy code does. This must not pin a carrier. */
+  private static final class Gate implements Delays.BackgroundLoad {
 
     private final CountDownLatch waiting;
     private boolean open;
@@ -53,7 +53,7 @@ final class Blocked {
     }
 
     @Override
-    public synchronized boolean goesOn() {
+    public synchronized boolean isRunning() {
       return !open;
     }
 
@@ -64,7 +64,6 @@ final class Blocked {
     }
   }
 
-  /** Waits at the gates that it is sent. */
   private static final class Waiter implements GenServer<Boolean, Gate> {
 
     @Override

@@ -2,7 +2,7 @@ package io.roster.bench.stress;
 
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessContext;
@@ -21,19 +21,19 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** As many handlers as there are cores compute without a pause: who waits for them, how long? */
+/** Measures delays while CPU-bound handlers occupy every core. */
 final class Computing {
 
   private static final Duration TIMER = Duration.ofMillis(1);
 
-  /** So that a measurement ends where a handler that computes holds up everybody. */
+  /** Ends the load even if it starves the measuring thread. */
   private static final Duration LONGEST = Duration.ofSeconds(4);
 
   private Computing() {}
 
   static double timers(Effort effort) throws Exception {
-    try (var system = Stage.system()) {
-      return Delays.usual(() -> lateness(system), () -> computing(system), effort);
+    try (var system = Harness.system()) {
+      return Delays.p99(() -> lateness(system), () -> computing(system), effort);
     }
   }
 
@@ -55,21 +55,21 @@ final class Computing {
   }
 
   static double platformServers(Effort effort) throws Exception {
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var options = StartOptions.DEFAULT.withRunsOn(RunsOn.PLATFORM);
       var server = system.start(new EchoServer(), options);
-      return Delays.usual(() -> Delays.callNanos(server), () -> computing(system), effort);
+      return Delays.p99(() -> Delays.callNanos(server), () -> computing(system), effort);
     }
   }
 
   static double otherProcesses(Effort effort) throws Exception {
-    try (var system = Stage.system()) {
-      var server = Stage.server(system);
+    try (var system = Harness.system()) {
+      var server = Harness.server(system);
       return Delays.worst(() -> Delays.callNanos(server), () -> computing(system), effort);
     }
   }
 
-  /** A question to the thread that the gossip runs on. */
+  /** Measures a round trip to the gossip thread. */
   static double membership(Effort effort) throws Exception {
     var settings =
         GossipSettings.of(
@@ -77,9 +77,9 @@ final class Computing {
             "bench",
             Keyring.insecure(),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    try (var system = Stage.system();
+    try (var system = Harness.system();
         var membership = GossipMembership.start(settings)) {
-      return Delays.usual(() -> pulseNanos(membership), () -> computing(system), effort);
+      return Delays.p99(() -> pulseNanos(membership), () -> computing(system), effort);
     }
   }
 
@@ -89,8 +89,8 @@ final class Computing {
     return System.nanoTime() - started;
   }
 
-  /** Has a handler compute for each core; returns when all do. */
-  private static Delays.Disturbance computing(ProcessSystem system) throws InterruptedException {
+  /** Returns when one handler per core is running. */
+  private static Delays.BackgroundLoad computing(ProcessSystem system) throws InterruptedException {
     int cores = Runtime.getRuntime().availableProcessors();
     var load = new Load(new CountDownLatch(cores), System.nanoTime() + LONGEST.toNanos());
     for (int i = 0; i < cores; i++) {
@@ -102,8 +102,7 @@ final class Computing {
     return load;
   }
 
-  /** What the handlers share: when to stop. */
-  private static final class Load implements Delays.Disturbance {
+  private static final class Load implements Delays.BackgroundLoad {
 
     private final CountDownLatch begun;
     private final long deadline;
@@ -115,7 +114,7 @@ final class Computing {
     }
 
     @Override
-    public boolean goesOn() {
+    public boolean isRunning() {
       return !stopped && System.nanoTime() - deadline < 0;
     }
 
@@ -125,7 +124,6 @@ final class Computing {
     }
   }
 
-  /** Computes until it is told to stop. */
   private static final class Computer implements GenServer<Long, Load> {
 
     @Override
@@ -137,7 +135,7 @@ final class Computing {
     public Next<Long> handle(Load load, Long seed) {
       load.begun.countDown();
       long value = seed;
-      while (load.goesOn()) {
+      while (load.isRunning()) {
         value = value * 6364136223846793005L + 1442695040888963407L;
       }
       return Next.proceed(value);

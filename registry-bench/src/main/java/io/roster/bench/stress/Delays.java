@@ -2,16 +2,17 @@ package io.roster.bench.stress;
 
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
 import io.roster.core.server.ServerRef;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/** How much longer something takes while something else goes on. */
+/** Measures the extra latency that a background load causes. */
 final class Delays {
 
   private static final int SAMPLES = 500;
-  private static final int SAMPLES_LEAST = 20;
+  private static final int SAMPLES_MIN = 20;
   private static final long PAUSE_NANOS = 1_000_000;
   private static final double PERCENTILE = 99;
   private static final double NANOS_PER_MILLI = 1e6;
@@ -19,68 +20,49 @@ final class Delays {
 
   private Delays() {}
 
-  /** One try: what took how many nanoseconds. */
-  @FunctionalInterface
   interface Sample {
     long nanos() throws Exception;
   }
 
-  /** Something that disturbs from its making until it is closed. */
-  interface Disturbance extends AutoCloseable {
+  /** A background load that runs until it is closed. */
+  interface BackgroundLoad extends AutoCloseable {
 
-    /** Whether it still disturbs. */
-    boolean goesOn();
+    boolean isRunning();
 
     @Override
     void close();
   }
 
-  /** Begins to disturb. */
-  @FunctionalInterface
-  interface Disturbing {
-    Disturbance begin() throws Exception;
-  }
-
-  /**
-   * The 99th percentile of {@code sample} while disturbed, less that of {@code sample} in peace.
-   *
-   * @return milliseconds, zero at least
-   * @throws IllegalStateException if the disturbance was over too early
-   */
-  static double usual(Sample sample, Disturbing disturbing, Effort effort) throws Exception {
-    int samples = effort.count(SAMPLES, SAMPLES_LEAST);
-    long inPeace = inPeace(sample, samples).getValueAtPercentile(PERCENTILE);
-    try (var disturbance = disturbing.begin()) {
-      long disturbed = times(sample, samples).getValueAtPercentile(PERCENTILE);
-      if (!disturbance.goesOn()) {
-        throw new IllegalStateException("expected the disturbance to outlast the measurement");
+  /** The p99 under load minus the p99 without load, in milliseconds. */
+  static double p99(Sample sample, Callable<BackgroundLoad> load, Effort effort) throws Exception {
+    int samples = effort.count(SAMPLES, SAMPLES_MIN);
+    long baseline = baseline(sample, samples).getValueAtPercentile(PERCENTILE);
+    try (var running = load.call()) {
+      long loaded = times(sample, samples).getValueAtPercentile(PERCENTILE);
+      if (!running.isRunning()) {
+        throw new IllegalStateException("the load ended before the measurement");
       }
-      return Math.max(0, disturbed - inPeace) / NANOS_PER_MILLI;
+      return Math.max(0, loaded - baseline) / NANOS_PER_MILLI;
     }
   }
 
-  /**
-   * The longest {@code sample} while disturbed. What waits until the disturbance is over has waited
-   * for all of it.
-   *
-   * @return milliseconds
-   */
-  static double worst(Sample sample, Disturbing disturbing, Effort effort) throws Exception {
-    int samples = effort.count(SAMPLES, SAMPLES_LEAST);
-    var _ = inPeace(sample, samples);
-    try (var _ = disturbing.begin()) {
+  /** The maximum under load, in milliseconds. */
+  static double worst(Sample sample, Callable<BackgroundLoad> load, Effort effort)
+      throws Exception {
+    int samples = effort.count(SAMPLES, SAMPLES_MIN);
+    var _ = baseline(sample, samples);
+    try (var _ = load.call()) {
       return times(sample, samples).getMaxValue() / NANOS_PER_MILLI;
     }
   }
 
-  /** A sample: one call. */
   static long callNanos(ServerRef<EchoServer.Message> server) {
     long started = System.nanoTime();
-    var _ = server.call(EchoServer.Get::new, Stage.PATIENCE).orElseThrow();
+    var _ = server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow();
     return System.nanoTime() - started;
   }
 
-  private static Histogram inPeace(Sample sample, int samples) throws Exception {
+  private static Histogram baseline(Sample sample, int samples) throws Exception {
     var _ = times(sample, samples); // warms up
     return times(sample, samples);
   }

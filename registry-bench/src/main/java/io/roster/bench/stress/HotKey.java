@@ -1,7 +1,7 @@
 package io.roster.bench.stress;
 
 import io.roster.bench.Effort;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.registry.DuplicateRegistry;
@@ -11,22 +11,22 @@ import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A key under which very many stand, and come and go all the time: 10,000 of each a second, in
- * batches. Half of those that leave say so before they end.
+ * One registry key with many processes, and 10,000 joins and leaves per second in batches. Half of
+ * the leaving processes unregister before they exit.
  */
 final class HotKey {
 
-  /** When the next batch is due. */
+  /** The interval between batches. */
   static final int BATCH_MILLIS = 100;
 
   private static final String KEY = "hot";
   private static final int HOLDERS = 150_000;
-  private static final int HOLDERS_LEAST = 2_000;
+  private static final int HOLDERS_MIN = 2_000;
   private static final int BATCH = 1_000;
   private static final int BATCHES = 50;
   private static final int LAST = 10;
   private static final long NANOS_PER_MILLI = 1_000_000;
-  private static final long LOOK_AGAIN_NANOS = 10_000;
+  private static final long POLL_NANOS = 10_000;
 
   private final ProcessSystem system;
   private final DuplicateRegistry<String, Integer> registry;
@@ -38,12 +38,12 @@ final class HotKey {
   }
 
   /**
-   * How long after it was due a batch is wholly seen, in milliseconds: the median of the last ten,
-   * which is longer than the time between two where a backlog grows.
+   * Milliseconds from a batch's scheduled start until it is visible: the median of the last ten. It
+   * exceeds the interval if a backlog grows.
    */
   static double batch(Effort effort) {
-    int count = effort.count(HOLDERS, HOLDERS_LEAST);
-    try (var system = Stage.system()) {
+    int count = effort.count(HOLDERS, HOLDERS_MIN);
+    try (var system = Harness.system()) {
       var key = new HotKey(system);
       for (int i = 0; i < count; i++) {
         key.join();
@@ -52,7 +52,7 @@ final class HotKey {
       var late = new long[batches];
       long due = System.nanoTime();
       for (int i = 0; i < batches; i++) {
-        key.comeAndGo();
+        key.runBatch();
         late[i] = System.nanoTime() - due;
         due += BATCH_MILLIS * NANOS_PER_MILLI;
         LockSupport.parkNanos(due - System.nanoTime());
@@ -62,29 +62,29 @@ final class HotKey {
     }
   }
 
-  private void comeAndGo() {
+  private void runBatch() {
     int before = holders.size();
     for (int i = 0; i < BATCH; i++) {
       join();
       leave(i % 2 == 0);
     }
     while (registry.count(KEY) != before) {
-      LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
   private void join() {
-    Pid pid = Stage.idle(system);
+    Pid pid = Harness.idle(system);
     if (!registry.register(KEY, pid, holders.size())) {
-      throw new IllegalStateException("expected to stand under the key: " + pid);
+      throw new IllegalStateException("cannot register " + pid);
     }
     holders.add(pid);
   }
 
-  private void leave(boolean bySaying) {
+  private void leave(boolean unregister) {
     Pid oldest = holders.remove();
-    if (bySaying && !registry.unregister(KEY, oldest)) {
-      throw new IllegalStateException("expected to have stood under the key: " + oldest);
+    if (unregister && !registry.unregister(KEY, oldest)) {
+      throw new IllegalStateException("cannot unregister " + oldest);
     }
     system.exit(oldest, ExitReason.shutdown());
   }

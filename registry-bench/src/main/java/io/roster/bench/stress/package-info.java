@@ -1,4 +1,4 @@
-/** What processes of one node do when there is too much of something. */
+/** Workloads that overload one node. */
 @NullMarked
 package io.roster.bench.stress;
 

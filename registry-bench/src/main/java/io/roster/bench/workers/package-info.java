@@ -1,4 +1,4 @@
-/** What workers of a cluster cost whose state is stored, and how soon they run again. */
+/** Workloads for workers: stored calls, start, rebalancing and failover. */
 @NullMarked
 package io.roster.bench.workers;
 

@@ -1,6 +1,6 @@
-%% The works of `roster bench`, done by OTP. Prints a line "figure", key, number for each.
+%% The workloads of `roster bench` on OTP. Prints a line "figure", key, number for each.
 %% A rate is the median of five rounds after a warm-up, as on our side.
-%% Divisor is 1 for figures that count; more makes the works smaller by that factor.
+%% Divisor scales the workloads down. It is 1 for a full run.
 -module(roster_peer).
 -behaviour(gen_server).
 -export([main/2, serve/1, subscriber/0]).
@@ -55,7 +55,7 @@ each(Key, Servers, Work, Full) ->
   N = max(count(Full), Parties),
   rate(Key, N, fun() -> together(Servers, Work, N div Parties) end).
 
-%% With the time limit that a call has unless the caller says otherwise.
+%% Uses the default call timeout.
 call(_, 0) -> ok;
 call(Server, N) -> gen_server:call(Server, get), call(Server, N - 1).
 
@@ -153,7 +153,7 @@ time_of_call(Server, Quantile) ->
   Times = lists:sort([elapsed(fun() -> call(Server, 1) end) || _ <- lists:seq(1, N)]),
   lists:nth(max(1, round(N * Quantile)), Times) / 1000.
 
-%% A name for a process of its own, and away again: one caller, one after the other.
+%% One caller registers and unregisters names sequentially.
 register_all(N) ->
   Pids = [idle() || _ <- lists:seq(1, N)],
   Names = [{bench, I} || I <- lists:seq(1, N)],

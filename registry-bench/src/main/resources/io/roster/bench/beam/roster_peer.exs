@@ -1,6 +1,6 @@
-# The works of `roster bench` that Elixir adds to OTP. Prints a line "figure", key, number for each.
+# The workloads of `roster bench` that Elixir adds to OTP. Prints a line "figure", key, number for each.
 # A rate is the median of five rounds after a warm-up, as on our side.
-# Arguments: a divisor, 1 for figures that count (more makes the works smaller), and the works' keys.
+# Arguments: a divisor that scales the workloads down (1 for a full run), then their keys.
 
 defmodule RosterPeer.Server do
   use GenServer
@@ -121,7 +121,7 @@ defmodule RosterPeer do
     await(:registered, n)
   end
 
-  # Counts its messages; tells when it has had those of one round.
+  # Reports when it has received all messages of a round.
   defp subscriber(me, 0, rounds) do
     send(me, :heard)
     subscriber(me, rounds, rounds)
@@ -200,7 +200,7 @@ defmodule RosterPeer do
     |> figure(key)
   end
 
-  # The nanoseconds of each round, warm-up left out.
+  # The nanoseconds of each round, excluding the warm-up.
   defp rounds(work) do
     work.()
     for _ <- 1..5, do: elapsed(work)

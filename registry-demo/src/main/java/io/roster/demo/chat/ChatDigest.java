@@ -6,18 +6,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/**
- * What was said in a room so far, in what order, as one number: two rooms with the same digest hold
- * the same posts in the same order. Immutable.
- *
- * @param hex 64 hexadecimal digits, or nothing for an empty room
- */
+/** A SHA-256 hash chain over the posts of a room. It depends on their content and order. */
 public record ChatDigest(String hex) {
 
-  /** Of a room without posts. */
   public static final ChatDigest EMPTY = new ChatDigest("");
 
-  /** Of the same room after one more post. */
+  /** The digest after one more post. */
   public ChatDigest then(String user, String text) {
     try {
       var sha = MessageDigest.getInstance("SHA-256");
@@ -30,7 +24,9 @@ public record ChatDigest(String hex) {
     }
   }
 
-  /* The length comes first, so that no two pairs of user and text run together into one. */
+  /*
+   * The length prefix keeps the boundary between user and text unambiguous.
+   */
   private static void update(MessageDigest sha, String field) {
     var bytes = field.getBytes(StandardCharsets.UTF_8);
     sha.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.length));

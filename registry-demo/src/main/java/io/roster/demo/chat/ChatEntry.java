@@ -1,10 +1,4 @@
 package io.roster.demo.chat;
 
-/**
- * A post as a room keeps it. Immutable.
- *
- * @param sequence its number in the room, from one
- * @param user who said it
- * @param text what was said
- */
+/** A stored post. Sequence numbers start at 1 in each room. */
 public record ChatEntry(long sequence, String user, String text) {}

@@ -4,11 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a room holds, and its one rule: posts are applied in the order of their numbers, each once.
- * Confined to the room's process.
- *
- * <p>Entries are kept in place rather than copied: a copy for every post would make a long room
- * cost the square of its length.
+ * The state of a room. Applies each post once, in sequence order. It is mutable, because copying
+ * the entries for each post would take quadratic time.
  */
 public final class ChatLog {
 
@@ -27,7 +24,6 @@ public final class ChatLog {
     return new ChatLog(List.of(), 0);
   }
 
-  /** The log of a room that came here with these entries, after so many moves. */
   static ChatLog of(List<ChatEntry> entries, long moves) {
     return new ChatLog(entries, moves);
   }
@@ -46,7 +42,7 @@ public final class ChatLog {
         : new PostOutcome.Conflicting(entry.sequence());
   }
 
-  /** At most {@code max} entries from number {@code first} on. */
+  /** Up to {@code max} entries, starting at sequence number {@code first}. */
   List<ChatEntry> read(long first, int max) {
     int from = Math.clamp(first - 1, 0, entries.size());
     int to = Math.min(entries.size(), from + Math.max(0, max));

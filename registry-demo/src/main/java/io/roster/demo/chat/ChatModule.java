@@ -3,9 +3,17 @@ package io.roster.demo.chat;
 import io.roster.core.process.StartOptions;
 import io.roster.node.ModuleContext;
 import io.roster.node.RosterModule;
+import io.roster.node.fleet.WorkerType;
+import java.util.List;
+import java.util.Map;
 
-/** Lets a node run rooms, and opens its lobby. */
+/** Registers the worker type of rooms and starts the node's lobby. */
 public final class ChatModule implements RosterModule {
+  static final String WORKER = "chat-room";
+
+  /** The message types that nodes and clients register, by alias. */
+  public static final Map<String, Class<?>> MESSAGES =
+      Map.of(WORKER, ChatRoom.Message.class, "chat-lobby", Lobby.Message.class);
 
   @Override
   public String name() {
@@ -14,14 +22,27 @@ public final class ChatModule implements RosterModule {
 
   @Override
   public void install(ModuleContext context) {
-    ChatTypes.messages().forEach(context::message);
+    MESSAGES.forEach(context::message);
     context
-        .worker(ChatTypes.rooms())
+        .worker(
+            WorkerType.of(WORKER, ChatRoom.class, String.class, (_, _) -> new ChatRoom())
+                .withStoredForm(SavedRoom.class, SavedRoom::of, SavedRoom::log))
         .onStart(
             node ->
                 node.system()
                     .start(
                         new Lobby(node.fleet(), node.membership()),
                         StartOptions.named(Lobby.NAME)));
+  }
+
+  record SavedRoom(List<ChatEntry> entries, long moves) {
+    private static SavedRoom of(ChatLog log) {
+      return new SavedRoom(log.entries(), log.moves());
+    }
+
+    /** Loading a room counts as a move. */
+    private ChatLog log() {
+      return ChatLog.of(entries, moves + 1);
+    }
   }
 }

@@ -22,53 +22,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Opens rooms and tells where they are. Every node has one, under the local name {@value #NAME}.
+ * Opens rooms and reports their placement. Runs on every node under the local name {@value #NAME}.
  */
 public final class Lobby implements GenServer<Fleet, Lobby.Message> {
 
-  /** Its name on each node. */
   public static final String NAME = "chat-lobby";
 
-  private static final Duration OPEN_WITHIN = Duration.ofSeconds(60);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(60);
 
   private final Fleet fleet;
   private final Membership membership;
 
-  /** What a lobby is asked. */
   public sealed interface Message {}
 
-  /**
-   * Opens rooms; those that are open stay as they are.
-   *
-   * @param rooms their names
-   * @param replyTo where the answer goes once all are open
-   */
+  /** Starts the rooms that are not running yet. */
   public record Open(List<String> rooms, ReplyTo<Opened> replyTo) implements Message {}
 
-  /**
-   * Asks how the cluster is.
-   *
-   * @param replyTo where the answer goes
-   */
   public record Ask(ReplyTo<Status> replyTo) implements Message {}
 
-  /**
-   * What became of {@link Open}.
-   *
-   * @param problems rooms that are not open, each with the reason
-   */
+  /** Lists each room that failed to start, with the reason. */
   public record Opened(List<String> problems) {}
 
-  /**
-   * How the cluster is, as this node sees it.
-   *
-   * @param roomsByNode how many rooms run on each node that is up
-   * @param rooms rooms that are wished for
-   * @param inPlace those of them that run where they belong
-   */
+  /** This node's view. {@code inPlace} counts the rooms that run on their assigned node. */
   public record Status(Map<String, Long> roomsByNode, long rooms, long inPlace) {}
 
-  /** A lobby of a node. */
   Lobby(Fleet fleet, Membership membership) {
     this.fleet = fleet;
     this.membership = membership;
@@ -92,10 +69,10 @@ public final class Lobby implements GenServer<Fleet, Lobby.Message> {
   private Opened open(List<String> names) throws InterruptedException {
     var starts = new LinkedHashMap<String, CompletableFuture<WorkerStart>>();
     for (var name : names) {
-      starts.put(name, fleet.startAsync(new ProcessName(name), ChatTypes.WORKER, ""));
+      starts.put(name, fleet.startAsync(new ProcessName(name), ChatModule.WORKER, ""));
     }
     var problems = new ArrayList<String>();
-    long deadline = System.nanoTime() + OPEN_WITHIN.toNanos();
+    long deadline = System.nanoTime() + OPEN_TIMEOUT.toNanos();
     for (var start : starts.entrySet()) {
       var problem = problem(start.getValue(), deadline - System.nanoTime());
       if (!problem.isEmpty()) {
@@ -119,7 +96,7 @@ public final class Lobby implements GenServer<Fleet, Lobby.Message> {
             outcome.toString();
       };
     } catch (TimeoutException e) {
-      return "not open within " + OPEN_WITHIN.toSeconds() + " s";
+      return "not open within " + OPEN_TIMEOUT.toSeconds() + " s";
     } catch (ExecutionException e) {
       return e.toString();
     }
@@ -127,7 +104,7 @@ public final class Lobby implements GenServer<Fleet, Lobby.Message> {
 
   private Status status() {
     var workers =
-        fleet.workers().stream().filter(w -> w.workerType().equals(ChatTypes.WORKER)).toList();
+        fleet.workers().stream().filter(w -> w.workerType().equals(ChatModule.WORKER)).toList();
     var roomsByNode = new TreeMap<String, Long>();
     membership.members().stream()
 

@@ -1,4 +1,4 @@
-/** A chat room: what it holds, what it answers, and the worker that every room is. */
+/** The example application: chat rooms as workers. */
 @NullMarked
 package io.roster.demo.chat;
 

@@ -11,40 +11,26 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 
-/**
- * The posts of every room, in the order of the input. Immutable.
- *
- * @param source where it was read from, for messages
- * @param rooms the posts of each room; rooms in the order of their first post
- */
-public record ChatInput(String source, SequencedMap<String, List<ChatPost>> rooms) {
+/** The posts of every room, in input order. */
+public record ChatInput(SequencedMap<String, List<ChatPost>> rooms) {
 
-  /** More rooms than this are refused: each is a worker and is replayed at once with the others. */
+  /** All rooms are replayed concurrently. */
   public static final int ROOMS_MAX = 10_000;
 
-  /** More posts than this are refused, for the whole input is held in memory. */
+  /** The whole input is held in memory. */
   public static final int POSTS_MAX = 5_000_000;
 
-  /** A longer line, in characters, is refused. */
   public static final int LINE_MAX = 64 * 1024;
 
   private static final String SAMPLE = "sample.tsv";
   private static final int SHOWN_MAX = 60;
 
-  /** Copies the posts. */
-  public ChatInput {
-    var copy = new LinkedHashMap<String, List<ChatPost>>();
-    rooms.forEach((room, posts) -> copy.put(room, List.copyOf(posts)));
-    rooms = Collections.unmodifiableSequencedMap(copy);
-  }
-
-  /** Reads a file. */
   public static ChatInput read(Path file) throws ChatInputException {
     if (Files.isDirectory(file)) {
       throw new ChatInputException("input %s: expected a file, got: a folder".formatted(file));
@@ -63,10 +49,8 @@ public record ChatInput(String source, SequencedMap<String, List<ChatPost>> room
   /** The sample that ships with the demo. */
   public static ChatInput sample() {
     try (var in = ChatInput.class.getResourceAsStream(SAMPLE)) {
-      if (in == null) {
-        throw new IllegalStateException("invariant: " + SAMPLE + " is on the class path");
-      }
-      return parse(SAMPLE, in);
+
+      return parse(SAMPLE, Objects.requireNonNull(in, SAMPLE));
     } catch (IOException | ChatInputException e) {
       throw new IllegalStateException("invariant: the sample can be read", e);
     }
@@ -90,7 +74,7 @@ public record ChatInput(String source, SequencedMap<String, List<ChatPost>> room
       throw new ChatInputException(
           "input %s: expected lines of room<TAB>user<TAB>text, got: no line".formatted(source));
     }
-    return new ChatInput(source, rooms);
+    return new ChatInput(rooms);
   }
 
   private static void add(Map<String, List<ChatPost>> rooms, ChatPost post, String source, int line)
@@ -133,7 +117,6 @@ public record ChatInput(String source, SequencedMap<String, List<ChatPost>> room
     return visible.length() <= SHOWN_MAX ? visible : visible.substring(0, SHOWN_MAX) + "…";
   }
 
-  /** How many posts there are in all rooms. */
   public int posts() {
     return rooms.values().stream().mapToInt(List::size).sum();
   }

@@ -1,6 +1,6 @@
 package io.roster.demo.input;
 
-/** The input cannot be used; the message says where, what was expected and what came. */
+/** The input is missing or malformed. */
 public final class ChatInputException extends Exception {
 
   private static final long serialVersionUID = 1L;

@@ -1,4 +1,4 @@
-/** What the demo replays: lines of {@code room<TAB>user<TAB>text}, read and checked. */
+/** Reads the input of the demo: lines of {@code room<TAB>user<TAB>text}. */
 @NullMarked
 package io.roster.demo.input;
 

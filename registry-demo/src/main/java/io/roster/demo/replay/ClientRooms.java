@@ -11,24 +11,11 @@ import io.roster.net.client.RosterClient;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** The rooms of a cluster, reached by their names through a client. */
-public final class ClientRooms implements Rooms {
-
-  private final RosterClient client;
-  private final Duration timeout;
-
-  /**
-   * Rooms behind {@code client}, which stays its maker's.
-   *
-   * @param timeout how long one attempt may take
-   */
-  public ClientRooms(RosterClient client, Duration timeout) {
-    this.client = client;
-    this.timeout = timeout;
-  }
+/** Calls rooms by their global names. The timeout applies to each attempt. */
+public record ClientRooms(RosterClient client, Duration timeout) implements Replay.Rooms {
 
   @Override
-  public Attempt post(String room, ChatEntry entry) {
+  public PostAttempt post(String room, ChatEntry entry) {
     CallResult<PostOutcome> result =
         ask(
             room,
@@ -39,27 +26,26 @@ public final class ClientRooms implements Rooms {
     };
   }
 
-  /** Asks a room something. */
   public <R> CallResult<R> ask(String room, Function<ReplyTo<R>, ChatRoom.Message> request) {
     return client.call(ClientTarget.global(room), request, timeout);
   }
 
-  private static Attempt attempt(PostOutcome outcome) {
+  private static PostAttempt attempt(PostOutcome outcome) {
     return switch (outcome) {
-      case PostOutcome.Applied _, PostOutcome.Repeated _ -> new Attempt.Acknowledged();
+      case PostOutcome.Applied _, PostOutcome.Repeated _ -> new PostAttempt.Acknowledged();
       case PostOutcome.OutOfSequence(long expected, long got) ->
-          new Attempt.Refused("the room expects post %d, got: %d".formatted(expected, got));
+          new PostAttempt.Refused("the room expects post %d, got: %d".formatted(expected, got));
       case PostOutcome.Conflicting(long sequence) ->
-          new Attempt.Refused("the room has another post %d".formatted(sequence));
+          new PostAttempt.Refused("the room has another post %d".formatted(sequence));
     };
   }
 
-  static Attempt attempt(CallFailure failure) {
+  static PostAttempt attempt(CallFailure failure) {
     if (failure instanceof CallFailure.TooLarge || failure instanceof CallFailure.NotEncodable) {
-      return new Attempt.Refused(failure.toString());
+      return new PostAttempt.Refused(failure.toString());
     }
     return failure.certainlyNotRun()
-        ? new Attempt.NotYet(failure.toString())
-        : new Attempt.Unknown(failure.toString());
+        ? new PostAttempt.NotYet(failure.toString())
+        : new PostAttempt.Unknown(failure.toString());
   }
 }

@@ -4,20 +4,16 @@ import io.roster.demo.chat.ChatEntry;
 import io.roster.demo.input.ChatInput;
 import io.roster.demo.input.ChatPost;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/**
- * Replays an input: one virtual thread for each room, all at once. What a room's thread does next
- * is decided by {@link RoomReplay}. Good for one run; {@link #acknowledged} may be asked by any
- * thread meanwhile.
- */
+/** Replays an input once, with one virtual thread per room. */
 public final class Replay {
 
   private final ChatInput input;
@@ -30,37 +26,28 @@ public final class Replay {
   private final Map<String, Integer> byRoom = new ConcurrentHashMap<>();
   private final Map<String, String> abandoned = new ConcurrentHashMap<>();
 
-  /**
-   * A replay that has not begun.
-   *
-   * @param pace how fast posts go out
-   * @param first the change at a third of the posts
-   * @param second the change at two thirds
-   */
+  /** Sends a post once, without retrying. Thread-safe; may block. */
+  public interface Rooms {
+    PostAttempt post(String room, ChatEntry entry) throws InterruptedException;
+  }
+
+  /** Changes the cluster, for example by adding a node, and returns when the change is complete. */
+  public interface Change {
+    void make() throws InterruptedException;
+  }
+
+  /** {@code first} starts after one third of the posts, and {@code second} after two thirds. */
   public Replay(ChatInput input, Rooms rooms, Pace pace, Change first, Change second) {
     this.input = input;
     this.rooms = rooms;
     this.gate = new ReplayGate(pace, input.posts(), first, second);
   }
 
-  /**
-   * Replays everything; returns when every room is finished or given up and both changes are made.
-   */
+  /** Returns when every room is finished or abandoned and both changes are complete. */
   public ReplayResult run() throws InterruptedException {
     long beginNanos = System.nanoTime();
-    var threads = new ArrayList<Thread>();
-    input
-        .rooms()
-        .forEach(
-            (room, posts) ->
-                threads.add(
-                    Thread.ofVirtual().name("room " + room).start(() -> replay(room, posts))));
-    try {
-      for (var thread : threads) {
-        thread.join();
-      }
-    } finally {
-      threads.forEach(Thread::interrupt);
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      input.rooms().forEach((room, posts) -> threads.execute(() -> replay(room, posts)));
     }
     var total = Duration.ofNanos(System.nanoTime() - beginNanos);
     gate.awaitChanges();
@@ -72,7 +59,7 @@ public final class Replay {
         gate.failure().map(Throwable::toString));
   }
 
-  /** How many posts are acknowledged so far. */
+  /** The number of posts acknowledged so far. Thread-safe. */
   public int acknowledged() {
     return acknowledged.get();
   }
@@ -93,7 +80,7 @@ public final class Replay {
         var post = posts.get(sequence - 1);
         var attempt = rooms.post(room, new ChatEntry(sequence, post.user(), post.text()));
         decision = decision.replay().on(attempt);
-        if (attempt instanceof Attempt.Acknowledged) {
+        if (attempt instanceof PostAttempt.Acknowledged) {
           nanos.recordValue(System.nanoTime() - beginNanos);
           byRoom.put(room, sequence);
           acknowledged.incrementAndGet();

@@ -1,16 +1,15 @@
 package io.roster.demo.replay;
 
+import io.roster.demo.replay.Replay.Change;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets posts out at the pace of the moment, and starts a change of the cluster at two marks.
- * Thread-safe: every room's thread passes here before each post.
+ * Throttles posts and starts the two cluster changes. Thread-safe.
  *
- * <p>The first change begins at a third of the posts, the second at two thirds. No post goes out
- * past the second mark while the first change goes on, nor does the last post while the second one
- * does: so each change has traffic from its beginning to its end.
+ * <p>The changes start after one third and two thirds of the posts. The last third waits for the
+ * first change to end, and the last post waits for the second.
  */
 final class ReplayGate {
 
@@ -19,14 +18,14 @@ final class ReplayGate {
   private final Change[] changes;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition calm = lock.newCondition();
+  private final Condition changeEnded = lock.newCondition();
 
   /* All guarded by the lock. */
   private int released;
   private int changesBegun;
   private boolean changing;
   private long nextNanos;
-  private Optional<Throwable> failure = Optional.empty();
+  private volatile Optional<Throwable> failure = Optional.empty();
 
   ReplayGate(Pace pace, int posts, Change first, Change second) {
     this.pace = pace;
@@ -35,12 +34,12 @@ final class ReplayGate {
     this.nextNanos = System.nanoTime();
   }
 
-  /** Returns when one more post may go out. */
+  /** Blocks until the next post may be sent. */
   void pass() throws InterruptedException {
     lock.lockInterruptibly();
     try {
       while (changing && released >= mark()) {
-        calm.await();
+        changeEnded.await();
       }
       if (!changing && changesBegun < changes.length && released >= mark()) {
         begin(changes[changesBegun]);
@@ -48,10 +47,12 @@ final class ReplayGate {
       released++;
       long gapNanos = pace.gap(changing, mark() - released).toNanos();
       nextNanos = Math.max(System.nanoTime(), nextNanos + gapNanos);
-      long mineNanos = nextNanos;
-      /* A change that ends sets everybody free who was to wait because of it. */
-      for (long left = gapNanos; changing && left > 0; left = mineNanos - System.nanoTime()) {
-        calm.awaitNanos(left);
+      long dueNanos = nextNanos;
+      /*
+       * The end of the change ends this wait early.
+       */
+      for (long left = gapNanos; changing && left > 0; left = dueNanos - System.nanoTime()) {
+        changeEnded.awaitNanos(left);
       }
       if (!changing) {
         nextNanos = System.nanoTime();
@@ -61,13 +62,13 @@ final class ReplayGate {
     }
   }
 
-  /** Waits until both changes are made; one that the posts were too few to begin begins now. */
+  /** Waits for both changes. Starts them if the input was too short to trigger them. */
   void awaitChanges() throws InterruptedException {
     lock.lockInterruptibly();
     try {
       while (changing || changesBegun < changes.length) {
         if (changing) {
-          calm.await();
+          changeEnded.await();
         } else {
           begin(changes[changesBegun]);
         }
@@ -77,17 +78,13 @@ final class ReplayGate {
     }
   }
 
-  /** What went wrong in a change, if anything did. */
   Optional<Throwable> failure() {
-    lock.lock();
-    try {
-      return failure;
-    } finally {
-      lock.unlock();
-    }
+    return failure;
   }
 
-  /* The number of posts at which the next thing happens: a change, or the end of the replay. */
+  /*
+   * The number of posts at which the next change starts or the replay ends.
+   */
   private int mark() {
     return switch (changesBegun) {
       case 0 -> posts / 3;
@@ -115,7 +112,7 @@ final class ReplayGate {
       if (failure.isEmpty()) {
         failure = problem;
       }
-      calm.signalAll();
+      changeEnded.signalAll();
     } finally {
       lock.unlock();
     }

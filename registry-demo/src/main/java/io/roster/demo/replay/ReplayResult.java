@@ -5,12 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a replay went, by the client's word. Immutable.
+ * The replay as the client saw it.
  *
- * @param acknowledged for each room how many of its posts were acknowledged
- * @param abandoned rooms that were given up, each with the reason
- * @param timing how long it took
- * @param changeFailure why a change of the cluster failed, if one did
+ * @param acknowledged the number of acknowledged posts per room
+ * @param abandoned the reason for each room whose replay failed
  */
 public record ReplayResult(
     Map<String, Integer> acknowledged,
@@ -18,25 +16,10 @@ public record ReplayResult(
     Timing timing,
     Optional<String> changeFailure) {
 
-  /**
-   * How long it took.
-   *
-   * @param total from the first post to the last acknowledgement
-   * @param p50 half of the posts were acknowledged within this time, repeated attempts included
-   * @param p99 ninety-nine of a hundred were
-   * @param max all were
-   * @param retries attempts that were repeated
-   */
+  /** The percentiles are the latency of a post, including its retries. */
   public record Timing(Duration total, Duration p50, Duration p99, Duration max, long retries) {}
 
-  /** Copies the maps. */
-  public ReplayResult {
-    acknowledged = Map.copyOf(acknowledged);
-    abandoned = Map.copyOf(abandoned);
-  }
-
-  /** How many posts were acknowledged in all rooms. */
-  public int acknowledgedInAll() {
+  public int acknowledgedTotal() {
     return acknowledged.values().stream().mapToInt(Integer::intValue).sum();
   }
 }

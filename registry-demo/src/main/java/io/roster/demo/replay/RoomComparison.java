@@ -7,16 +7,15 @@ import java.util.HashMap;
 import java.util.List;
 
 /**
- * What one room holds, held against what was acknowledged to the client. Immutable.
+ * Compares the entries of a room with the acknowledged posts.
  *
- * @param lost acknowledged posts that the room does not hold, or holds with another content
- * @param duplicated entries that repeat a number that the room holds already
- * @param outOfOrder entries that come after one with a higher number
+ * @param lost acknowledged posts that are missing or have different content
+ * @param duplicated entries that repeat a sequence number
+ * @param outOfOrder entries that follow one with a higher number
  */
 public record RoomComparison(int lost, int duplicated, int outOfOrder) {
 
-  /** Nothing to complain of. */
-  public static final RoomComparison FLAWLESS = new RoomComparison(0, 0, 0);
+  public static final RoomComparison MATCH = new RoomComparison(0, 0, 0);
 
   /** The digest of a room that holds exactly the first {@code count} of these posts. */
   public static ChatDigest digest(List<ChatPost> posts, int count) {
@@ -27,13 +26,7 @@ public record RoomComparison(int lost, int duplicated, int outOfOrder) {
     return digest;
   }
 
-  /**
-   * Compares entry by entry.
-   *
-   * @param posts the room's part of the input
-   * @param acknowledged how many of them, from the first on, were acknowledged
-   * @param held what the room holds, in its order
-   */
+  /** Compares {@code held} with the first {@code acknowledged} posts. */
   public static RoomComparison of(List<ChatPost> posts, int acknowledged, List<ChatEntry> held) {
     var byNumber = new HashMap<Long, ChatEntry>();
     int duplicated = 0;
@@ -58,14 +51,12 @@ public record RoomComparison(int lost, int duplicated, int outOfOrder) {
     return new RoomComparison(lost, duplicated, outOfOrder);
   }
 
-  /** Both together. */
   public RoomComparison plus(RoomComparison other) {
     return new RoomComparison(
         lost + other.lost, duplicated + other.duplicated, outOfOrder + other.outOfOrder);
   }
 
-  /** Whether nothing is lost, duplicated or out of order. */
-  public boolean isFlawless() {
-    return equals(FLAWLESS);
+  public boolean matches() {
+    return equals(MATCH);
   }
 }

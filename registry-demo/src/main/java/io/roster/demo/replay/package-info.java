@@ -1,7 +1,4 @@
-/**
- * The replay: every room at once, the posts of one room in order, each acknowledged before the
- * next; and the comparison of what was acknowledged with what the rooms hold.
- */
+/** Sends the input to the rooms and verifies what they stored. */
 @NullMarked
 package io.roster.demo.replay;
 

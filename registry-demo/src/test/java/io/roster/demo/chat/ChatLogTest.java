@@ -20,7 +20,7 @@ class ChatLogTest {
   }
 
   @Test
-  void a_post_that_comes_again_under_its_number_is_acknowledged_and_not_applied() {
+  void a_duplicate_post_is_acknowledged_but_not_applied() {
     var log = ChatLog.of(List.of(ONE, TWO), 0);
 
     assertThat(log.post(TWO)).isEqualTo(new PostOutcome.Repeated(2));
@@ -57,7 +57,7 @@ class ChatLogTest {
   }
 
   @Test
-  void the_digest_tells_order_and_content_and_a_moved_log_keeps_it() {
+  void the_digest_covers_order_and_content_and_survives_a_move() {
     var log = ChatLog.empty();
     log.post(ONE);
     log.post(TWO);

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each Java example of a document is a region of a test that runs, to the letter. {@code
- * -Ddocs.update} writes the regions into the documents.
+ * Checks that every Java example in the docs equals a region of a test. {@code -Ddocs.update}
+ * copies the regions into the docs.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DocsTest {
@@ -146,7 +146,7 @@ class DocsTest {
         });
   }
 
-  /** The checkout's own files: what is built or hidden may come and go meanwhile. */
+  /** Skips build output and hidden directories, which may change during the test. */
   private List<Path> files(String ending) throws IOException {
     var found = new TreeSet<Path>();
     Files.walkFileTree(

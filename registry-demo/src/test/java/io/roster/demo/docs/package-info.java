@@ -1,4 +1,4 @@
-/** Holds the examples of the documents to the tests that run them. */
+/** Runs the examples in the docs. */
 @NullMarked
 package io.roster.demo.docs;
 

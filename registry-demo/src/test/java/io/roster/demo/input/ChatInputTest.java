@@ -43,7 +43,7 @@ class ChatInputTest {
         ">b>c| expected a room and a user, got: \"\\tb\\tc\"",
         "a>>c| expected a room and a user, got: \"a\\t\\tc\"",
       })
-  void a_malformed_line_is_named_with_what_was_expected_and_what_came(String line, String says) {
+  void the_error_describes_a_malformed_line(String line, String says) {
     var text = "fine\tann\thi\n" + line.replace('>', '\t') + "\n";
 
     assertThatThrownBy(() -> parse(text))
@@ -79,7 +79,7 @@ class ChatInputTest {
   }
 
   @Test
-  void bytes_that_are_no_text_are_refused() {
+  void invalid_utf8_is_refused() {
     var bytes = new byte[] {'a', '\t', 'b', '\t', 'c', '\n', (byte) 0xff, (byte) 0xfe};
 
     assertThatThrownBy(() -> ChatInput.parse("test", new ByteArrayInputStream(bytes)))
@@ -99,7 +99,7 @@ class ChatInputTest {
   }
 
   @Test
-  void a_folder_is_no_input(@TempDir Path folder) {
+  void a_folder_is_refused(@TempDir Path folder) {
     assertThatThrownBy(() -> ChatInput.read(folder))
         .hasMessage("input " + folder + ": expected a file, got: a folder");
   }

@@ -14,21 +14,21 @@ class ClientRoomsTest {
 
   static Stream<Arguments> failures() {
     return Stream.of(
-        Arguments.of(new CallFailure.NoSuchName(new ProcessName("r")), Attempt.NotYet.class),
+        Arguments.of(new CallFailure.NoSuchName(new ProcessName("r")), PostAttempt.NotYet.class),
         Arguments.of(
-            new CallFailure.ServerDown(null, ExitReason.noProcess()), Attempt.NotYet.class),
-        Arguments.of(new CallFailure.NotSent("none"), Attempt.NotYet.class),
-        Arguments.of(new CallFailure.Overloaded(null, 7), Attempt.NotYet.class),
-        Arguments.of(new CallFailure.ServerDown(null, ExitReason.killed()), Attempt.Unknown.class),
-        Arguments.of(new CallFailure.Unknown("timed out"), Attempt.Unknown.class),
-        Arguments.of(new CallFailure.TooLarge(2, 1), Attempt.Refused.class),
-        Arguments.of(new CallFailure.NotEncodable("unknown type"), Attempt.Refused.class));
+            new CallFailure.ServerDown(null, ExitReason.noProcess()), PostAttempt.NotYet.class),
+        Arguments.of(new CallFailure.NotSent("none"), PostAttempt.NotYet.class),
+        Arguments.of(new CallFailure.Overloaded(null, 7), PostAttempt.NotYet.class),
+        Arguments.of(
+            new CallFailure.ServerDown(null, ExitReason.killed()), PostAttempt.Unknown.class),
+        Arguments.of(new CallFailure.Unknown("timed out"), PostAttempt.Unknown.class),
+        Arguments.of(new CallFailure.TooLarge(2, 1), PostAttempt.Refused.class),
+        Arguments.of(new CallFailure.NotEncodable("unknown type"), PostAttempt.Refused.class));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("failures")
-  void what_may_have_run_is_unknown_and_what_cannot_ever_run_is_refused(
-      CallFailure failure, Class<?> attempt) {
+  void failures_are_classified_for_retry(CallFailure failure, Class<?> attempt) {
     assertThat(ClientRooms.attempt(failure)).isInstanceOf(attempt);
   }
 }

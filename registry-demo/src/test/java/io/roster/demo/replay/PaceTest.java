@@ -10,7 +10,7 @@ class PaceTest {
   private static final Pace PACE = new Pace(Duration.ofSeconds(4));
 
   @Test
-  void posts_go_out_freely_while_nothing_changes() {
+  void posts_are_not_throttled_without_a_change() {
     assertThat(PACE.gap(false, 1)).isZero();
   }
 
@@ -21,7 +21,7 @@ class PaceTest {
   }
 
   @Test
-  void the_fewer_are_left_the_slower_they_go_to_a_limit() {
+  void the_delay_has_an_upper_limit() {
     assertThat(PACE.gap(true, 1)).isEqualTo(Duration.ofMillis(500));
     assertThat(PACE.gap(true, 0)).isEqualTo(Duration.ofMillis(500));
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.demo.chat.ChatEntry;
 import io.roster.demo.input.ChatInput;
 import io.roster.demo.input.ChatPost;
+import io.roster.demo.replay.Replay.Change;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,13 +32,13 @@ class ReplayTest {
 
     var result = new Replay(input, this::hold, PACE, NOTHING, NOTHING).run();
 
-    assertThat(result.acknowledgedInAll()).isEqualTo(300);
+    assertThat(result.acknowledgedTotal()).isEqualTo(300);
     assertThat(result.abandoned()).isEmpty();
     assertEverythingHeldOnce(input);
   }
 
   @Test
-  void a_post_whose_answer_is_lost_is_repeated_under_its_number() throws Exception {
+  void a_post_whose_reply_is_lost_is_retried_with_the_same_number() throws Exception {
     var input = input(10, 30);
     var random = new SplittableRandom(7);
 
@@ -55,27 +56,27 @@ class ReplayTest {
                     var _ = hold(room, entry);
                   }
                   return arrives && answered
-                      ? new Attempt.Acknowledged()
-                      : new Attempt.Unknown("timed out");
+                      ? new PostAttempt.Acknowledged()
+                      : new PostAttempt.Unknown("timed out");
                 },
                 PACE,
                 NOTHING,
                 NOTHING)
             .run();
 
-    assertThat(result.acknowledgedInAll()).isEqualTo(300);
+    assertThat(result.acknowledgedTotal()).isEqualTo(300);
     assertThat(result.timing().retries()).isPositive();
     assertEverythingHeldOnce(input);
   }
 
   @Test
-  void a_room_that_refuses_is_given_up_and_the_others_go_on() throws Exception {
+  void a_refusal_abandons_only_its_room() throws Exception {
     var result =
         new Replay(
                 input(3, 4),
                 (room, entry) ->
                     room.equals("room-1")
-                        ? new Attempt.Refused("expected post 1, got: 2")
+                        ? new PostAttempt.Refused("expected post 1, got: 2")
                         : hold(room, entry),
                 PACE,
                 NOTHING,
@@ -83,7 +84,7 @@ class ReplayTest {
             .run();
 
     assertThat(result.abandoned()).containsExactly(Map.entry("room-1", "expected post 1, got: 2"));
-    assertThat(result.acknowledgedInAll()).isEqualTo(8);
+    assertThat(result.acknowledgedTotal()).isEqualTo(8);
   }
 
   @Test
@@ -111,14 +112,14 @@ class ReplayTest {
             () -> atSecond.set(posted.get() + 1));
     var result = replay.run();
 
-    assertThat(result.acknowledgedInAll()).isEqualTo(90);
+    assertThat(result.acknowledgedTotal()).isEqualTo(90);
     assertThat(atFirst.get()).isBetween(15, 32);
     assertThat(atSecond.get()).isBetween(45, 62);
     assertThat(replay.acknowledged()).isEqualTo(90);
   }
 
   @Test
-  void a_change_that_fails_is_told_and_the_replay_ends() throws Exception {
+  void a_failed_change_is_reported_and_the_replay_completes() throws Exception {
     var result =
         new Replay(
                 input(2, 6),
@@ -131,7 +132,7 @@ class ReplayTest {
             .run();
 
     assertThat(result.changeFailure().orElseThrow()).contains("no fourth node");
-    assertThat(result.acknowledgedInAll()).isEqualTo(12);
+    assertThat(result.acknowledgedTotal()).isEqualTo(12);
   }
 
   @Test
@@ -143,18 +144,18 @@ class ReplayTest {
                 input(1, 1), this::hold, PACE, changes::incrementAndGet, changes::incrementAndGet)
             .run();
 
-    assertThat(result.acknowledgedInAll()).isOne();
+    assertThat(result.acknowledgedTotal()).isOne();
     assertThat(changes).hasValue(2);
   }
 
-  private Attempt hold(String room, ChatEntry entry) {
+  private PostAttempt hold(String room, ChatEntry entry) {
     var entries = held.computeIfAbsent(room, r -> new ArrayList<>());
     synchronized (entries) {
       if (entries.size() == entry.sequence() - 1) {
         entries.add(entry);
       }
     }
-    return new Attempt.Acknowledged();
+    return new PostAttempt.Acknowledged();
   }
 
   private void assertEverythingHeldOnce(ChatInput input) {
@@ -164,7 +165,7 @@ class ReplayTest {
             (room, posts) ->
                 assertThat(
                         RoomComparison.of(posts, posts.size(), held.getOrDefault(room, List.of())))
-                    .isEqualTo(RoomComparison.FLAWLESS));
+                    .isEqualTo(RoomComparison.MATCH));
   }
 
   private static ChatInput input(int rooms, int posts) {
@@ -177,6 +178,6 @@ class ReplayTest {
       }
       all.put(room, list);
     }
-    return new ChatInput("test", all);
+    return new ChatInput(all);
   }
 }

@@ -20,8 +20,8 @@ class RoomComparisonTest {
   private static final ChatEntry C = new ChatEntry(3, "cy", "c");
 
   @Test
-  void a_room_that_holds_the_input_is_flawless() {
-    assertThat(RoomComparison.of(POSTS, 3, List.of(A, B, C)).isFlawless()).isTrue();
+  void a_room_with_all_posts_matches() {
+    assertThat(RoomComparison.of(POSTS, 3, List.of(A, B, C)).matches()).isTrue();
   }
 
   @Test
@@ -32,8 +32,8 @@ class RoomComparisonTest {
 
   @Test
   void a_post_whose_outcome_was_never_known_may_be_there_or_not() {
-    assertThat(RoomComparison.of(POSTS, 2, List.of(A, B)).isFlawless()).isTrue();
-    assertThat(RoomComparison.of(POSTS, 2, List.of(A, B, C)).isFlawless()).isTrue();
+    assertThat(RoomComparison.of(POSTS, 2, List.of(A, B)).matches()).isTrue();
+    assertThat(RoomComparison.of(POSTS, 2, List.of(A, B, C)).matches()).isTrue();
   }
 
   @Test

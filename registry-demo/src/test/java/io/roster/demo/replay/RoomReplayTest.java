@@ -2,10 +2,10 @@ package io.roster.demo.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.demo.replay.Attempt.Acknowledged;
-import io.roster.demo.replay.Attempt.NotYet;
-import io.roster.demo.replay.Attempt.Refused;
-import io.roster.demo.replay.Attempt.Unknown;
+import io.roster.demo.replay.PostAttempt.Acknowledged;
+import io.roster.demo.replay.PostAttempt.NotYet;
+import io.roster.demo.replay.PostAttempt.Refused;
+import io.roster.demo.replay.PostAttempt.Unknown;
 import io.roster.demo.replay.RoomReplay.Decision;
 import io.roster.demo.replay.RoomReplay.Step.Abandoned;
 import io.roster.demo.replay.RoomReplay.Step.Finished;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RoomReplayTest {
 
   @Test
-  void the_next_post_goes_out_when_the_former_is_acknowledged() {
+  void the_next_post_is_sent_after_the_acknowledgement() {
     var first = RoomReplay.begin(2);
     var second = first.replay().on(new Acknowledged());
     var end = second.replay().on(new Acknowledged());
@@ -28,7 +28,7 @@ class RoomReplayTest {
   }
 
   @Test
-  void an_unknown_outcome_is_tried_again_under_the_same_number_after_a_growing_pause() {
+  void an_unknown_outcome_is_retried_with_backoff() {
     var first = RoomReplay.begin(1).replay().on(new Unknown("timed out"));
     var second = first.replay().on(new NotYet("no such name"));
 
@@ -38,7 +38,7 @@ class RoomReplayTest {
   }
 
   @Test
-  void the_pause_is_a_second_at_most_and_begins_anew_with_the_next_post() {
+  void the_backoff_is_capped_and_resets_for_the_next_post() {
     var late = new RoomReplay(2, 0, 50).on(new Unknown("timed out"));
     var next = late.replay().on(new Acknowledged());
 
@@ -54,7 +54,7 @@ class RoomReplayTest {
   }
 
   @Test
-  void a_room_that_never_answers_is_given_up() {
+  void a_room_that_never_replies_is_abandoned() {
     var decision = RoomReplay.begin(1);
     for (int i = 0; i < RoomReplay.ATTEMPTS_MAX; i++) {
       assertThat(decision.step()).isInstanceOf(Send.class);

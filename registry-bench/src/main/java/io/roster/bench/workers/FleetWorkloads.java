@@ -1,10 +1,10 @@
 package io.roster.bench.workers;
 
 import io.roster.bench.Effort;
-import io.roster.bench.Goal;
 import io.roster.bench.Group;
+import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
-import io.roster.bench.Work;
+import io.roster.bench.Workload;
 import io.roster.bench.remote.BenchCluster;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -18,51 +18,52 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Many workers: their start, their rest, and what follows when a node joins or is killed. */
-final class FleetWorks {
+/** Many workers: start time, idle CPU use, rebalancing and failover. */
+public final class FleetWorkloads {
 
   private static final int WORKERS = 20_000;
   private static final int WARM_UPS = 3;
 
-  /** Some of this many workers belong on a node that has joined. */
+  /** A sample of this size contains a worker that is assigned to the new node. */
   private static final int SAMPLE = 100;
 
-  /** Long enough for what the start has left to be done. */
+  /** Long enough for background work to finish after the start. */
   private static final Duration SETTLING = Duration.ofSeconds(15);
 
   private static final Duration REST = Duration.ofSeconds(20);
 
   private final BenchCluster cluster;
 
-  /** How long the first start of a warm-up took; zero before it. */
+  /** The duration of the first warm-up start. Zero until measured. */
   private double firstSeconds;
 
-  /** How long the start took; zero before it. */
+  /** Zero until measured. */
   private double startSeconds;
 
-  /** By node, before the start. */
+  /** CPU use before the workers start. */
   private Map<JvmNode, Double> loadBefore = Map.of();
 
-  FleetWorks(BenchCluster cluster) {
+  public FleetWorkloads(BenchCluster cluster) {
     this.cluster = cluster;
   }
 
-  Group group() {
+  public Group group() {
     return new Group(
         "fleet",
         List.of(
-            Work.of("the first 20,000 workers run after their start", Unit.SECONDS, this::warmUp),
-            Work.of("20,000 workers run after their start", Unit.SECONDS, this::start)
-                .alone(new Goal.AtMost(5)),
-            Work.of(
+            Workload.of(
+                "the first 20,000 workers run after their start", Unit.SECONDS, this::warmUp),
+            Workload.of("20,000 workers run after their start", Unit.SECONDS, this::start)
+                .withGoal(new Threshold.AtMost(5)),
+            Workload.of(
                     "20,000 workers at rest: load of the busiest node",
                     Unit.PERCENT_OF_A_CORE,
                     this::rest)
-                .alone(new Goal.AtMost(2)),
-            Work.of("a node that joins has its share", Unit.SECONDS, this::join)
-                .alone(new Goal.AtMost(10)),
-            Work.of("all workers run again after a kill -9", Unit.SECONDS, this::kill)
-                .alone(new Goal.AtMost(4))));
+                .withGoal(new Threshold.AtMost(2)),
+            Workload.of("a node that joins has its share", Unit.SECONDS, this::join)
+                .withGoal(new Threshold.AtMost(10)),
+            Workload.of("all workers run again after a kill -9", Unit.SECONDS, this::kill)
+                .withGoal(new Threshold.AtMost(4))));
   }
 
   /** Returns how long the first start took. */
@@ -79,8 +80,8 @@ final class FleetWorks {
 
   private double startAndStop(Effort effort) throws InterruptedException {
     var names = names("warm-up-", effort);
-    double seconds = Workers.start(cluster.node(), names);
-    Workers.stop(cluster.node(), names);
+    double seconds = WorkerDriver.start(cluster.node(), names);
+    WorkerDriver.stop(cluster.node(), names);
     return seconds;
   }
 
@@ -88,7 +89,7 @@ final class FleetWorks {
     if (startSeconds == 0) {
       var _ = warmUp(effort);
       loadBefore = load(effort);
-      startSeconds = Workers.start(cluster.node(), names("worker-", effort));
+      startSeconds = WorkerDriver.start(cluster.node(), names("worker-", effort));
     }
     return startSeconds;
   }
@@ -113,29 +114,29 @@ final class FleetWorks {
     long begun = System.nanoTime();
     var fleet = cluster.node().fleet();
     var names = names("worker-", effort);
-    Workers.awaitUntil(
+    WorkerDriver.awaitUntil(
         begun, () -> names.stream().limit(SAMPLE).map(fleet::placeOf).anyMatch(joined::equals));
-    Workers.awaitEach(names, name -> nodeOf(name).equals(fleet.placeOf(name)));
-    return Workers.await(
+    WorkerDriver.awaitEach(names, name -> nodeOf(name).equals(fleet.placeOf(name)));
+    return WorkerDriver.await(
         cluster.node(),
         begun,
         workers ->
             workers.stream().anyMatch(worker -> worker.belongsOn().equals(joined))
-                && workers.stream().allMatch(FleetWorks::isWhereItBelongs));
+                && workers.stream().allMatch(FleetWorkloads::isOnAssignedNode));
   }
 
   private double kill(Effort effort) throws InterruptedException {
     var _ = start(effort);
-    // A node may have joined seconds ago, and is to take a part of the workers.
+    // Warms up a node that has just joined, because it will take over workers.
     var _ = startAndStop(effort);
     var killed = cluster.others().getFirst();
     long begun = System.nanoTime();
     killed.kill();
     var gone = new NodeName(killed.name());
-    Workers.awaitEach(
+    WorkerDriver.awaitEach(
         names("worker-", effort),
         name -> nodeOf(name).filter(node -> !node.equals(gone)).isPresent());
-    return Workers.await(
+    return WorkerDriver.await(
         cluster.node(),
         begun,
         workers ->
@@ -148,11 +149,11 @@ final class FleetWorks {
     return cluster.node().names().whereis(name).map(Pid::nodeName);
   }
 
-  private static boolean isWhereItBelongs(WorkerView worker) {
+  private static boolean isOnAssignedNode(WorkerView worker) {
     return worker.pid().map(pid -> pid.node().name()).equals(worker.belongsOn());
   }
 
-  /** The processor time of each node at rest, in hundredths of one core. */
+  /** The idle CPU use of each node, in percent of one core. */
   private Map<JvmNode, Double> load(Effort effort) throws InterruptedException {
     Thread.sleep(SETTLING.dividedBy(effort.divisor()));
     var before = new HashMap<JvmNode, Duration>();

@@ -6,25 +6,19 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * How programs tell their figures: a line each of the word {@code figure}, a key and a number, with
- * tabs in between. All other lines are for people.
+ * The output format of child programs. A result is a line with the word {@code figure}, a key and a
+ * number, separated by tabs. Other lines are ignored.
  */
-public final class Figures {
+public final class ResultLines {
 
   private static final String WORD = "figure";
 
-  private Figures() {}
+  private ResultLines() {}
 
-  /** Tells one. */
-  public static void tell(String key, double value) {
+  public static void print(String key, double value) {
     System.out.println(String.format(Locale.ROOT, "%s\t%s\t%.6f", WORD, key, value));
   }
 
-  /**
-   * Reads what a program has told.
-   *
-   * @throws IOException if a line begins like a figure and is none
-   */
   public static Map<String, Double> parse(String output) throws IOException {
     var figures = new LinkedHashMap<String, Double>();
     for (String line : output.lines().toList()) {
@@ -45,7 +39,7 @@ public final class Figures {
         return value;
       }
     } catch (NumberFormatException e) {
-      // Told below, with the line.
+      // Reported below.
     }
     throw malformed(line);
   }
@@ -54,7 +48,7 @@ public final class Figures {
     return new IOException("expected the word figure, a new key and a number, got: " + line);
   }
 
-  /** A figure for people. */
+  /** Formats a result for display. */
   public static String text(double value) {
     return String.format(
         Locale.ROOT, value < 10 ? "%.2f" : value < 1_000 ? "%.1f" : "%,.0f", value);

@@ -1,8 +1,8 @@
 package io.roster.bench.remote;
 
 import io.roster.bench.Effort;
-import io.roster.bench.Stage;
-import io.roster.bench.Work;
+import io.roster.bench.Harness;
+import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -17,24 +17,24 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Rpc, groups and topics on three nodes. */
-record ToolboxWorks(RosterNode node, NodeName far) {
+record ToolboxWorkloads(RosterNode node, NodeName remote) {
 
   private static final int CALLS_OF_ONE = 20_000;
   private static final int CALLS_OF_ALL = 100_000;
   private static final int MEMBERS = 10_000;
   private static final int PUBLICATIONS = 50;
 
-  List<Work> works() {
+  List<Workload> workloads() {
     var beam = BeamPeer.ERLANG_NODES;
     return List.of(
-        Work.rate("rpc, 1 client", effort -> rpc(effort, 1, CALLS_OF_ONE))
-            .beside(beam, "remote_rpc_1", 1.5),
-        Work.rate("rpc, 100 clients", effort -> rpc(effort, 100, CALLS_OF_ALL))
-            .beside(beam, "remote_rpc_100", 1.5),
-        Work.rate("join and leave a group, until all nodes know", this::joins)
-            .beside(beam, "remote_join", 5),
-        Work.rate("publish to 10,000 subscribers on three nodes", this::publications)
-            .beside(beam, "remote_publish", 3));
+        Workload.rate("rpc, 1 client", effort -> rpc(effort, 1, CALLS_OF_ONE))
+            .versus(beam, "remote_rpc_1", 1.5),
+        Workload.rate("rpc, 100 clients", effort -> rpc(effort, 100, CALLS_OF_ALL))
+            .versus(beam, "remote_rpc_100", 1.5),
+        Workload.rate("join and leave a group, until all nodes know", this::joins)
+            .versus(beam, "remote_join", 5),
+        Workload.rate("publish to 10,000 subscribers on three nodes", this::publications)
+            .versus(beam, "remote_publish", 3));
   }
 
   private double rpc(Effort effort, int clients, int full) throws Exception {
@@ -42,22 +42,24 @@ record ToolboxWorks(RosterNode node, NodeName far) {
     ProcessBody client =
         _ -> {
           for (long i = 0; i < calls / clients; i++) {
-            node.rpc().call(far, EchoModule.ECHO, i, Stage.PATIENCE).orElseThrow();
+            node.rpc().call(remote, EchoModule.ECHO, i, Harness.TIMEOUT).orElseThrow();
           }
         };
     return effort.perSecond(
-        calls, () -> Stage.runAll(node.system(), Collections.nCopies(clients, client)));
+        calls, () -> Harness.runAll(node.system(), Collections.nCopies(clients, client)));
   }
 
-  /** In groups of ten, since each join of pg copies its group. Every round leaves them again. */
+  /** Uses groups of ten, because Erlang's pg copies the group on each join. */
   private double joins(Effort effort) throws Exception {
     var members =
-        Stream.generate(() -> Stage.idle(node.system())).limit(effort.count(MEMBERS, 10)).toList();
+        Stream.generate(() -> Harness.idle(node.system()))
+            .limit(effort.count(MEMBERS, 10))
+            .toList();
     try {
       return effort.perSecond(
           members.size(),
           () ->
-              Stage.run(
+              Harness.run(
                   node.system(),
                   _ -> {
                     change(members, node.groups()::join, 10);
@@ -75,7 +77,7 @@ record ToolboxWorks(RosterNode node, NodeName far) {
       change.accept(group, members.get(i));
     }
     for (NodeId peer : node.nodes().list()) {
-      while (node.rpc().call(peer.name(), EchoModule.MEMBERS, group, Stage.PATIENCE).orElseThrow()
+      while (node.rpc().call(peer.name(), EchoModule.MEMBERS, group, Harness.TIMEOUT).orElseThrow()
           != expected) {
         Thread.onSpinWait();
       }
@@ -96,7 +98,7 @@ record ToolboxWorks(RosterNode node, NodeName far) {
                             nodes.get(i % nodes.size()),
                             EchoModule.SUBSCRIBER,
                             "news",
-                            Stage.PATIENCE)
+                            Harness.TIMEOUT)
                         .orElseThrow())
             .toList();
     ProcessBody publisher =
@@ -108,7 +110,7 @@ record ToolboxWorks(RosterNode node, NodeName far) {
           subscribers.forEach(_ -> self.receive());
         };
     try {
-      return effort.perSecond(PUBLICATIONS, () -> Stage.run(node.system(), publisher));
+      return effort.perSecond(PUBLICATIONS, () -> Harness.run(node.system(), publisher));
     } finally {
       stop(subscribers);
     }

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class FiguresTest {
+class ResultLinesTest {
 
   @Test
-  void figures_are_read_and_other_lines_passed_over() throws Exception {
+  void results_are_parsed_and_other_lines_ignored() throws Exception {
     String output = "a warning\nfigure\tcall_1_1\t360000.125\nfigures follow\nfigure\tspawn\t1.0\n";
 
-    assertThat(Figures.parse(output))
+    assertThat(ResultLines.parse(output))
         .containsEntry("call_1_1", 360000.125)
         .containsEntry("spawn", 1.0)
         .hasSize(2);
@@ -33,7 +33,7 @@ class FiguresTest {
         "figure\tspawn\t1.0\nfigure\tspawn\t2.0"
       })
   void a_malformed_figure_is_refused_with_its_line(String output) {
-    assertThatThrownBy(() -> Figures.parse(output))
+    assertThatThrownBy(() -> ResultLines.parse(output))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("expected the word figure, a new key and a number, got: figure\t");
   }

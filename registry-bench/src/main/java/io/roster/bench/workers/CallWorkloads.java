@@ -3,13 +3,13 @@ package io.roster.bench.workers;
 import io.roster.bench.Clients;
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
-import io.roster.bench.Goal;
 import io.roster.bench.Group;
+import io.roster.bench.Harness;
 import io.roster.bench.Peer;
-import io.roster.bench.Stage;
 import io.roster.bench.StoredCounter.Increment;
+import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
-import io.roster.bench.Work;
+import io.roster.bench.Workload;
 import io.roster.bench.hazelcast.HazelcastPeer;
 import io.roster.bench.remote.BenchCluster;
 import io.roster.core.identity.Pid;
@@ -27,12 +27,12 @@ import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Calls of workers that change their state. */
-final class CallWorks {
+/** Calls that change a worker's state. */
+public final class CallWorkloads {
 
-  private static final String FAR = "bench-b";
+  private static final String REMOTE = "bench-b";
 
-  /** As many as the records that the peer's single writer writes in turn. */
+  /** Equal to the number of records that the peer's single writer uses. */
   private static final int CALLED = 100;
 
   private static final int CALLS_OF_ONE = 20_000;
@@ -43,28 +43,28 @@ final class CallWorks {
   private final BenchCluster cluster;
   private final RosterNode node;
 
-  CallWorks(BenchCluster cluster) {
+  public CallWorkloads(BenchCluster cluster) {
     this.cluster = cluster;
     this.node = cluster.node();
   }
 
-  Group group() {
+  public Group group() {
     var peer = new CallAndHazelcast();
     return new Group(
         "calls",
         List.of(
-            Work.of("plain call to another node, p50", Unit.MICROSECONDS, this::plainCall)
-                .alone(new Goal.None()),
-            Work.of(
+            Workload.of("plain call to another node, p50", Unit.MICROSECONDS, this::plainCall)
+                .withGoal(new Threshold.None()),
+            Workload.of(
                     "stored call, p50, beside a plain call and executeOnKey",
                     Unit.MICROSECONDS,
                     this::storedCall)
-                .beside(peer, HazelcastPeer.WRITE, 1 / 1.3),
-            Work.rate("stored calls, 1,000 clients, beside as many writers", this::storedCalls)
-                .beside(peer, HazelcastPeer.BATCHES, 0.5)));
+                .versus(peer, HazelcastPeer.WRITE, 1 / 1.3),
+            Workload.rate("stored calls, 1,000 clients, beside as many writers", this::storedCalls)
+                .versus(peer, HazelcastPeer.BATCHES, 0.5)));
   }
 
-  /** Bare Hazelcast; a call of ours that stores nothing is added to the time of a write. */
+  /** Plain Hazelcast. The latency of a plain Roster call is added to that of its write. */
   private final class CallAndHazelcast implements Peer {
 
     private final HazelcastPeer hazelcast = new HazelcastPeer();
@@ -72,11 +72,6 @@ final class CallWorks {
     @Override
     public String title() {
       return hazelcast.title();
-    }
-
-    @Override
-    public boolean isInstalled() {
-      return hazelcast.isInstalled();
     }
 
     @Override
@@ -89,27 +84,28 @@ final class CallWorks {
   }
 
   private double plainCall(Effort effort) throws InterruptedException {
-    var server = cluster.echoServer(FAR);
-    return median(effort, _ -> server.call(EchoServer.Get::new, Stage.PATIENCE).orElseThrow());
+    var server = cluster.echoServer(REMOTE);
+    return median(effort, _ -> server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow());
   }
 
   private double storedCall(Effort effort) throws InterruptedException {
-    var workers = farWorkers();
+    var workers = remoteWorkers();
     return median(effort, i -> call(workers.get(i % workers.size())));
   }
 
-  /** Some of many workers, because the cluster decides where each runs. */
-  private List<ServerRef<Increment>> farWorkers() throws InterruptedException {
+  /** Starts extra workers, because the cluster decides where each runs. */
+  private List<ServerRef<Increment>> remoteWorkers() throws InterruptedException {
     var names = names("far-", 4 * CALLED);
-    Workers.start(node, names);
-    Predicate<ProcessName> isFar =
-        name -> node.names().whereis(name).filter(this::isFar).isPresent();
-    Workers.await(node, System.nanoTime(), _ -> names.stream().filter(isFar).count() >= CALLED);
-    return names.stream().filter(isFar).limit(CALLED).map(this::worker).toList();
+    WorkerDriver.start(node, names);
+    Predicate<ProcessName> isRemote =
+        name -> node.names().whereis(name).filter(this::isRemote).isPresent();
+    WorkerDriver.await(
+        node, System.nanoTime(), _ -> names.stream().filter(isRemote).count() >= CALLED);
+    return names.stream().filter(isRemote).limit(CALLED).map(this::worker).toList();
   }
 
-  private boolean isFar(Pid pid) {
-    return pid.node().name().value().equals(FAR);
+  private boolean isRemote(Pid pid) {
+    return pid.node().name().value().equals(REMOTE);
   }
 
   private double median(Effort effort, IntConsumer call) throws InterruptedException {
@@ -121,17 +117,17 @@ final class CallWorks {
   private double storedCalls(Effort effort) throws Exception {
     int each = effort.count(CALLS_OF_ALL, CLIENTS) / CLIENTS;
     var names = names("client-", CLIENTS);
-    Workers.start(node, names);
+    WorkerDriver.start(node, names);
     List<ProcessBody> clients =
         names.stream()
             .map(this::worker)
             .<ProcessBody>map(worker -> _ -> IntStream.range(0, each).forEach(_ -> call(worker)))
             .toList();
-    return effort.perSecond(CLIENTS * each, () -> Stage.runAll(node.system(), clients));
+    return effort.perSecond(CLIENTS * each, () -> Harness.runAll(node.system(), clients));
   }
 
   private static void call(ServerRef<Increment> worker) {
-    var _ = worker.call(Increment::new, Stage.PATIENCE).orElseThrow();
+    var _ = worker.call(Increment::new, Harness.TIMEOUT).orElseThrow();
   }
 
   private ServerRef<Increment> worker(ProcessName name) {

@@ -14,15 +14,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Where works of one node run: a system, and processes in it. */
-public final class Stage {
+/** Starts the process systems, processes and servers of workloads. */
+public final class Harness {
 
   /** Longer than any round takes. */
-  public static final Duration PATIENCE = Duration.ofSeconds(60);
+  public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private Stage() {}
+  private Harness() {}
 
-  /** A system of one node that tells nobody of crashes, as the peers are told not to log them. */
+  /** Crash reports are off, as they are for the peers. */
   public static ProcessSystem system() {
     return ProcessSystem.builder(new NodeId(new NodeName("bench"), 1)).reporter(_ -> {}).build();
   }
@@ -32,11 +32,7 @@ public final class Stage {
     runAll(system, List.of(body));
   }
 
-  /**
-   * Runs each of {@code bodies} in a process and waits until all are done.
-   *
-   * @throws IllegalStateException if one throws, or takes longer than {@link #PATIENCE}
-   */
+  /** Runs each body in a process and waits for all. Throws if one fails or times out. */
   public static void runAll(ProcessSystem system, List<ProcessBody> bodies)
       throws InterruptedException {
     var done = new CountDownLatch(bodies.size());
@@ -55,27 +51,23 @@ public final class Stage {
                 }
               });
     }
-    if (!done.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+    if (!done.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw new IllegalStateException(
-          "expected all processes to be done within " + PATIENCE + ", left: " + done.getCount());
+          "expected all processes to be done within " + TIMEOUT + ", left: " + done.getCount());
     }
     if (failure.get() != null) {
-      throw new IllegalStateException(
-          "expected every process to do its work, got: " + failure.get(), failure.get());
+      throw new IllegalStateException("a process failed: " + failure.get(), failure.get());
     }
   }
 
-  /** Starts a server that counts. */
   public static ServerRef<EchoServer.Message> server(ProcessSystem system) {
     return system.start(new EchoServer());
   }
 
-  /** Starts servers that count. */
   public static List<ServerRef<EchoServer.Message>> servers(ProcessSystem system, int count) {
     return IntStream.range(0, count).mapToObj(_ -> server(system)).toList();
   }
 
-  /** Starts a server that has nothing to do. */
   public static Pid idle(ProcessSystem system) {
     return server(system).pid().orElseThrow();
   }

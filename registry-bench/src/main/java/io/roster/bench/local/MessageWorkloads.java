@@ -3,10 +3,10 @@ package io.roster.bench.local;
 import io.roster.bench.Clients;
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
-import io.roster.bench.Goal;
 import io.roster.bench.Group;
-import io.roster.bench.Stage;
-import io.roster.bench.Work;
+import io.roster.bench.Harness;
+import io.roster.bench.Threshold;
+import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.bench.pekko.PekkoPeer;
 import io.roster.core.identity.Pid;
@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
-/** Processes that come and go, and what passes between them. */
-final class MessageWorks {
+/** Spawning and messaging on one node. */
+public final class MessageWorkloads {
 
   private static final int CALLS = 200_000;
   private static final int CASTS = 1_000_000;
@@ -28,41 +28,42 @@ final class MessageWorks {
   private static final int SENDERS = 8;
   private static final long FULL_WAIT_NANOS = 10_000;
 
-  private MessageWorks() {}
+  private MessageWorkloads() {}
 
-  static Group group() {
+  public static Group group() {
     return new Group(
         "messages",
         List.of(
-            Work.rate("spawn and exit", MessageWorks::spawn).beside(BeamPeer.ERLANG, "spawn", 4),
-            Work.rate("call 1→1", effort -> calls(effort, 1, 1))
-                .beside(BeamPeer.ERLANG, "call_1_1", 1.5)
-                .beside(PekkoPeer.PEKKO, "ask_1_1", new Goal.None()),
-            Work.rate("call 100→1", effort -> calls(effort, PAIRS, 1))
-                .beside(BeamPeer.ERLANG, "call_100_1", 3.5),
-            Work.rate("call 100 pairs", effort -> calls(effort, PAIRS, PAIRS))
-                .beside(BeamPeer.ERLANG, "call_100_100", 3),
-            Work.rate("cast 1→1", effort -> casts(effort, 1, 1))
-                .beside(BeamPeer.ERLANG, "cast_1_1", 2)
-                .beside(PekkoPeer.PEKKO, "tell_1_1", 1),
-            Work.rate("cast 8→1", effort -> casts(effort, SENDERS, 1))
-                .beside(BeamPeer.ERLANG, "cast_8_1", 4),
-            Work.rate("cast 100 pairs", effort -> casts(effort, PAIRS, PAIRS))
-                .beside(BeamPeer.ERLANG, "cast_100_100", 4),
-            Work.rate("plain send 1→1", MessageWorks::sends)
-                .beside(BeamPeer.ERLANG, "send_1_1", 1.3)));
+            Workload.rate("spawn and exit", MessageWorkloads::spawn)
+                .versus(BeamPeer.ERLANG, "spawn", 4),
+            Workload.rate("call 1→1", effort -> calls(effort, 1, 1))
+                .versus(BeamPeer.ERLANG, "call_1_1", 1.5)
+                .versus(PekkoPeer.PEKKO, "ask_1_1", new Threshold.None()),
+            Workload.rate("call 100→1", effort -> calls(effort, PAIRS, 1))
+                .versus(BeamPeer.ERLANG, "call_100_1", 3.5),
+            Workload.rate("call 100 pairs", effort -> calls(effort, PAIRS, PAIRS))
+                .versus(BeamPeer.ERLANG, "call_100_100", 3),
+            Workload.rate("cast 1→1", effort -> casts(effort, 1, 1))
+                .versus(BeamPeer.ERLANG, "cast_1_1", 2)
+                .versus(PekkoPeer.PEKKO, "tell_1_1", 1),
+            Workload.rate("cast 8→1", effort -> casts(effort, SENDERS, 1))
+                .versus(BeamPeer.ERLANG, "cast_8_1", 4),
+            Workload.rate("cast 100 pairs", effort -> casts(effort, PAIRS, PAIRS))
+                .versus(BeamPeer.ERLANG, "cast_100_100", 4),
+            Workload.rate("plain send 1→1", MessageWorkloads::sends)
+                .versus(BeamPeer.ERLANG, "send_1_1", 1.3)));
   }
 
   private static double spawn(Effort effort) throws Exception {
     int count = effort.count(CALLS);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       return effort.perSecond(count, () -> spawn(system, count));
     }
   }
 
   private static void spawn(ProcessSystem system, int count) throws InterruptedException {
     var ended = new CountDownLatch(count);
-    Stage.run(
+    Harness.run(
         system,
         self -> {
           for (int i = 0; i < count; i++) {
@@ -74,7 +75,7 @@ final class MessageWorks {
 
   private static double calls(Effort effort, int clients, int servers) throws Exception {
     int count = effort.count(CALLS, clients);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var targets = targets(system, clients, servers);
       return effort.perSecond(count, () -> Clients.call(system, targets, count / clients));
     }
@@ -82,22 +83,22 @@ final class MessageWorks {
 
   private static double casts(Effort effort, int clients, int servers) throws Exception {
     int count = effort.count(CASTS, clients);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var targets = targets(system, clients, servers);
       return effort.perSecond(count, () -> Clients.cast(system, targets, count / clients));
     }
   }
 
-  /** The server of each client: one for all, or one for each. */
+  /** The server of each client: either shared or one per client. */
   private static List<ServerRef<EchoServer.Message>> targets(
       ProcessSystem system, int clients, int servers) {
-    var started = Stage.servers(system, servers);
+    var started = Harness.servers(system, servers);
     return servers == 1 ? Collections.nCopies(clients, started.getFirst()) : started;
   }
 
   private static double sends(Effort effort) throws Exception {
     int count = effort.count(CASTS);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       return effort.perSecond(count, () -> send(system, count));
     }
   }
@@ -119,7 +120,7 @@ final class MessageWorks {
   private static void sendAll(ProcessContext self, Pid sink, int count) {
     for (int i = 0; i < count; i++) {
       while (!(self.send(sink, "message") instanceof Delivered)) {
-        // A full mailbox refuses; the sender waits, as the BEAM's would.
+        // Wait while the mailbox is full, as a BEAM sender would.
         LockSupport.parkNanos(FULL_WAIT_NANOS);
       }
     }

@@ -1,6 +1,6 @@
 package io.roster.bench.workers;
 
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
 import io.roster.bench.StoredCounter;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.RosterNode;
@@ -12,16 +12,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Starts workers and waits for them. */
-final class Workers {
+final class WorkerDriver {
 
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** Looking costs tens of milliseconds if there are many. */
-  private static final int LOOK_MILLIS = 200;
+  /** Listing many workers takes tens of milliseconds. */
+  private static final int POLL_MILLIS = 200;
 
-  private Workers() {}
+  private WorkerDriver() {}
 
-  /** Starts a worker under each name and returns how many seconds pass until all run. */
+  /** Starts the workers and returns the seconds until all are running. */
   static double start(RosterNode node, Collection<ProcessName> names) throws InterruptedException {
     long begun = System.nanoTime();
     for (ProcessName name : names) {
@@ -37,13 +37,12 @@ final class Workers {
                 == wanted.size());
   }
 
-  /** Stops all workers and waits until they have ended. */
   static void stop(RosterNode node, Collection<ProcessName> names) throws InterruptedException {
     names.forEach(name -> node.fleet().stop(name));
     awaitEach(names, name -> node.names().whereis(name).isEmpty());
   }
 
-  /** Waits for one name after the other, which takes less processor time than {@link #await}. */
+  /** Polls one name at a time, which uses less CPU than {@link #await}. */
   static void awaitEach(Collection<ProcessName> names, Predicate<ProcessName> isDone)
       throws InterruptedException {
     long begun = System.nanoTime();
@@ -55,28 +54,25 @@ final class Workers {
   /** Polls a cheap condition. The time limit counts from {@code begun}. */
   static void awaitUntil(long begun, BooleanSupplier isDone) throws InterruptedException {
     while (!isDone.getAsBoolean()) {
-      pause(begun, LOOK_MILLIS / 10);
+      pause(begun, POLL_MILLIS / 10);
     }
   }
 
-  /**
-   * Waits until every worker runs, and all of them are as {@code isRight} wants it.
-   *
-   * @return the seconds since {@code begun}
-   */
-  static double await(RosterNode node, long begun, Predicate<List<WorkerView>> isRight)
+  /** Waits until all workers run and the condition holds. Returns the seconds since the start. */
+  static double await(RosterNode node, long begun, Predicate<List<WorkerView>> condition)
       throws InterruptedException {
     while (true) {
       var workers = node.fleet().workers();
-      if (workers.stream().allMatch(worker -> worker.pid().isPresent()) && isRight.test(workers)) {
+      if (workers.stream().allMatch(worker -> worker.pid().isPresent())
+          && condition.test(workers)) {
         return (System.nanoTime() - begun) / NANOS_PER_SECOND;
       }
-      pause(begun, LOOK_MILLIS);
+      pause(begun, POLL_MILLIS);
     }
   }
 
   private static void pause(long begun, long millis) throws InterruptedException {
-    if (System.nanoTime() - begun > 5 * Stage.PATIENCE.toNanos()) {
+    if (System.nanoTime() - begun > 5 * Harness.TIMEOUT.toNanos()) {
       throw new IllegalStateException("expected all workers to be done within five minutes");
     }
     Thread.sleep(millis);

@@ -3,18 +3,18 @@ package io.roster.bench;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How far apart two cores of this machine are at the moment. On virtual machines that changes
- * within minutes, by a factor of five, and everything that is handed from core to core with it.
+ * Measures the latency between two cores. On virtual machines it can change fivefold within
+ * minutes, which affects every hand-off between threads.
  */
-final class CoreDistance {
+final class CoreLatency {
 
   private static final int TRIES = 5;
   private static final long TRY_NANOS = 4_000_000;
   private static final int OVER = -1;
 
-  private CoreDistance() {}
+  private CoreLatency() {}
 
-  /** Nanoseconds that a number takes from one core to another: the least of a few short tries. */
+  /** The one-way latency: the minimum of several short runs. */
   static long nanos() throws InterruptedException {
     long least = Long.MAX_VALUE;
     for (int i = 0; i < TRIES; i++) {
@@ -24,26 +24,26 @@ final class CoreDistance {
   }
 
   private static long once() throws InterruptedException {
-    var ball = new AtomicInteger();
-    Thread other = Thread.ofPlatform().daemon().start(() -> giveBack(ball));
+    var token = new AtomicInteger();
+    Thread other = Thread.ofPlatform().daemon().start(() -> echo(token));
     long begun = System.nanoTime();
     long now = begun;
     int rounds = 0;
     while (now - begun < TRY_NANOS) {
-      if (ball.compareAndSet(0, 1)) {
+      if (token.compareAndSet(0, 1)) {
         rounds++;
       }
       Thread.onSpinWait();
       now = System.nanoTime();
     }
-    ball.set(OVER);
+    token.set(OVER);
     other.join();
     return (now - begun) / (2L * Math.max(1, rounds));
   }
 
-  private static void giveBack(AtomicInteger ball) {
-    for (int seen = ball.get(); seen != OVER; seen = ball.get()) {
-      if (seen == 0 || !ball.compareAndSet(1, 0)) {
+  private static void echo(AtomicInteger token) {
+    for (int seen = token.get(); seen != OVER; seen = token.get()) {
+      if (seen == 0 || !token.compareAndSet(1, 0)) {
         Thread.onSpinWait();
       }
     }

@@ -4,8 +4,8 @@ import io.roster.bench.Clients;
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
-import io.roster.bench.Stage;
-import io.roster.bench.Work;
+import io.roster.bench.Harness;
+import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -20,8 +20,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** Processes under keys: found, called, registered and told together. */
-final class RegistryWorks {
+/** Lookups, calls, registrations and dispatch in local registries. */
+public final class RegistryWorkloads {
 
   private static final int KEYS = 1_000;
   private static final int LOOKUPS = 20_000_000;
@@ -29,35 +29,35 @@ final class RegistryWorks {
   private static final int REGISTRATIONS = 100_000;
   private static final int SUBSCRIBERS = 1_000;
   private static final int DISPATCHES = 200;
-  private static final long LOOK_AGAIN_NANOS = 10_000;
+  private static final long POLL_NANOS = 10_000;
 
-  private RegistryWorks() {}
+  private RegistryWorkloads() {}
 
-  static Group group() {
+  public static Group group() {
     return new Group(
         "registry",
         List.of(
-            Work.rate("registry lookup", RegistryWorks::lookups)
-                .beside(BeamPeer.ELIXIR, "registry_lookup", 20),
-            Work.rate("call through the registry", RegistryWorks::calls)
-                .beside(BeamPeer.ELIXIR, "registry_call", 3),
-            Work.rate("spawn, register and exit", RegistryWorks::registrations)
-                .beside(BeamPeer.ELIXIR, "registry_register", 10),
-            Work.rate("dispatch to 1,000", RegistryWorks::dispatches)
-                .beside(BeamPeer.ELIXIR, "registry_dispatch", 4)));
+            Workload.rate("registry lookup", RegistryWorkloads::lookups)
+                .versus(BeamPeer.ELIXIR, "registry_lookup", 20),
+            Workload.rate("call through the registry", RegistryWorkloads::calls)
+                .versus(BeamPeer.ELIXIR, "registry_call", 3),
+            Workload.rate("spawn, register and exit", RegistryWorkloads::registrations)
+                .versus(BeamPeer.ELIXIR, "registry_register", 10),
+            Workload.rate("dispatch to 1,000", RegistryWorkloads::dispatches)
+                .versus(BeamPeer.ELIXIR, "registry_dispatch", 4)));
   }
 
   private static double lookups(Effort effort) throws Exception {
     int count = effort.count(LOOKUPS);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var registry = new UniqueRegistry<String, Boolean>(system);
       String[] keys = IntStream.range(0, KEYS).mapToObj(i -> "key-" + i).toArray(String[]::new);
-      Pid holder = Stage.idle(system);
+      Pid holder = Harness.idle(system);
       for (String key : keys) {
         var _ = registry.register(key, holder, true);
       }
       return effort.perSecond(
-          count, () -> Stage.run(system, _ -> lookUp(registry, keys, holder, count)));
+          count, () -> Harness.run(system, _ -> lookUp(registry, keys, holder, count)));
     }
   }
 
@@ -72,7 +72,7 @@ final class RegistryWorks {
 
   private static double calls(Effort effort) throws Exception {
     int count = effort.count(CALLS);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var via = new Via(UniqueRegistry.ofNames(system), new ProcessName("called"));
       var _ = system.start(new EchoServer(), StartOptions.named(via));
       var named = ServerRef.<EchoServer.Message>of(system, via);
@@ -82,7 +82,7 @@ final class RegistryWorks {
 
   private static double registrations(Effort effort) throws Exception {
     int count = effort.count(REGISTRATIONS);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var registry = new UniqueRegistry<Integer, Boolean>(system);
       return effort.perSecond(count, () -> register(system, registry, count));
     }
@@ -92,7 +92,7 @@ final class RegistryWorks {
       ProcessSystem system, UniqueRegistry<Integer, Boolean> registry, int count)
       throws InterruptedException {
     var registered = new CountDownLatch(count);
-    Stage.run(
+    Harness.run(
         system,
         self -> {
           for (int i = 0; i < count; i++) {
@@ -110,13 +110,13 @@ final class RegistryWorks {
         });
     registered.await();
     while (registry.size() > 0) {
-      LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
   private static double dispatches(Effort effort) throws Exception {
     int rounds = effort.count(DISPATCHES);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var topics = new DuplicateRegistry<String, Boolean>(system);
       var subscribers =
           IntStream.range(0, SUBSCRIBERS).mapToObj(_ -> new Subscriber(rounds)).toList();
@@ -126,16 +126,16 @@ final class RegistryWorks {
       return effort.perSecond(
           rounds * SUBSCRIBERS,
           () -> {
-            var heard = new CountDownLatch(SUBSCRIBERS);
-            subscribers.forEach(subscriber -> subscriber.expect(heard));
-            Stage.run(
+            var received = new CountDownLatch(SUBSCRIBERS);
+            subscribers.forEach(subscriber -> subscriber.expect(received));
+            Harness.run(
                 system,
                 _ -> {
                   for (int i = 0; i < rounds; i++) {
                     topics.dispatch("topic", entry -> system.send(entry.pid(), "message"));
                   }
                 });
-            heard.await();
+            received.await();
           });
     }
   }

@@ -1,12 +1,14 @@
 package io.roster.bench.remote;
 
+import static io.roster.bench.Harness.TIMEOUT;
+
 import io.roster.bench.Clients;
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
-import io.roster.bench.Goal;
 import io.roster.bench.Group;
+import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
-import io.roster.bench.Work;
+import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.bench.pekko.PekkoPeer;
 import io.roster.core.identity.NodeName;
@@ -35,10 +37,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Works between nodes: one in this JVM, two in JVMs of their own, all on loopback. */
-public final class RemoteWorks implements AutoCloseable {
+/** Calls, casts and names between three nodes on loopback. */
+public final class RemoteWorkloads implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int TIMED_CALLS = 50_000;
   private static final BeamPeer PEER = BeamPeer.ERLANG_NODES;
   private static final int CALLS_OF_ONE = 20_000;
@@ -48,7 +49,7 @@ public final class RemoteWorks implements AutoCloseable {
   private static final int LARGE_CASTS = 100_000;
   private static final int MANY_CASTS = 50_000_000;
   private static final int GROWTH_BYTES_MAX = 8 << 20;
-  private static final NodeName FAR = new NodeName("bench-b");
+  private static final NodeName REMOTE = new NodeName("bench-b");
   private static final EchoServer.Message SMALL = new EchoServer.Add(1);
   private static final EchoServer.Message LARGE = new EchoServer.Load(new byte[1024]);
   private static final int NAMES = 1_000;
@@ -58,93 +59,92 @@ public final class RemoteWorks implements AutoCloseable {
   private final RosterNode node;
   private final ServerRef<EchoServer.Message> server;
 
-  private RemoteWorks(BenchCluster cluster) {
+  private RemoteWorkloads(BenchCluster cluster) {
     this.cluster = cluster;
     this.node = cluster.node();
-    this.server = cluster.echoServer(FAR.value());
+    this.server = cluster.echoServer(REMOTE.value());
   }
 
-  /** Starts the nodes and waits until each knows the others. */
-  public static RemoteWorks start() throws Exception {
+  public static RemoteWorkloads start() throws Exception {
     return start(Files.createTempDirectory("roster-bench"), Path.of(""));
   }
 
-  /** The same with TLS between the nodes. */
-  public static RemoteWorks startEncrypted() throws Exception {
+  public static RemoteWorkloads startEncrypted() throws Exception {
     var folder = Files.createTempDirectory("roster-bench");
     var certificates = folder.resolve("node");
     CertificateAuthority.in(folder.resolve("authority")).issue("node", Role.NODE, certificates);
     return start(folder, certificates);
   }
 
-  private static RemoteWorks start(Path folder, Path certificates) throws Exception {
-    return new RemoteWorks(BenchCluster.start(folder, certificates, "bench-b", "bench-c"));
+  private static RemoteWorkloads start(Path folder, Path certificates) throws Exception {
+    return new RemoteWorkloads(BenchCluster.start(folder, certificates, "bench-b", "bench-c"));
   }
 
-  /** Everything that is measured, with {@code encrypted} beside these nodes. */
-  public List<Group> groups(RemoteWorks encrypted) {
+  public List<Group> groups(RemoteWorkloads encrypted) {
     return List.of(
         new Group("latency", latency()),
         new Group("throughput", throughput()),
-        new Group("toolbox", new ToolboxWorks(node, FAR).works()),
+        new Group("toolbox", new ToolboxWorkloads(node, REMOTE).workloads()),
         new Group("bounds", bounds()),
-        new Group("tls", encrypted.beside(this)));
+        new Group("tls", encrypted.versus(this)));
   }
 
-  private List<Work> latency() {
-    Work.Measurement bare = new PingPong()::micros;
+  private List<Workload> latency() {
+    Workload.Measurement bare = new PingPong()::micros;
     return List.of(
-        Work.of("bare ping-pong of two JVMs, p50", Unit.MICROSECONDS, bare).alone(new Goal.None()),
-        Work.of("call {name, node}, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
-            .beside(new Baseline("bare", Map.of("p50", bare)), "p50", 1 / 1.3)
-            .beside(PEER, "remote_call_p50", new Goal.None()),
-        Work.of("call {name, node}, p99", Unit.MICROSECONDS, effort -> callTime(effort, 99))
-            .beside(PEER, "remote_call_p99", 1));
+        Workload.of("bare ping-pong of two JVMs, p50", Unit.MICROSECONDS, bare)
+            .withGoal(new Threshold.None()),
+        Workload.of("call {name, node}, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
+            .versus(new Baseline("bare", Map.of("p50", bare)), "p50", 1 / 1.3)
+            .versus(PEER, "remote_call_p50", new Threshold.None()),
+        Workload.of("call {name, node}, p99", Unit.MICROSECONDS, effort -> callTime(effort, 99))
+            .versus(PEER, "remote_call_p99", 1));
   }
 
-  private List<Work> throughput() {
+  private List<Workload> throughput() {
     return List.of(
-        Work.rate("call, 1 client", effort -> calls(effort, 1, CALLS_OF_ONE))
-            .beside(PEER, "remote_call_1", new Goal.None()),
-        besideBoth("call, 100 clients", this::callsOfAll, "remote_call_100", 6),
-        besideBoth("cast 1→1", this::castsOfOne, "remote_cast", 10),
-        besideBoth("cast 8→1", effort -> casts(effort, 8, CASTS, SMALL), "remote_cast_8", 10),
-        besideBoth(
+        Workload.rate("call, 1 client", effort -> calls(effort, 1, CALLS_OF_ONE))
+            .versus(PEER, "remote_call_1", new Threshold.None()),
+        versusBoth("call, 100 clients", this::callsOfAll, "remote_call_100", 6),
+        versusBoth("cast 1→1", this::castsOfOne, "remote_cast", 10),
+        versusBoth("cast 8→1", effort -> casts(effort, 8, CASTS, SMALL), "remote_cast_8", 10),
+        versusBoth(
             "cast 1→1, 1 KiB",
             effort -> casts(effort, 1, LARGE_CASTS, LARGE),
             "remote_cast_kib",
             5),
-        Work.rate("register and unregister a global name, one by one", this::registrations)
-            .beside(PEER, "remote_register", new Goal.None()));
+        Workload.rate("register and unregister a global name, one by one", this::registrations)
+            .versus(PEER, "remote_register", new Threshold.None()));
   }
 
-  private static Work besideBoth(String title, Work.Measurement ours, String key, double factor) {
-    return Work.rate(title, ours)
-        .beside(PEER, key, factor)
-        .beside(PekkoPeer.PEKKO_NODES, key, factor);
+  private static Workload versusBoth(
+      String title, Workload.Measurement ours, String key, double factor) {
+    return Workload.rate(title, ours)
+        .versus(PEER, key, factor)
+        .versus(PekkoPeer.PEKKO_NODES, key, factor);
   }
 
-  private List<Work> bounds() {
+  private List<Workload> bounds() {
     return List.of(
-        Work.of("a small named cast on the wire", Unit.BYTES, _ -> castBytes())
-            .alone(new Goal.AtMost(64)),
-        Work.of("memory growth of both nodes over 50,000,000 casts", Unit.BYTES, this::growth)
-            .alone(new Goal.AtMost(GROWTH_BYTES_MAX)),
-        Work.of("p99 of calls beside a flooded slow receiver", Unit.TIMES, this::besideFlood)
-            .alone(new Goal.AtMost(2)));
+        Workload.of("a small named cast on the wire", Unit.BYTES, _ -> castBytes())
+            .withGoal(new Threshold.AtMost(64)),
+        Workload.of("memory growth of both nodes over 50,000,000 casts", Unit.BYTES, this::growth)
+            .withGoal(new Threshold.AtMost(GROWTH_BYTES_MAX)),
+        Workload.of("p99 of calls beside a flooded slow receiver", Unit.TIMES, this::duringFlood)
+            .withGoal(new Threshold.AtMost(2)));
   }
 
-  private List<Work> beside(RemoteWorks plain) {
+  private List<Workload> versus(RemoteWorkloads plain) {
     var peer =
         new Baseline("plain", Map.of("calls", plain::callsOfAll, "casts", plain::castsOfOne));
     return List.of(
-        Work.of("TLS: call, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
-            .alone(new Goal.None()),
-        Work.rate("TLS: call, 100 clients", this::callsOfAll).beside(peer, "calls", 0.6),
-        Work.rate("TLS: cast 1→1", this::castsOfOne).beside(peer, "casts", 0.6));
+        Workload.of("TLS: call, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
+            .withGoal(new Threshold.None()),
+        Workload.rate("TLS: call, 100 clients", this::callsOfAll).versus(peer, "calls", 0.6),
+        Workload.rate("TLS: cast 1→1", this::castsOfOne).versus(peer, "casts", 0.6));
   }
 
-  /** With the frame's length, and from a process with a high serial. */
+  /** Includes the length prefix, and assumes a sender with a high serial. */
   private double castBytes() throws CodecException {
     var encoded =
         MessageTypes.builder().register("bench.add", EchoServer.Add.class).build().encode(SMALL);
@@ -169,7 +169,7 @@ public final class RemoteWorks implements AutoCloseable {
   private long memory() {
     return node
         .rpc()
-        .multicall(List.of(node.id().name(), FAR), EchoModule.MEMORY, true, PATIENCE)
+        .multicall(List.of(node.id().name(), REMOTE), EchoModule.MEMORY, true, TIMEOUT)
         .values()
         .stream()
         .mapToLong(RpcResult::orElseThrow)
@@ -177,10 +177,10 @@ public final class RemoteWorks implements AutoCloseable {
   }
 
   /** The flooder casts as fast as it can, and waits a millisecond when it is refused. */
-  private double besideFlood(Effort effort) throws Exception {
+  private double duringFlood(Effort effort) throws Exception {
     double quiet = callTime(effort, 99);
     Pid slow =
-        node.rpc().start(FAR, EchoModule.SLOW, Duration.ofMillis(10), PATIENCE).orElseThrow();
+        node.rpc().start(REMOTE, EchoModule.SLOW, Duration.ofMillis(10), TIMEOUT).orElseThrow();
     Pid flooder =
         node.system()
             .spawn(
@@ -212,7 +212,7 @@ public final class RemoteWorks implements AutoCloseable {
     return Clients.times(
                 node.system(),
                 effort.count(TIMED_CALLS),
-                _ -> server.call(EchoServer.Get::new, PATIENCE).orElseThrow())
+                _ -> server.call(EchoServer.Get::new, TIMEOUT).orElseThrow())
             .getValueAtPercentile(percentile)
         / NANOS_PER_MICRO;
   }
@@ -230,9 +230,9 @@ public final class RemoteWorks implements AutoCloseable {
   }
 
   private void cast(int senders, int each, EchoServer.Message message) throws InterruptedException {
-    long before = server.call(EchoServer.Get::new, PATIENCE).orElseThrow();
+    long before = server.call(EchoServer.Get::new, TIMEOUT).orElseThrow();
     Clients.cast(node.system(), Collections.nCopies(senders, server), each, message);
-    long arrived = server.call(EchoServer.Get::new, PATIENCE).orElseThrow() - before;
+    long arrived = server.call(EchoServer.Get::new, TIMEOUT).orElseThrow() - before;
     if (arrived != (long) senders * each) {
       throw new IllegalStateException(
           "expected %d casts to arrive, got: %d".formatted(senders * each, arrived));

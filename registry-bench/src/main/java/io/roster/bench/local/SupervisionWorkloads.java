@@ -2,11 +2,11 @@ package io.roster.bench.local;
 
 import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
-import io.roster.bench.Goal;
 import io.roster.bench.Group;
-import io.roster.bench.Stage;
+import io.roster.bench.Harness;
+import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
-import io.roster.bench.Work;
+import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -27,51 +27,52 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Children that are started, stopped and restarted, and tasks. */
-final class SupervisionWorks {
+/** Starting, stopping and restarting children, and running tasks. */
+public final class SupervisionWorkloads {
 
   private static final int CHILDREN = 50_000;
   private static final int TASKS = 50_000;
   private static final int KILLS = 2_000;
   private static final double MICROS_PER_SECOND = 1e6;
 
-  /** More than can be restarted: a supervisor that gives up would be measured for ever. */
-  private static final RestartLimit OFTEN =
+  /** Never reached. The measurement would hang if the supervisor gave up. */
+  private static final RestartLimit UNLIMITED =
       RestartLimit.of(Integer.MAX_VALUE, Duration.ofSeconds(5));
 
   private static final ChildSpec TEMPORARY =
       ChildSpec.worker("child", EchoServer::new).withRestart(Restart.TEMPORARY);
 
-  private SupervisionWorks() {}
+  private SupervisionWorkloads() {}
 
-  static Group group() {
+  public static Group group() {
     return new Group(
         "supervision",
         List.of(
-            Work.rate("dynamic child started and terminated", effort -> children(effort, false))
-                .beside(BeamPeer.ELIXIR, "dynamic_child", 5),
-            Work.rate("dynamic child named through the registry", effort -> children(effort, true))
-                .beside(BeamPeer.ELIXIR, "dynamic_child_named", 5),
-            Work.rate("task async and await", SupervisionWorks::tasks)
-                .beside(BeamPeer.ELIXIR, "task", 3),
-            Work.of(
+            Workload.rate("dynamic child started and terminated", effort -> children(effort, false))
+                .versus(BeamPeer.ELIXIR, "dynamic_child", 5),
+            Workload.rate(
+                    "dynamic child named through the registry", effort -> children(effort, true))
+                .versus(BeamPeer.ELIXIR, "dynamic_child_named", 5),
+            Workload.rate("task async and await", SupervisionWorkloads::tasks)
+                .versus(BeamPeer.ELIXIR, "task", 3),
+            Workload.of(
                     "kill to restarted and registered again",
                     Unit.MICROSECONDS,
-                    SupervisionWorks::restarts)
-                .beside(BeamPeer.ELIXIR, "restart", new Goal.AtMost(60))));
+                    SupervisionWorkloads::restarts)
+                .versus(BeamPeer.ELIXIR, "restart", new Threshold.AtMost(60))));
   }
 
   private static double children(Effort effort, boolean named) throws Exception {
     int count = effort.count(CHILDREN);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var names = UniqueRegistry.ofNames(system);
       IntFunction<ChildSpec> specs =
           named
               ? i -> TEMPORARY.named(new Via(names, new ProcessName("child-" + i)))
               : _ -> TEMPORARY;
-      var supervisor = system.start(DynamicSupervisor.create().withLimit(OFTEN));
+      var supervisor = system.start(DynamicSupervisor.create().withLimit(UNLIMITED));
       return effort.perSecond(
-          count, () -> Stage.run(system, _ -> startAndStop(supervisor, count, specs)));
+          count, () -> Harness.run(system, _ -> startAndStop(supervisor, count, specs)));
     }
   }
 
@@ -91,15 +92,15 @@ final class SupervisionWorks {
 
   private static double tasks(Effort effort) throws Exception {
     int count = effort.count(TASKS);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       return effort.perSecond(
           count,
           () ->
-              Stage.run(
+              Harness.run(
                   system,
                   _ -> {
                     for (int i = 0; i < count; i++) {
-                      var _ = Task.async(system, () -> 1).await(Stage.PATIENCE).orElseThrow();
+                      var _ = Task.async(system, () -> 1).await(Harness.TIMEOUT).orElseThrow();
                     }
                   }));
     }
@@ -107,10 +108,10 @@ final class SupervisionWorks {
 
   private static double restarts(Effort effort) throws Exception {
     int count = effort.count(KILLS);
-    try (var system = Stage.system()) {
+    try (var system = Harness.system()) {
       var names = UniqueRegistry.ofNames(system);
       var via = new Via(names, new ProcessName("restarted"));
-      var supervisor = system.start(DynamicSupervisor.create().withLimit(OFTEN));
+      var supervisor = system.start(DynamicSupervisor.create().withLimit(UNLIMITED));
       var _ =
           supervisor
               .startChild(
@@ -118,11 +119,11 @@ final class SupervisionWorks {
                       .withOptions(StartOptions.named(via)))
               .orElseThrow();
       return MICROS_PER_SECOND
-          / effort.perSecond(count, () -> Stage.run(system, _ -> kill(system, via, count)));
+          / effort.perSecond(count, () -> Harness.run(system, _ -> kill(system, via, count)));
     }
   }
 
-  /** Kills one after the other, and looks the name up until another process has it. */
+  /** After each kill, polls the name until the restarted child has it. */
   private static void kill(ProcessSystem system, Via via, int count) {
     for (int i = 0; i < count; i++) {
       Pid pid = via.registry().whereis(via.name()).orElseThrow();

@@ -1,0 +1,47 @@
+package io.roster.bench;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One measurement. Each of its comparisons is a row in the results. */
+public record Workload(
+    String title, Unit unit, Measurement measurement, List<Comparison> comparisons) {
+
+  /** Warms up, measures, and returns the result in the workload's unit. */
+  public interface Measurement {
+
+    double measure(Effort effort) throws Exception;
+  }
+
+  /** {@code key} is the name of the workload in the peer's program. */
+  public record Comparison(@Nullable Peer peer, String key, Threshold goal) {}
+
+  public static Workload of(String title, Unit unit, Measurement measurement) {
+    return new Workload(title, unit, measurement, List.of());
+  }
+
+  public static Workload rate(String title, Measurement measurement) {
+    return of(title, Unit.PER_SECOND, measurement);
+  }
+
+  /** Adds a comparison with the peer's workload {@code key}. */
+  public Workload versus(Peer peer, String key, Threshold goal) {
+    return with(new Comparison(peer, key, goal));
+  }
+
+  public Workload versus(Peer peer, String key, double factor) {
+    return versus(peer, key, new Threshold.Ratio(factor));
+  }
+
+  /** Adds a row without a peer. */
+  public Workload withGoal(Threshold goal) {
+    return with(new Comparison(null, "", goal));
+  }
+
+  private Workload with(Comparison comparison) {
+    var all = new ArrayList<>(comparisons);
+    all.add(comparison);
+    return new Workload(title, unit, measurement, all);
+  }
+}
