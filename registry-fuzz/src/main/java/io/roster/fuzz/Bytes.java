@@ -3,7 +3,7 @@ package io.roster.fuzz;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
-/** Pieces of inputs. */
+/** Builds byte arrays. */
 final class Bytes {
 
   private Bytes() {}
@@ -16,12 +16,11 @@ final class Bytes {
     return joined.toByteArray();
   }
 
-  /** Four bytes, the most significant first. */
+  /** Big-endian. */
   static byte[] ofInt(int value) {
     return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
   }
 
-  /** A varint of protobuf. */
   static byte[] ofVarint(long value) {
     var varint = new ByteArrayOutputStream();
     long rest = value;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The fields of a protobuf message, each with its tag, without knowing its type. */
+/** Edits the fields of a protobuf message without a schema. A field includes its tag. */
 final class Fields {
 
   private static final int VARINT = 0;
@@ -15,7 +15,7 @@ final class Fields {
 
   private Fields() {}
 
-  /** The fields of {@code message} in a list that can be changed; none if it is no message. */
+  /** Returns a mutable list, which is empty if the message is malformed. */
   static List<byte[]> split(byte[] message) {
     var fields = new ArrayList<byte[]>();
     int at = 0;
@@ -30,7 +30,7 @@ final class Fields {
     return fields;
   }
 
-  /** Where the field that begins at {@code from} ends; negative or too large if it is none. */
+  /** The end of the field at {@code from}. Out of range if the field is malformed. */
   private static int end(byte[] message, int from) {
     int value = afterVarint(message, from);
     if (value < 0) {
@@ -58,7 +58,7 @@ final class Fields {
     return -1;
   }
 
-  /** Negative if it is longer than any message here. */
+  /** Negative if the length takes more than four bytes. */
   private static int length(byte[] message, int from, int to) {
     if (to - from > 4) {
       return -1;
@@ -70,12 +70,11 @@ final class Fields {
     return length;
   }
 
-  /** Whether a field has its length before it, as text, bytes and messages do. */
+  /** Whether the field is length-delimited. */
   static boolean isMessage(byte[] field) {
     return (field[0] & 7) == LENGTH_DELIMITED;
   }
 
-  /** The same field with another number as its value. */
   static byte[] withNumber(byte[] field, long value) {
     byte[] tag = Arrays.copyOf(field, afterVarint(field, 0));
     byte[] number =
@@ -87,19 +86,18 @@ final class Fields {
     return Bytes.join(tag, number);
   }
 
-  /** What stands behind the tag and the length. */
+  /** The bytes after the tag and the length. */
   static byte[] content(byte[] field) {
     int length = afterVarint(field, 0);
     return Arrays.copyOfRange(field, afterVarint(field, length), field.length);
   }
 
-  /** The same field with another content. */
   static byte[] withContent(byte[] field, byte[] content) {
     byte tag = (byte) ((field[0] & 0x78) | LENGTH_DELIMITED);
     return Bytes.join(new byte[] {tag}, Bytes.ofVarint(content.length), content);
   }
 
-  /** The same value as field {@code number}, from 1 to 15. */
+  /** Changes the field number to one from 1 to 15. */
   static byte[] renumbered(byte[] field, int number) {
     byte[] value = Arrays.copyOfRange(field, afterVarint(field, 0), field.length);
     return Bytes.join(new byte[] {(byte) ((number << 3) | (field[0] & 7))}, value);

@@ -1,5 +1,7 @@
 package io.roster.fuzz;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -11,25 +13,24 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a decoder with many inputs. For each it must return a value or throw the exception that it
- * documents; anything else, an endless loop and memory out of proportion to the input are faults.
+ * Runs a decoder on many inputs. The decoder must return a value or throw a documented exception.
+ * It must not hang or allocate memory out of proportion to the input.
  *
- * <p>{@code -Dfuzz.inputs=N} sets how many inputs each decoder gets, {@code -Dfuzz.seed=S} which.
- *
- * @param <T> what is decoded
+ * <p>{@code -Dfuzz.inputs=N} sets the number of inputs, and {@code -Dfuzz.seed=S} the seed.
  */
 public final class Fuzz<T> {
 
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final long INPUTS = Long.getLong("fuzz.inputs", 40_000);
   private static final long SEED = Long.getLong("fuzz.seed", 1);
 
-  /** What a decoder may allocate for an empty input, exceptions with their stacks included. */
+  /** The allocation limit for an empty input. It leaves room for stack traces. */
   private static final long ALLOCATED_MIN = 512 << 10;
 
   private static final long ALLOCATED_PER_BYTE = 512;
 
-  /** One input takes microseconds; a stall of a busy machine is shorter than this. */
-  private static final Duration STUCK = Duration.ofSeconds(30);
+  /** Longer than any pause of a busy machine. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Inputs inputs;
   private final Decoder<T> decoder;
@@ -48,52 +49,42 @@ public final class Fuzz<T> {
     this.refusals = refusals;
   }
 
-  /** From bytes to a value. */
   @FunctionalInterface
   public interface Decoder<T> {
 
-    /** The value, or the documented exception. */
     T decode(byte[] input) throws Exception;
   }
 
-  /** From a value to bytes. */
   @FunctionalInterface
   public interface Encoder<T> {
 
-    /** The bytes of any value that was decoded. */
     byte[] encode(T value) throws Exception;
   }
 
   /**
-   * Runs {@code decoder}.
+   * Fuzzes {@code decoder}.
    *
-   * @param samples valid inputs, which are mutated
-   * @param refusals what it documents to throw for invalid ones; none if it takes anything
-   * @throws AssertionError at the first fault; its message has the seed and the input
+   * @param samples valid inputs to mutate
+   * @param refusals the exceptions that it may throw
+   * @throws AssertionError at the first failure, with the seed and the input
    */
   public static <T> void decoder(List<byte[]> samples, Decoder<T> decoder, Class<?>... refusals) {
-    new Fuzz<>(samples, decoder, null, List.of(refusals)).run(STUCK);
+    new Fuzz<>(samples, decoder, null, List.of(refusals)).run(TIMEOUT);
   }
 
-  /**
-   * The same, and encodes and decodes again whatever was decoded: that must give an equal value, or
-   * at least one with the same bytes.
-   */
+  /** Like {@link #decoder}, and checks that every decoded value survives a round trip. */
   public static <T> void codec(
       List<byte[]> samples, Decoder<T> decoder, Encoder<T> encoder, Class<?>... refusals) {
-    new Fuzz<>(samples, decoder, encoder, List.of(refusals)).run(STUCK);
+    new Fuzz<>(samples, decoder, encoder, List.of(refusals)).run(TIMEOUT);
   }
 
-  /**
-   * @param stuck how long one input may take
-   */
-  void run(Duration stuck) {
+  void run(Duration timeout) {
     var all = new FutureTask<>(this::runAll, null);
     Thread.ofPlatform().daemon().name("fuzz").start(all);
     long before = -1;
     while (true) {
       try {
-        all.get(stuck.toMillis(), TimeUnit.MILLISECONDS);
+        all.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (TimeoutException e) {
         if (number == before) {
@@ -123,27 +114,27 @@ public final class Fuzz<T> {
     }
   }
 
-  /** Decodes and says how many bytes that allocated. */
+  /** Decodes the input and returns the number of bytes allocated. */
   private long allocated(byte[] input) {
     byte[] given = input.clone();
-    long before = Allocation.ofThisThread();
+    long before = THREADS.getCurrentThreadAllocatedBytes();
     T value;
     try {
       value = decoder.decode(given);
     } catch (Throwable e) {
       if (refusals.stream().anyMatch(refusal -> refusal.isInstance(e))) {
-        return Allocation.ofThisThread() - before;
+        return THREADS.getCurrentThreadAllocatedBytes() - before;
       }
       throw fault(input, "expected a value or " + refusals + ", got: " + e, e);
     }
-    long allocated = Allocation.ofThisThread() - before;
+    long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
     if (encoder != null) {
-      checkAgain(input, value, encoder);
+      checkRoundTrip(input, value, encoder);
     }
     return allocated;
   }
 
-  private void checkAgain(byte[] input, T value, Encoder<T> encoder) {
+  private void checkRoundTrip(byte[] input, T value, Encoder<T> encoder) {
     T again;
     try {
       byte[] encoded = encoder.encode(value);
@@ -159,15 +150,8 @@ public final class Fuzz<T> {
 
   private AssertionError fault(byte[] input, String what, @Nullable Throwable cause) {
     return new AssertionError(
-        what
-            + "\n  input "
-            + number
-            + " of -Dfuzz.seed="
-            + SEED
-            + ", "
-            + input.length
-            + " bytes: "
-            + HexFormat.of().formatHex(input),
+        "%s\n  input %d of -Dfuzz.seed=%d, %d bytes: %s"
+            .formatted(what, number, SEED, input.length, HexFormat.of().formatHex(input)),
         cause);
   }
 }

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Random bytes and mutated samples. Pure: an input depends on the seed, the samples and its number
- * alone, so one can be made again without those before it.
+ * Generates random bytes and mutated samples. An input depends only on the seed, the samples and
+ * its number.
  */
 final class Inputs {
 
-  /** Bits of a seed for the SplittableRandom that are the number of the input. */
+  /** The low bits of the generator's seed hold the input's number. */
   private static final int NUMBER_BITS = 40;
 
   private static final int MUTATIONS_MAX = 4;
@@ -18,9 +18,6 @@ final class Inputs {
   private final long seed;
   private final List<byte[]> samples;
 
-  /**
-   * @param samples valid inputs, at least one
-   */
   Inputs(long seed, List<byte[]> samples) {
     if (samples.isEmpty()) {
       throw new IllegalArgumentException("expected one sample or more, got: none");
@@ -38,7 +35,7 @@ final class Inputs {
     }
     var mutation = new Mutation(random, samples);
     byte[] bytes = mutation.sample();
-    // One damaged byte makes most messages unreadable, whatever else changes.
+    // One corrupt byte makes most messages unparseable and hides the other mutations.
     boolean wellFormed = random.nextInt(4) != 0;
     for (int left = 1 + random.nextInt(MUTATIONS_MAX); left > 0; left--) {
       bytes = wellFormed ? mutation.ofFields(bytes) : mutation.ofBytes(bytes);

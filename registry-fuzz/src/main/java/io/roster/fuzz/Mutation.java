@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Changes to bytes, drawn from one generator of random numbers. Confined to one input. */
+/** The random mutations of one input. */
 final class Mutation {
 
-  /** Repetition stops here. */
+  /** The size limit of a repetition. */
   private static final int BYTES_MAX = 32 << 10;
 
   private static final int REPEATED_BITS = 12;
@@ -34,7 +34,7 @@ final class Mutation {
     return samples.get(random.nextInt(samples.size()));
   }
 
-  /** Changes some bytes without regard to what they mean. */
+  /** Mutates raw bytes. */
   byte[] ofBytes(byte[] bytes) {
     int from = random.nextInt(bytes.length + 1);
     int to = from + random.nextInt(Math.min(16, bytes.length - from) + 1);
@@ -56,8 +56,8 @@ final class Mutation {
   }
 
   /**
-   * Changes one field of a protobuf message, at any depth, and corrects the lengths around it:
-   * without that a parser would refuse nearly all changes before our own code sees them.
+   * Mutates one protobuf field at any depth and corrects the enclosing lengths. Otherwise the
+   * parser would reject nearly every input before our checks run.
    */
   byte[] ofFields(byte[] message) {
     var fields = Fields.split(message);
@@ -90,7 +90,7 @@ final class Mutation {
     return fields.isEmpty() ? message : fields.get(random.nextInt(fields.size()));
   }
 
-  /** A field that holds itself, and so on. */
+  /** Nests a field in itself several times. */
   private byte[] nested(byte[] field) {
     byte[] nested = field;
     for (int depth = many(NESTED_BITS); depth > 0; depth--) {
@@ -108,7 +108,7 @@ final class Mutation {
     return repeated;
   }
 
-  /** Mostly few, so that most inputs stay short and fast. */
+  /** Favors small numbers, so that most inputs stay short. */
   private int many(int bits) {
     return random.nextInt(1 << random.nextInt(bits + 1));
   }

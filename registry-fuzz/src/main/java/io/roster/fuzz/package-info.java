@@ -1,8 +1,4 @@
-/**
- * Random and mutated inputs for decoders, reproducible from a seed.
- *
- * <p>Begin with {@link io.roster.fuzz.Fuzz}.
- */
+/** Random and mutated inputs for decoders, reproducible from a seed. */
 @NullMarked
 package io.roster.fuzz;
 

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 
 class FuzzTest {
 
-  /** A number, and a message with two texts. */
+  /** A number, and a message with two strings. */
   private static final byte[] MESSAGE = {8, 5, 18, 6, 10, 1, 'a', 18, 1, 'b'};
 
   private static final List<byte[]> FRAME = List.of(new byte[] {0, 0, 0, 2, 'a', 'b'});
 
-  /** Reads a length and that many bytes, and allocates them first. */
-  private static byte[] gullible(byte[] input) throws IOException {
+  /** Allocates as many bytes as the input claims to have. */
+  private static byte[] trustLength(byte[] input) throws IOException {
     var in = new DataInputStream(new ByteArrayInputStream(input));
     byte[] content = new byte[in.readInt() & 0xff_ffff];
     in.readFully(content);
@@ -54,8 +54,8 @@ class FuzzTest {
   }
 
   @Test
-  void an_array_as_long_as_the_sender_claims_is_a_fault() {
-    assertThatThrownBy(() -> Fuzz.decoder(FRAME, FuzzTest::gullible, IOException.class))
+  void allocating_an_unchecked_length_is_a_fault() {
+    assertThatThrownBy(() -> Fuzz.decoder(FRAME, FuzzTest::trustLength, IOException.class))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("allocates more than");
   }

@@ -1,5 +1,6 @@
 package io.roster.net.codec;
 
+import com.google.common.primitives.Primitives;
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.MessageLite;
 import java.lang.invoke.MethodHandle;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Works out how types are written. Used once, by one thread, while types are registered. */
+/** Builds codecs from Java types by reflection. Not thread-safe. */
 final class CodecFactory {
 
   private static final int NUMBER_MAX = (1 << 29) - 1;
@@ -34,7 +35,9 @@ final class CodecFactory {
   private final Map<Type, MessageBody> bodies = new HashMap<>();
   private final DynamicCodec dynamic;
 
-  /** Whether an {@code Item} in a {@code Page<Item>} is written as such, without its alias. */
+  /**
+   * Whether type arguments are resolved, so that the items of a {@code Page<Item>} need no alias.
+   */
   private final boolean isGeneric;
 
   CodecFactory(DynamicCodec dynamic, boolean isGeneric) {
@@ -42,12 +45,7 @@ final class CodecFactory {
     this.isGeneric = isGeneric;
   }
 
-  /**
-   * How {@code type} is written as a message of its own.
-   *
-   * @param where who asks, for messages
-   * @throws IllegalArgumentException if it cannot be
-   */
+  /** The codec of {@code type} as a top-level message. {@code where} prefixes error messages. */
   MessageBody body(Type type, String where) {
     return switch (shape(type, where)) {
       case Shape.Single(MessageBody body) -> body;
@@ -88,7 +86,7 @@ final class CodecFactory {
     return Optional.empty();
   }
 
-  /** A collection inside a collection is a message of its own. */
+  /** A nested collection is wrapped in a message. */
   private ValueCodec element(Type type, String where) {
     return switch (shape(type, where)) {
       case Shape.Single(ValueCodec codec) -> codec;
@@ -100,7 +98,7 @@ final class CodecFactory {
     if (type == Object.class) {
       return dynamic;
     }
-    var scalar = Scalars.BY_TYPE.get(type);
+    var scalar = Scalars.BY_TYPE.get(Primitives.wrap(type));
     if (scalar != null) {
       return scalar;
     }
@@ -128,9 +126,7 @@ final class CodecFactory {
     if (type.isInterface() && type.isSealed()) {
       return sealed(type, full);
     }
-    if (collection(type, new Type[] {Object.class, Object.class}, where).isPresent()) {
-      return new WrapperCodec(shape(type, where));
-    }
+
     throw unsupported(type, where);
   }
 
@@ -145,7 +141,7 @@ final class CodecFactory {
 
   private RecordCodec record(Class<?> type, Type full) {
     var codec = new RecordCodec(type);
-    // Known before its components are looked at: a record may hold others of its own type.
+    // Cached before its components are built, because a record may be recursive.
     bodies.put(full, codec);
     RecordComponent[] declared = type.getRecordComponents();
     int[] numbers = numbers(type, declared);
@@ -198,15 +194,11 @@ final class CodecFactory {
           || numbers[i] > NUMBER_MAX
           || (numbers[i] >= RESERVED_MIN && numbers[i] <= RESERVED_MAX)) {
         throw new IllegalArgumentException(
-            where
-                + ": expected a field number from 1 to "
-                + NUMBER_MAX
-                + " outside 19000 to 19999, got: "
-                + numbers[i]);
+            "%s: expected a field number from 1 to %d outside 19000 to 19999, got: %d"
+                .formatted(where, NUMBER_MAX, numbers[i]));
       }
       if (!seen.add(numbers[i])) {
-        throw new IllegalArgumentException(
-            where + ": expected a field number of its own, got: " + numbers[i]);
+        throw new IllegalArgumentException(where + ": duplicate field number: " + numbers[i]);
       }
     }
     if (annotated != 0 && annotated != declared.length) {
@@ -227,10 +219,7 @@ final class CodecFactory {
       byClass.put(variant, built);
       if (byName.put(name, built) != null) {
         throw new IllegalArgumentException(
-            type.getSimpleName()
-                + ": expected a @WireName of its own for each variant, got twice: \""
-                + name
-                + "\"");
+            type.getSimpleName() + ": two variants are named " + name + "; use @WireName");
       }
     }
     codec.complete(byClass, byName);
@@ -247,7 +236,7 @@ final class CodecFactory {
     return given == null ? type.getSimpleName() : given.value();
   }
 
-  /** The records, or whatever else, that a sealed interface permits in the end. */
+  /** The permitted types, with nested sealed interfaces flattened. */
   static List<Class<?>> leaves(Class<?> type) {
     return Stream.of(type.getPermittedSubclasses())
         .flatMap(

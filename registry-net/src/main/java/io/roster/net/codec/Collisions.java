@@ -4,12 +4,12 @@ import io.roster.net.codec.CodecException.Kind;
 import java.util.List;
 
 /**
- * Refuses keys that were chosen to have the same hash code. A hash table compares each of them with
- * all others, unless they are {@link Comparable}: 700 kB could keep a thread busy for seconds.
+ * Rejects hash flooding. Inserting keys with equal hash codes takes quadratic time unless they are
+ * {@link Comparable} (ADR 161).
  */
 final class Collisions {
 
-  /** More than any harmless set or map of a million pairs of small numbers has. */
+  /** A million pairs of small numbers stay below this limit. */
   private static final int SAME_MAX = 256;
 
   private Collisions() {}

@@ -3,11 +3,12 @@ package io.roster.net.codec;
 import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of any registered type: its alias in field one, its message in field two. Stands where a
- * declaration says {@code Object} or a type variable.
+ * Encodes a value declared as {@code Object} or a type variable: its alias in field 1, its content
+ * in field 2.
  */
 final class DynamicCodec implements MessageBody {
 
@@ -21,10 +22,7 @@ final class DynamicCodec implements MessageBody {
   }
 
   private MessageTypes types() {
-    if (types == null) {
-      throw new IllegalStateException("invariant: types are complete before they are used");
-    }
-    return types;
+    return Objects.requireNonNull(types);
   }
 
   @Override

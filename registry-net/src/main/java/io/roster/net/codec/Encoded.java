@@ -5,10 +5,9 @@ import io.roster.core.identity.Alias;
 import java.util.Optional;
 
 /**
- * A message as it crosses the wire. Immutable.
+ * An encoded message.
  *
  * @param type the alias of its type
- * @param value its bytes
- * @param replyTo where an answer to it is awaited, if it carries a reply handle
+ * @param replyTo the address of its reply handle, if it has one
  */
 public record Encoded(String type, ByteString value, Optional<Alias> replyTo) {}

@@ -5,7 +5,7 @@ import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
 import java.util.Optional;
 
-/** A constant by its position, so that new ones can be appended and none moved. */
+/** Encodes a constant as its ordinal. Constants can be appended but not reordered. */
 final class EnumCodec implements ValueCodec {
 
   private final Class<?> type;
@@ -22,7 +22,7 @@ final class EnumCodec implements ValueCodec {
   }
 
   @Override
-  @SuppressWarnings("EnumOrdinal") // protobuf numbers enums; the class's contract is append only
+  @SuppressWarnings("EnumOrdinal") // the wire format uses ordinals
   public void write(WireWriter out, Object value) throws CodecException {
     out.varint(((Enum<?>) value).ordinal());
   }
@@ -32,13 +32,7 @@ final class EnumCodec implements ValueCodec {
     long position = in.in().readUInt64();
     if (position < 0 || position >= constants.length) {
       throw new CodecException(
-          Kind.MALFORMED,
-          "expected one of the "
-              + constants.length
-              + " constants of "
-              + type.getSimpleName()
-              + ", got number: "
-              + position);
+          Kind.MALFORMED, type.getSimpleName() + " has no constant number " + position);
     }
     return constants[(int) position];
   }

@@ -7,15 +7,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The number of a record's component on the wire. Without it components are numbered from one in
- * the order of their declaration, so that new ones can be appended and none moved. A record has it
- * on all of its components or on none.
+ * The field number of a record component. By default, components are numbered from 1 in declaration
+ * order, so they can be appended but not reordered. Annotate all components or none.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Field {
 
-  /** From 1 to 536,870,911; never used again for another component. */
+  /** From 1 to 536,870,911. Never reuse the number of a removed component. */
   int value();
 }

@@ -14,137 +14,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identities as in {@code identity.proto}, and times as protobuf's own {@code Timestamp} and {@code
- * Duration}: two fields each.
+ * Encodes identifiers as in {@code identity.proto}, and times as protobuf's {@code Timestamp} and
+ * {@code Duration}.
  */
 enum IdentityCodecs implements MessageBody {
-  NODE_ID {
-    @Override
-    public void writeBody(WireWriter out, Object value) throws CodecException {
-      writeNode(out, (NodeId) value);
-    }
+  NODE_ID,
+  PID,
+  REF,
+  ALIAS,
+  NAMED,
+  REPLY,
+  INSTANT,
+  DURATION;
 
-    @Override
-    public Object readBody(WireReader in) throws CodecException, IOException {
-      String name = "";
-      long incarnation = 0;
-      for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
-        switch (tag) {
-          case NODE_NAME -> name = in.in().readStringRequireUtf8();
-          case NODE_INCARNATION -> incarnation = in.in().readFixed64();
-          default -> in.in().skipField(tag);
-        }
-      }
-      return new NodeId(new NodeName(name), incarnation);
-    }
-  },
-  PID {
-    @Override
-    public void writeBody(WireWriter out, Object value) throws CodecException {
-      var pid = (Pid) value;
-      writeNumbered(out, pid.node(), pid.serial());
-    }
-
-    @Override
-    public Object readBody(WireReader in) throws CodecException, IOException {
-      var numbered = readNumbered(in);
-      return new Pid(numbered.node, numbered.number);
-    }
-  },
-  REF {
-    @Override
-    public void writeBody(WireWriter out, Object value) throws CodecException {
-      var ref = (Ref) value;
-      writeNumbered(out, ref.node(), ref.id());
-    }
-
-    @Override
-    public Object readBody(WireReader in) throws CodecException, IOException {
-      var numbered = readNumbered(in);
-      return new Ref(numbered.node, numbered.number);
-    }
-  },
-  ALIAS {
-    @Override
-    public void writeBody(WireWriter out, Object value) throws CodecException {
-      var alias = (Alias) value;
-      writeNumbered(out, alias.node(), alias.id());
-    }
-
-    @Override
-    public Object readBody(WireReader in) throws CodecException, IOException {
-      var numbered = readNumbered(in);
-      return new Alias(numbered.node, numbered.number);
-    }
-  },
-  NAMED {
-    @Override
-    public void writeBody(WireWriter out, Object value) throws CodecException {
-      var named = (Named) value;
-      out.varint(FIRST_BYTES);
-      out.string(named.name().value());
-      out.varint(SECOND_BYTES);
-      out.string(named.node().value());
-    }
-
-    @Override
-    public Object readBody(WireReader in) throws CodecException, IOException {
-      String name = "";
-      String node = "";
-      for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
-        switch (tag) {
-          case FIRST_BYTES -> name = in.in().readStringRequireUtf8();
-          case SECOND_BYTES -> node = in.in().readStringRequireUtf8();
-          default -> in.in().skipField(tag);
-        }
-      }
-      return new Named(new ProcessName(name), new NodeName(node));
-    }
-  },
-  REPLY {
-    @Override
-    public void writeBody(WireWriter out, Object value) throws CodecException {
-      var alias = ((ReplyTo<?>) value).alias();
-      out.noteReply(alias);
-      ALIAS.writeBody(out, alias);
-    }
-
-    @Override
-    public Object readBody(WireReader in) throws CodecException, IOException {
-      return in.replies().replyTo((Alias) ALIAS.readBody(in));
-    }
-  },
-  INSTANT {
-    @Override
-    public void writeBody(WireWriter out, Object value) throws CodecException {
-      var instant = (Instant) value;
-      writeTime(out, instant.getEpochSecond(), instant.getNano());
-    }
-
-    @Override
-    public Object readBody(WireReader in) throws CodecException, IOException {
-      long[] time = readTime(in);
-      return Instant.ofEpochSecond(time[0], time[1]);
-    }
-  },
-  DURATION {
-    @Override
-    public void writeBody(WireWriter out, Object value) throws CodecException {
-      var duration = (Duration) value;
-      writeTime(out, duration.getSeconds(), duration.getNano());
-    }
-
-    @Override
-    public Object readBody(WireReader in) throws CodecException, IOException {
-      long[] time = readTime(in);
-      return Duration.ofSeconds(time[0], time[1]);
-    }
-  };
-
-  /** The codec of each type that has one here. */
   static final Map<Class<?>, IdentityCodecs> BY_TYPE =
       Map.of(
           NodeId.class,
@@ -171,7 +57,76 @@ enum IdentityCodecs implements MessageBody {
   private static final int FIRST_NUMBER = (1 << 3) | WireFormat.WIRETYPE_VARINT;
   private static final int SECOND_NUMBER = (2 << 3) | WireFormat.WIRETYPE_VARINT;
 
-  private record Numbered(NodeId node, long number) {}
+  @Override
+  public void writeBody(WireWriter out, Object value) throws CodecException {
+    switch (this) {
+      case NODE_ID -> writeNode(out, (NodeId) value);
+      case PID -> writeNumbered(out, ((Pid) value).node(), ((Pid) value).serial());
+      case REF -> writeNumbered(out, ((Ref) value).node(), ((Ref) value).id());
+      case ALIAS -> writeNumbered(out, ((Alias) value).node(), ((Alias) value).id());
+      case NAMED -> writeNamed(out, (Named) value);
+      case REPLY -> {
+        var alias = ((ReplyTo<?>) value).alias();
+        out.setReplyAlias(alias);
+        writeNumbered(out, alias.node(), alias.id());
+      }
+      case INSTANT -> {
+        var instant = (Instant) value;
+        writeTime(out, instant.getEpochSecond(), instant.getNano());
+      }
+      case DURATION -> {
+        var duration = (Duration) value;
+        writeTime(out, duration.getSeconds(), duration.getNano());
+      }
+    }
+  }
+
+  @Override
+  public Object readBody(WireReader in) throws CodecException, IOException {
+    return switch (this) {
+      case NODE_ID -> readNode(in);
+      case PID -> readNumbered(in, Pid::new);
+      case REF -> readNumbered(in, Ref::new);
+      case ALIAS -> readNumbered(in, Alias::new);
+      case NAMED -> readNamed(in);
+      case REPLY -> in.replies().replyTo(readNumbered(in, Alias::new));
+      case INSTANT -> readTime(in, Instant::ofEpochSecond);
+      case DURATION -> readTime(in, Duration::ofSeconds);
+    };
+  }
+
+  private static void writeNamed(WireWriter out, Named named) throws CodecException {
+    out.varint(FIRST_BYTES);
+    out.string(named.name().value());
+    out.varint(SECOND_BYTES);
+    out.string(named.node().value());
+  }
+
+  private static Named readNamed(WireReader in) throws IOException {
+    String name = "";
+    String node = "";
+    for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
+      switch (tag) {
+        case FIRST_BYTES -> name = in.in().readStringRequireUtf8();
+        case SECOND_BYTES -> node = in.in().readStringRequireUtf8();
+        default -> in.in().skipField(tag);
+      }
+    }
+    return new Named(new ProcessName(name), new NodeName(node));
+  }
+
+  private static NodeId readNode(WireReader in) throws IOException {
+    String name = "";
+    long incarnation = 0;
+    for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
+      switch (tag) {
+        case NODE_NAME -> name = in.in().readStringRequireUtf8();
+        case NODE_INCARNATION -> incarnation = in.in().readFixed64();
+        default -> in.in().skipField(tag);
+      }
+    }
+    return new NodeId(new NodeName(name), incarnation);
+  }
 
   private static void writeNode(WireWriter out, NodeId node) throws CodecException {
     out.varint(NODE_NAME);
@@ -188,7 +143,8 @@ enum IdentityCodecs implements MessageBody {
     out.varint(number);
   }
 
-  private static Numbered readNumbered(WireReader in) throws CodecException, IOException {
+  private static <T> T readNumbered(WireReader in, BiFunction<NodeId, Long, T> create)
+      throws CodecException, IOException {
     @Nullable Object node = null;
     long number = 0;
     for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
@@ -199,7 +155,7 @@ enum IdentityCodecs implements MessageBody {
       }
     }
     if (node instanceof NodeId id) {
-      return new Numbered(id, number);
+      return create.apply(id, number);
     }
     throw new CodecException(Kind.MALFORMED, "expected a node, got none");
   }
@@ -211,15 +167,17 @@ enum IdentityCodecs implements MessageBody {
     out.varint(nanos);
   }
 
-  private static long[] readTime(WireReader in) throws IOException {
-    var time = new long[2];
+  private static Object readTime(WireReader in, BiFunction<Long, Long, Object> create)
+      throws IOException {
+    long seconds = 0;
+    long nanos = 0;
     for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
       switch (tag) {
-        case FIRST_NUMBER -> time[0] = in.in().readInt64();
-        case SECOND_NUMBER -> time[1] = in.in().readInt64();
+        case FIRST_NUMBER -> seconds = in.in().readInt64();
+        case SECOND_NUMBER -> nanos = in.in().readInt64();
         default -> in.in().skipField(tag);
       }
     }
-    return time;
+    return create.apply(seconds, nanos);
   }
 }

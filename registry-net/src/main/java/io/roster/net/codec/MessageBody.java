@@ -3,13 +3,9 @@ package io.roster.net.codec;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
-/**
- * A type that is written as a protobuf message: fields one after the other. As a value inside
- * another message it has its length before it.
- */
+/** A codec for a protobuf message. Inside another message, it has a length prefix. */
 interface MessageBody extends ValueCodec {
 
-  /** Writes the fields of {@code value}. */
   void writeBody(WireWriter out, Object value) throws CodecException;
 
   /** Reads fields up to the end of the message. */
@@ -22,16 +18,16 @@ interface MessageBody extends ValueCodec {
 
   @Override
   default void write(WireWriter out, Object value) throws CodecException {
-    int begun = out.begin();
+    int start = out.begin();
     writeBody(out, value);
-    out.end(begun);
+    out.end(start);
   }
 
   @Override
   default Object read(WireReader in) throws CodecException, IOException {
-    int begun = in.begin();
+    int start = in.begin();
     Object value = readBody(in);
-    in.end(begun);
+    in.end(start);
     return value;
   }
 }

@@ -1,7 +1,6 @@
 package io.roster.net.codec;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
@@ -29,12 +28,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types of message that a node can send and take, by their aliases. Immutable, thread-safe.
+ * The message types that a node or client can send and receive, by alias. Thread-safe.
  *
- * <p>Text, numbers, bytes, times, identities, lists, sets, maps and optionals are always known. A
- * sealed interface brings its variants along, and a message with a {@code ReplyTo<Answer>} the type
- * of its answer, so that one registration covers a server's whole protocol. The alias of such an
- * answer is that of the message, a dot and its {@link WireName} or simple name.
+ * <p>Strings, numbers, bytes, times, identifiers, lists, sets, maps and optionals are built in.
+ * Registering a type also registers its variants and the reply type of each {@code ReplyTo}, so one
+ * registration covers a server's protocol. The alias of a reply type is the message's alias, a dot,
+ * and its {@link WireName} or simple name.
  */
 public final class MessageTypes {
 
@@ -43,62 +42,46 @@ public final class MessageTypes {
   private final Map<String, Entry> byAlias;
   private final Map<Class<?>, Entry> byClass;
   private final DynamicCodec dynamic;
-  private final DecodeLimits limits;
 
-  /** By type; made when first asked for. */
   private final Map<Type, TypeCodec> codecs = new ConcurrentHashMap<>();
 
   private MessageTypes(
-      Map<String, Entry> byAlias,
-      Map<Class<?>, Entry> byClass,
-      DynamicCodec dynamic,
-      DecodeLimits limits) {
+      Map<String, Entry> byAlias, Map<Class<?>, Entry> byClass, DynamicCodec dynamic) {
     this.byAlias = byAlias;
     this.byClass = byClass;
     this.dynamic = dynamic;
-    this.limits = limits;
   }
 
-  /** Begins with the types that are always known. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The types that are always known and no others. */
+  /** The built-in types only. */
   public static MessageTypes standard() {
     return builder().build();
   }
 
-  /** The aliases of all types, in the order of their registration. */
+  /** All aliases, in registration order. */
   public Set<String> aliases() {
     return Collections.unmodifiableSet(byAlias.keySet());
   }
 
-  /**
-   * {@code value} as it crosses the wire.
-   *
-   * @throws CodecException if it is null, its type is not registered, or something in it has no
-   *     form there
-   */
+  /** Encodes a message. Fails for null, an unregistered type or an unsupported value. */
   public Encoded encode(@Nullable Object value) throws CodecException {
-    Object message = Shape.Nulls.refuse(value, "a message");
+    Object message = Shape.requireValue(value, "a message");
     var entry = entryOf(message);
-    var out = new WireWriter(limits);
+    var out = new WireWriter();
     entry.body().writeBody(out, message);
     return new Encoded(entry.alias(), out.toByteString(), out.replyAlias());
   }
 
   /**
-   * The message that {@code value} holds.
-   *
-   * @param type the alias that came with it
-   * @param replies makes the reply handles in it
-   * @throws CodecException if the alias is not registered, or the bytes are no such message;
-   *     nothing else is thrown, whatever the bytes
+   * Decodes a message whose alias is {@code type}. Invalid input causes no exception other than
+   * {@link CodecException}.
    */
   public Object decode(String type, ByteString value, ReplyAddresses replies)
       throws CodecException {
-    return TypeCodec.read(type, entryOf(type).body(), new WireReader(value, limits, replies));
+    return TypeCodec.read(type, entryOf(type).body(), new WireReader(value, replies));
   }
 
   /**
@@ -112,17 +95,16 @@ public final class MessageTypes {
   }
 
   /**
-   * Writes and reads values of {@code type}, which need not be registered.
+   * A codec for a class or generic type, which need not be registered.
    *
-   * @param type a class, or a generic type such as {@code Map<String, Order>}
-   * @throws IllegalArgumentException if the type or something in it has no form on the wire
+   * @throws IllegalArgumentException if the type or one of its components is not supported
    */
   public TypeCodec codecOf(Type type) {
     return codecs.computeIfAbsent(
         type,
         _ -> {
           String where = type.getTypeName();
-          return new TypeCodec(where, new CodecFactory(dynamic, true).body(type, where), limits);
+          return new TypeCodec(where, new CodecFactory(dynamic, true).body(type, where));
         });
   }
 
@@ -169,18 +151,10 @@ public final class MessageTypes {
     };
   }
 
-  /**
-   * A registered type.
-   *
-   * @param alias how it is called on the wire
-   * @param body how it is written
-   */
   record Entry(String alias, MessageBody body) {}
 
-  /** Gathers types. Not thread-safe. */
+  /** Registers types. Not thread-safe. */
   public static final class Builder {
-
-    private static final Map<String, Class<?>> STANDARD = standardTypes();
 
     private final DynamicCodec dynamic = new DynamicCodec();
     private final CodecFactory factory = new CodecFactory(dynamic, false);
@@ -188,49 +162,43 @@ public final class MessageTypes {
     private final Map<Class<?>, Entry> byClass = new HashMap<>();
     private final Map<Class<?>, List<Entry>> byVariant = new HashMap<>();
     private final Map<String, Class<?>> registered = new LinkedHashMap<>();
-    private DecodeLimits limits = DecodeLimits.DEFAULT;
 
     private Builder() {
-      STANDARD.forEach(this::add);
-    }
 
-    private static Map<String, Class<?>> standardTypes() {
-      var types = new LinkedHashMap<String, Class<?>>();
-      types.put("boolean", Boolean.class);
-      types.put("byte", Byte.class);
-      types.put("short", Short.class);
-      types.put("char", Character.class);
-      types.put("int", Integer.class);
-      types.put("long", Long.class);
-      types.put("float", Float.class);
-      types.put("double", Double.class);
-      types.put("string", String.class);
-      types.put("bytes", byte[].class);
-      types.put("uuid", UUID.class);
-      types.put("instant", Instant.class);
-      types.put("duration", Duration.class);
-      types.put("list", List.class);
-      types.put("set", Set.class);
-      types.put("map", Map.class);
-      types.put("optional", Optional.class);
-      types.put("pid", Pid.class);
-      types.put("ref", Ref.class);
-      types.put("alias", Alias.class);
-      types.put("named", Named.class);
-      types.put("node-id", NodeId.class);
-      types.put("node-name", NodeName.class);
-      types.put("process-name", ProcessName.class);
-      return Collections.unmodifiableMap(types);
+      add("boolean", Boolean.class);
+      add("byte", Byte.class);
+      add("short", Short.class);
+      add("char", Character.class);
+      add("int", Integer.class);
+      add("long", Long.class);
+      add("float", Float.class);
+      add("double", Double.class);
+      add("string", String.class);
+      add("bytes", byte[].class);
+      add("uuid", UUID.class);
+      add("instant", Instant.class);
+      add("duration", Duration.class);
+      add("list", List.class);
+      add("set", Set.class);
+      add("map", Map.class);
+      add("optional", Optional.class);
+      add("pid", Pid.class);
+      add("ref", Ref.class);
+      add("alias", Alias.class);
+      add("named", Named.class);
+      add("node-id", NodeId.class);
+      add("node-name", NodeName.class);
+      add("process-name", ProcessName.class);
     }
 
     /**
      * Registers a type.
      *
-     * @param alias how it is called on the wire: a lower-case letter, then up to 62 letters,
-     *     digits, {@code .}, {@code _} or {@code -}; the same on every node
+     * @param alias its name on the wire, the same on every node: a lower-case letter, then up to 62
+     *     letters, digits, {@code .}, {@code _} or {@code -}
      * @param type a record, a sealed interface of records, an enum or a generated protobuf message
-     * @throws IllegalArgumentException if the alias or the type is taken, or the type or something
-     *     in it has no form on the wire
+     * @throws IllegalArgumentException if the alias or type is already registered, or the type is
+     *     not supported
      */
     public Builder register(String alias, Class<?> type) {
       if (!ALIAS.matcher(alias).matches()) {
@@ -240,10 +208,7 @@ public final class MessageTypes {
                 + alias
                 + "\"");
       }
-      if (!type.isRecord()
-          && !type.isEnum()
-          && !type.isSealed()
-          && !MessageLite.class.isAssignableFrom(type)) {
+      if (!ReplyTypes.isMessage(type)) {
         throw new IllegalArgumentException(
             alias
                 + ": expected a record, a sealed interface of records, an enum or a generated"
@@ -255,20 +220,13 @@ public final class MessageTypes {
       return this;
     }
 
-    /** Whether {@code type} has an alias: always known, or registered before. */
+    /** Whether {@code type} is built in or already registered. */
     public boolean isKnown(Class<?> type) {
       return byClass.containsKey(type);
     }
 
-    /** Registers each of {@code types}, as {@link #register} does. */
     public Builder registerAll(Map<String, ? extends Class<?>> types) {
       types.forEach(this::register);
-      return this;
-    }
-
-    /** Sets how much one message may hold. */
-    public Builder limits(DecodeLimits limits) {
-      this.limits = limits;
       return this;
     }
 
@@ -292,51 +250,47 @@ public final class MessageTypes {
     }
 
     /**
-     * The registry of what was gathered.
+     * Builds the registry.
      *
-     * @throws IllegalArgumentException if a record is a variant of two registered interfaces, or
-     *     answers two registered messages, and is not registered itself, so that its alias would
-     *     depend on chance
+     * @throws IllegalArgumentException if the alias of an unregistered record is ambiguous, because
+     *     it is a variant or reply type of two registered types
      */
     public MessageTypes build() {
-      addAnswers();
+      addReplyTypes();
       var classes = new HashMap<>(byClass);
       byVariant.forEach(
           (variant, entries) -> {
             if (!byClass.containsKey(variant)) {
               if (entries.size() > 1) {
                 throw new IllegalArgumentException(
-                    "type "
-                        + variant.getName()
-                        + ": expected an alias of its own, as it is a variant of "
-                        + entries.stream().map(Entry::alias).toList());
+                    "type %s: register it explicitly, because it is a variant of %s"
+                        .formatted(variant.getName(), entries.stream().map(Entry::alias).toList()));
               }
               classes.put(variant, entries.getFirst());
             }
           });
-      var types = new MessageTypes(new LinkedHashMap<>(byAlias), classes, dynamic, limits);
+      var types = new MessageTypes(new LinkedHashMap<>(byAlias), classes, dynamic);
       dynamic.complete(types);
       return types;
     }
 
-    /** Registers the types of answers that have no alias yet. */
-    private void addAnswers() {
-      var askedBy = new LinkedHashMap<Class<?>, List<String>>();
+    /** Registers the reply types that have no alias yet. */
+    private void addReplyTypes() {
+      var usedBy = new LinkedHashMap<Class<?>, List<String>>();
       registered.forEach(
           (alias, type) ->
-              Answers.of(type).stream()
-                  .filter(answer -> !byClass.containsKey(answer) && !byVariant.containsKey(answer))
+              ReplyTypes.of(type).stream()
+                  .filter(reply -> !byClass.containsKey(reply) && !byVariant.containsKey(reply))
                   .forEach(
-                      answer ->
-                          askedBy.computeIfAbsent(answer, _ -> new ArrayList<>()).add(alias)));
-      askedBy.forEach(
-          (answer, aliases) -> {
+                      reply -> usedBy.computeIfAbsent(reply, _ -> new ArrayList<>()).add(alias)));
+      usedBy.forEach(
+          (reply, aliases) -> {
             if (aliases.size() > 1) {
               throw new IllegalArgumentException(
-                  "type %s: expected an alias of its own, as it answers messages of %s"
-                      .formatted(answer.getName(), aliases));
+                  "type %s: register it explicitly, because it is a reply type of %s"
+                      .formatted(reply.getName(), aliases));
             }
-            register(aliases.getFirst() + "." + CodecFactory.wireName(answer), answer);
+            register(aliases.getFirst() + "." + CodecFactory.wireName(reply), reply);
           });
     }
   }

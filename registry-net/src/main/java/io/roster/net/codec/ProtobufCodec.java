@@ -5,10 +5,9 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.io.IOException;
 
-/** A generated protobuf message, which passes through as it is. */
+/** Delegates to a generated protobuf class. */
 record ProtobufCodec(Parser<? extends MessageLite> parser) implements MessageBody {
 
-  /** The codec of a generated class. */
   static ProtobufCodec of(Class<?> type) {
     try {
       var instance = (MessageLite) type.getMethod("getDefaultInstance").invoke(null);

@@ -7,10 +7,12 @@ import java.lang.invoke.MethodHandle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record: one field per component. Filled in after construction, as records may nest in a circle.
+ * Encodes a record with one field per component. Completed after construction, because records may
+ * be recursive.
  */
 final class RecordCodec implements MessageBody {
 
@@ -23,9 +25,7 @@ final class RecordCodec implements MessageBody {
     this.type = type;
   }
 
-  /**
-   * @param constructor from an array of all values to the record
-   */
+  /** The {@code constructor} takes an array of all component values. */
   void complete(List<Component> components, MethodHandle constructor) {
     this.components = components.toArray(Component[]::new);
     this.constructor = constructor;
@@ -42,9 +42,9 @@ final class RecordCodec implements MessageBody {
       try {
         component
             .shape()
-            .write(out, component.number(), Shape.Nulls.refuse(get(component, value), "a value"));
+            .write(out, component.number(), Shape.requireValue(get(component, value), "a value"));
       } catch (CodecException e) {
-        throw located(component, e);
+        throw withLocation(component, e);
       }
     }
   }
@@ -70,14 +70,14 @@ final class RecordCodec implements MessageBody {
       try {
         values[index] = component.shape().read(in, WireFormat.getTagWireType(tag), values[index]);
       } catch (CodecException e) {
-        throw located(component, e);
+        throw withLocation(component, e);
       }
     }
     for (int i = 0; i < values.length; i++) {
       try {
         values[i] = components[i].shape().finish(values[i]);
       } catch (CodecException e) {
-        throw located(components[i], e);
+        throw withLocation(components[i], e);
       }
     }
     return construct(values);
@@ -91,18 +91,16 @@ final class RecordCodec implements MessageBody {
   }
 
   private Object construct(@Nullable Object[] values) throws CodecException {
-    if (constructor == null) {
-      throw new IllegalStateException("invariant: the codec of " + type + " is complete");
-    }
+    var handle = Objects.requireNonNull(constructor);
     try {
-      return (Object) constructor.invokeExact(values);
+      return (Object) handle.invokeExact(values);
     } catch (Throwable e) {
       throw fromUserCode("constructor", Kind.MALFORMED, e);
     }
   }
 
   private CodecException fromUserCode(String what, Kind kind, Throwable cause) {
-    // An error of the machine, such as exhausted memory, is no property of the message.
+    // A JVM error such as OutOfMemoryError does not mean that the message is invalid.
     if (cause instanceof VirtualMachineError error && !(cause instanceof StackOverflowError)) {
       throw error;
     }
@@ -110,20 +108,12 @@ final class RecordCodec implements MessageBody {
         kind, what + " of " + type.getSimpleName() + " failed: " + cause, cause);
   }
 
-  private CodecException located(Component component, CodecException cause) {
+  private CodecException withLocation(Component component, CodecException cause) {
     return new CodecException(
         cause.kind(),
         type.getSimpleName() + "." + component.name() + ": " + cause.getMessage(),
         cause);
   }
 
-  /**
-   * One component.
-   *
-   * @param name its name, for messages
-   * @param number its number on the wire
-   * @param shape how it lies in the message
-   * @param accessor from the record to its value
-   */
   record Component(String name, int number, Shape shape, MethodHandle accessor) {}
 }

@@ -1,5 +1,7 @@
 package io.roster.net.codec;
 
+import static com.google.protobuf.CodedOutputStream.encodeZigZag64;
+
 import com.google.protobuf.WireFormat;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
@@ -9,202 +11,39 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Values that are one number, one text or some bytes. */
+/** Encodes numbers, strings and bytes. */
 enum Scalars implements ValueCodec {
-  BOOLEAN(WireFormat.WIRETYPE_VARINT, false) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.varint((boolean) value ? 1 : 0);
-    }
+  BOOLEAN(Boolean.class, WireFormat.WIRETYPE_VARINT, false),
+  BYTE(Byte.class, WireFormat.WIRETYPE_VARINT, (byte) 0),
+  SHORT(Short.class, WireFormat.WIRETYPE_VARINT, (short) 0),
+  CHAR(Character.class, WireFormat.WIRETYPE_VARINT, (char) 0),
+  INT(Integer.class, WireFormat.WIRETYPE_VARINT, 0),
+  LONG(Long.class, WireFormat.WIRETYPE_VARINT, 0L),
+  FLOAT(Float.class, WireFormat.WIRETYPE_FIXED32, 0f),
+  DOUBLE(Double.class, WireFormat.WIRETYPE_FIXED64, 0d),
+  STRING(String.class, WireFormat.WIRETYPE_LENGTH_DELIMITED, ""),
+  BYTES(byte[].class, WireFormat.WIRETYPE_LENGTH_DELIMITED, new byte[0]),
+  UNIQUE_ID(UUID.class, WireFormat.WIRETYPE_LENGTH_DELIMITED, null),
+  NODE_NAME(NodeName.class, WireFormat.WIRETYPE_LENGTH_DELIMITED, null),
+  PROCESS_NAME(ProcessName.class, WireFormat.WIRETYPE_LENGTH_DELIMITED, null);
 
-    @Override
-    public Object read(WireReader in) throws IOException {
-      return in.in().readBool();
-    }
-  },
-  BYTE(WireFormat.WIRETYPE_VARINT, (byte) 0) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.varint(zigzag((byte) value));
-    }
-
-    @Override
-    public Object read(WireReader in) throws CodecException, IOException {
-      return (byte) ranged(in.in().readSInt64(), Byte.MIN_VALUE, Byte.MAX_VALUE);
-    }
-  },
-  SHORT(WireFormat.WIRETYPE_VARINT, (short) 0) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.varint(zigzag((short) value));
-    }
-
-    @Override
-    public Object read(WireReader in) throws CodecException, IOException {
-      return (short) ranged(in.in().readSInt64(), Short.MIN_VALUE, Short.MAX_VALUE);
-    }
-  },
-  CHAR(WireFormat.WIRETYPE_VARINT, (char) 0) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.varint((char) value);
-    }
-
-    @Override
-    public Object read(WireReader in) throws CodecException, IOException {
-      return (char) ranged(in.in().readUInt64(), Character.MIN_VALUE, Character.MAX_VALUE);
-    }
-  },
-  INT(WireFormat.WIRETYPE_VARINT, 0) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.varint(zigzag((int) value));
-    }
-
-    @Override
-    public Object read(WireReader in) throws CodecException, IOException {
-      return (int) ranged(in.in().readSInt64(), Integer.MIN_VALUE, Integer.MAX_VALUE);
-    }
-  },
-  LONG(WireFormat.WIRETYPE_VARINT, 0L) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.varint(zigzag((long) value));
-    }
-
-    @Override
-    public Object read(WireReader in) throws IOException {
-      return in.in().readSInt64();
-    }
-  },
-  FLOAT(WireFormat.WIRETYPE_FIXED32, 0f) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.fixed32(Float.floatToRawIntBits((float) value));
-    }
-
-    @Override
-    public Object read(WireReader in) throws IOException {
-      return in.in().readFloat();
-    }
-  },
-  DOUBLE(WireFormat.WIRETYPE_FIXED64, 0d) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.fixed64(Double.doubleToRawLongBits((double) value));
-    }
-
-    @Override
-    public Object read(WireReader in) throws IOException {
-      return in.in().readDouble();
-    }
-  },
-  STRING(WireFormat.WIRETYPE_LENGTH_DELIMITED, "") {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.string((String) value);
-    }
-
-    @Override
-    public Object read(WireReader in) throws IOException {
-      return in.in().readStringRequireUtf8();
-    }
-  },
-  BYTES(WireFormat.WIRETYPE_LENGTH_DELIMITED, new byte[0]) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.bytes((byte[]) value);
-    }
-
-    @Override
-    public Object read(WireReader in) throws IOException {
-      return in.in().readByteArray();
-    }
-  },
-  UNIQUE_ID(WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      var id = (UUID) value;
-      out.bytes(
-          ByteBuffer.allocate(16)
-              .putLong(id.getMostSignificantBits())
-              .putLong(id.getLeastSignificantBits())
-              .array());
-    }
-
-    @Override
-    public Object read(WireReader in) throws CodecException, IOException {
-      byte[] bytes = in.in().readByteArray();
-      if (bytes.length != 16) {
-        throw new CodecException(
-            Kind.MALFORMED, "expected a UUID of 16 bytes, got: " + bytes.length);
-      }
-      var buffer = ByteBuffer.wrap(bytes);
-      return new UUID(buffer.getLong(), buffer.getLong());
-    }
-  },
-  NODE_NAME(WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.string(((NodeName) value).value());
-    }
-
-    @Override
-    public Object read(WireReader in) throws IOException {
-      return new NodeName(in.in().readStringRequireUtf8());
-    }
-  },
-  PROCESS_NAME(WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-    @Override
-    public void write(WireWriter out, Object value) throws CodecException {
-      out.string(((ProcessName) value).value());
-    }
-
-    @Override
-    public Object read(WireReader in) throws IOException {
-      return new ProcessName(in.in().readStringRequireUtf8());
-    }
-  };
-
-  /** The codec of each type that is a scalar. */
   static final Map<Class<?>, Scalars> BY_TYPE =
-      Map.ofEntries(
-          Map.entry(boolean.class, BOOLEAN),
-          Map.entry(Boolean.class, BOOLEAN),
-          Map.entry(byte.class, BYTE),
-          Map.entry(Byte.class, BYTE),
-          Map.entry(short.class, SHORT),
-          Map.entry(Short.class, SHORT),
-          Map.entry(char.class, CHAR),
-          Map.entry(Character.class, CHAR),
-          Map.entry(int.class, INT),
-          Map.entry(Integer.class, INT),
-          Map.entry(long.class, LONG),
-          Map.entry(Long.class, LONG),
-          Map.entry(float.class, FLOAT),
-          Map.entry(Float.class, FLOAT),
-          Map.entry(double.class, DOUBLE),
-          Map.entry(Double.class, DOUBLE),
-          Map.entry(String.class, STRING),
-          Map.entry(byte[].class, BYTES),
-          Map.entry(UUID.class, UNIQUE_ID),
-          Map.entry(NodeName.class, NODE_NAME),
-          Map.entry(ProcessName.class, PROCESS_NAME));
+      Stream.of(values()).collect(Collectors.toUnmodifiableMap(it -> it.type, it -> it));
 
+  private final Class<?> type;
   private final int wireType;
 
-  @SuppressWarnings("ImmutableEnumChecker") // numbers, text and an array without elements
+  @SuppressWarnings("ImmutableEnumChecker") // numbers, a string and an empty array
   private final Optional<Object> absent;
 
-  Scalars(int wireType) {
+  Scalars(Class<?> type, int wireType, @Nullable Object absent) {
+    this.type = type;
     this.wireType = wireType;
-    this.absent = Optional.empty();
-  }
-
-  Scalars(int wireType, Object absent) {
-    this.wireType = wireType;
-    this.absent = Optional.of(absent);
+    this.absent = Optional.ofNullable(absent);
   }
 
   @Override
@@ -217,11 +56,61 @@ enum Scalars implements ValueCodec {
     return absent;
   }
 
-  private static long zigzag(long value) {
-    return (value << 1) ^ (value >> 63);
+  @Override
+  public void write(WireWriter out, Object value) throws CodecException {
+    switch (this) {
+      case BOOLEAN -> out.varint((boolean) value ? 1 : 0);
+      case BYTE -> out.varint(encodeZigZag64((byte) value));
+      case SHORT -> out.varint(encodeZigZag64((short) value));
+      case CHAR -> out.varint((char) value);
+      case INT -> out.varint(encodeZigZag64((int) value));
+      case LONG -> out.varint(encodeZigZag64((long) value));
+      case FLOAT -> out.fixed32(Float.floatToRawIntBits((float) value));
+      case DOUBLE -> out.fixed64(Double.doubleToRawLongBits((double) value));
+      case STRING -> out.string((String) value);
+      case BYTES -> out.bytes((byte[]) value);
+      case UNIQUE_ID -> out.bytes(toBytes((UUID) value));
+      case NODE_NAME -> out.string(((NodeName) value).value());
+      case PROCESS_NAME -> out.string(((ProcessName) value).value());
+    }
   }
 
-  private static long ranged(long value, long min, long max) throws CodecException {
+  @Override
+  public Object read(WireReader reader) throws CodecException, IOException {
+    var in = reader.in();
+    return switch (this) {
+      case BOOLEAN -> in.readBool();
+      case BYTE -> (byte) inRange(in.readSInt64(), Byte.MIN_VALUE, Byte.MAX_VALUE);
+      case SHORT -> (short) inRange(in.readSInt64(), Short.MIN_VALUE, Short.MAX_VALUE);
+      case CHAR -> (char) inRange(in.readUInt64(), Character.MIN_VALUE, Character.MAX_VALUE);
+      case INT -> (int) inRange(in.readSInt64(), Integer.MIN_VALUE, Integer.MAX_VALUE);
+      case LONG -> in.readSInt64();
+      case FLOAT -> in.readFloat();
+      case DOUBLE -> in.readDouble();
+      case STRING -> in.readStringRequireUtf8();
+      case BYTES -> in.readByteArray();
+      case UNIQUE_ID -> toUuid(in.readByteArray());
+      case NODE_NAME -> new NodeName(in.readStringRequireUtf8());
+      case PROCESS_NAME -> new ProcessName(in.readStringRequireUtf8());
+    };
+  }
+
+  private static byte[] toBytes(UUID id) {
+    return ByteBuffer.allocate(16)
+        .putLong(id.getMostSignificantBits())
+        .putLong(id.getLeastSignificantBits())
+        .array();
+  }
+
+  private static UUID toUuid(byte[] bytes) throws CodecException {
+    if (bytes.length != 16) {
+      throw new CodecException(Kind.MALFORMED, "expected a UUID of 16 bytes, got: " + bytes.length);
+    }
+    var buffer = ByteBuffer.wrap(bytes);
+    return new UUID(buffer.getLong(), buffer.getLong());
+  }
+
+  private static long inRange(long value, long min, long max) throws CodecException {
     if (value < min || value > max) {
       throw new CodecException(
           Kind.MALFORMED, "expected a number from " + min + " to " + max + ", got: " + value);

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One of several records: the variant's name in field one, its message in field two. */
+/** Encodes a sealed interface: the variant's name in field 1, its content in field 2. */
 final class SealedCodec implements MessageBody {
 
   private static final int NAME = 1;
@@ -28,7 +28,6 @@ final class SealedCodec implements MessageBody {
     this.byName = new HashMap<>(byName);
   }
 
-  /** The classes of the variants. */
   Set<Class<?>> variants() {
     return byClass.keySet();
   }
@@ -80,11 +79,5 @@ final class SealedCodec implements MessageBody {
     return variant;
   }
 
-  /**
-   * One of the records.
-   *
-   * @param name how it is called on the wire
-   * @param codec how it is written
-   */
   record Variant(String name, MessageBody codec) {}
 }

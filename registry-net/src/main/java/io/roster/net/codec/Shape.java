@@ -12,26 +12,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a component lies in its message: once, at most once, repeated, or as entries of a map.
- * Thread-safe; what is gathered while a message is read is given back at each call.
- */
+/** Cardinality of a message field: required, optional, repeated or map. Stateless. */
 sealed interface Shape {
 
-  /** Writes all fields of number {@code number}. */
   void write(WireWriter out, int number, Object value) throws CodecException;
 
   /**
-   * Reads one field.
-   *
-   * @param gathered what earlier fields of the same number gave, null at first
-   * @return what is gathered now
+   * Reads one occurrence of the field. {@code partial} is the previous result, or null at first.
    */
-  Object read(WireReader in, int wireType, @Nullable Object gathered)
+  Object read(WireReader in, int wireType, @Nullable Object partial)
       throws CodecException, IOException;
 
-  /** The component's value. */
-  Object finish(@Nullable Object gathered) throws CodecException;
+  /** Converts the last result of {@link #read} to the component's value. */
+  Object finish(@Nullable Object partial) throws CodecException;
 
   private static void expectWireType(int expected, int found) throws CodecException {
     if (expected != found) {
@@ -40,7 +33,7 @@ sealed interface Shape {
     }
   }
 
-  /** One value; absent if it is the type's default. */
+  /** One value. The type's default value is not written. */
   record Single(ValueCodec codec) implements Shape {
 
     @Override
@@ -54,22 +47,22 @@ sealed interface Shape {
     private boolean isDefault(Object value) {
       return switch (value) {
         case byte[] bytes -> bytes.length == 0;
-        // Minus zero equals zero but is not the default; Double.equals tells them apart.
+        // Double.equals distinguishes -0.0 from the default 0.0.
         default -> codec.absent().filter(value::equals).isPresent();
       };
     }
 
     @Override
-    public Object read(WireReader in, int wireType, @Nullable Object gathered)
+    public Object read(WireReader in, int wireType, @Nullable Object partial)
         throws CodecException, IOException {
       expectWireType(codec.wireType(), wireType);
       return codec.read(in);
     }
 
     @Override
-    public Object finish(@Nullable Object gathered) throws CodecException {
-      if (gathered != null) {
-        return gathered;
+    public Object finish(@Nullable Object partial) throws CodecException {
+      if (partial != null) {
+        return partial;
       }
       return codec
           .absent()
@@ -77,7 +70,6 @@ sealed interface Shape {
     }
   }
 
-  /** A value or none. */
   record AtMostOne(ValueCodec codec) implements Shape {
 
     @Override
@@ -90,42 +82,42 @@ sealed interface Shape {
     }
 
     @Override
-    public Object read(WireReader in, int wireType, @Nullable Object gathered)
+    public Object read(WireReader in, int wireType, @Nullable Object partial)
         throws CodecException, IOException {
       expectWireType(codec.wireType(), wireType);
       return codec.read(in);
     }
 
     @Override
-    public Object finish(@Nullable Object gathered) {
-      return Optional.ofNullable(gathered);
+    public Object finish(@Nullable Object partial) {
+      return Optional.ofNullable(partial);
     }
   }
 
-  /** Any number of values, as a list or a set. Numbers are also read packed. */
+  /** A list or set. Decoding also accepts packed numbers. */
   record Repeated(ValueCodec codec, boolean unique) implements Shape {
 
     @Override
     public void write(WireWriter out, int number, Object value) throws CodecException {
       for (Object element : (Iterable<?>) value) {
         out.tag(number, codec.wireType());
-        codec.write(out, Nulls.refuse(element, "an element"));
+        codec.write(out, Shape.requireValue(element, "an element"));
       }
     }
 
     @Override
-    public Object read(WireReader in, int wireType, @Nullable Object gathered)
+    public Object read(WireReader in, int wireType, @Nullable Object partial)
         throws CodecException, IOException {
-      @SuppressWarnings("unchecked") // this shape alone has made it
-      var elements = gathered == null ? new ArrayList<Object>() : (List<Object>) gathered;
+      @SuppressWarnings("unchecked") // created by read
+      var elements = partial == null ? new ArrayList<Object>() : (List<Object>) partial;
       if (wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED
           && codec.wireType() != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-        int begun = in.begin();
+        int start = in.begin();
         while (!in.in().isAtEnd()) {
           in.countElement();
           elements.add(codec.read(in));
         }
-        in.end(begun);
+        in.end(start);
         return elements;
       }
       expectWireType(codec.wireType(), wireType);
@@ -135,8 +127,8 @@ sealed interface Shape {
     }
 
     @Override
-    public Object finish(@Nullable Object gathered) throws CodecException {
-      var elements = gathered == null ? List.of() : (List<?>) gathered;
+    public Object finish(@Nullable Object partial) throws CodecException {
+      var elements = partial == null ? List.of() : (List<?>) partial;
       if (!unique) {
         return Collections.unmodifiableList(elements);
       }
@@ -145,7 +137,7 @@ sealed interface Shape {
     }
   }
 
-  /** Keys and values, each pair a message of its own. */
+  /** A map, with one message per entry. */
   record Entries(Shape key, Shape value) implements Shape {
 
     private static final int KEY = 1;
@@ -155,26 +147,26 @@ sealed interface Shape {
     public void write(WireWriter out, int number, Object map) throws CodecException {
       for (Map.Entry<?, ?> entry : ((Map<?, ?>) map).entrySet()) {
         out.tag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-        int begun = out.begin();
-        key.write(out, KEY, Nulls.refuse(entry.getKey(), "a key"));
-        value.write(out, VALUE, Nulls.refuse(entry.getValue(), "a value"));
-        out.end(begun);
+        int start = out.begin();
+        key.write(out, KEY, Shape.requireValue(entry.getKey(), "a key"));
+        value.write(out, VALUE, Shape.requireValue(entry.getValue(), "a value"));
+        out.end(start);
       }
     }
 
     @Override
-    public Object read(WireReader in, int wireType, @Nullable Object gathered)
+    public Object read(WireReader in, int wireType, @Nullable Object partial)
         throws CodecException, IOException {
       expectWireType(WireFormat.WIRETYPE_LENGTH_DELIMITED, wireType);
-      @SuppressWarnings("unchecked") // this shape alone has made it
+      @SuppressWarnings("unchecked") // created by read
       var entries =
-          gathered == null
+          partial == null
               ? new ArrayList<Map.Entry<Object, Object>>()
-              : (List<Map.Entry<Object, Object>>) gathered;
+              : (List<Map.Entry<Object, Object>>) partial;
       in.countElement();
       @Nullable Object foundKey = null;
       @Nullable Object foundValue = null;
-      int begun = in.begin();
+      int start = in.begin();
       for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
         switch (WireFormat.getTagFieldNumber(tag)) {
           case KEY -> foundKey = key.read(in, WireFormat.getTagWireType(tag), foundKey);
@@ -182,18 +174,18 @@ sealed interface Shape {
           default -> in.in().skipField(tag);
         }
       }
-      in.end(begun);
+      in.end(start);
       entries.add(Map.entry(key.finish(foundKey), value.finish(foundValue)));
       return entries;
     }
 
     @Override
-    public Object finish(@Nullable Object gathered) throws CodecException {
-      @SuppressWarnings("unchecked") // this shape alone has made it
+    public Object finish(@Nullable Object partial) throws CodecException {
+      @SuppressWarnings("unchecked") // created by read
       var entries =
-          gathered == null
+          partial == null
               ? List.<Map.Entry<Object, Object>>of()
-              : (List<Map.Entry<Object, Object>>) gathered;
+              : (List<Map.Entry<Object, Object>>) partial;
       Collisions.check(entries.stream().map(Map.Entry::getKey).toList());
       var map = new LinkedHashMap<Object, Object>();
       entries.forEach(entry -> map.put(entry.getKey(), entry.getValue()));
@@ -201,18 +193,11 @@ sealed interface Shape {
     }
   }
 
-  /** Refuses null, which has no form on the wire. */
-  final class Nulls {
-
-    private Nulls() {}
-
-    static Object refuse(@Nullable Object value, String what) throws CodecException {
-      if (value == null) {
-        throw new CodecException(
-            Kind.NOT_ENCODABLE,
-            "expected " + what + ", got: null; use Optional for what may be missing");
-      }
-      return value;
+  static Object requireValue(@Nullable Object value, String what) throws CodecException {
+    if (value == null) {
+      throw new CodecException(
+          Kind.NOT_ENCODABLE, "expected " + what + ", got: null; use Optional instead");
     }
+    return value;
   }
 }

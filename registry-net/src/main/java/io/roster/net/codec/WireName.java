@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * How a variant of a sealed interface is called on the wire. Without it, by the record's simple
- * name, which then cannot be changed while nodes of both versions run.
+ * The name of a sealed interface's variant on the wire. Default: the record's simple name. Use it
+ * to rename a record while nodes of both versions run.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -5,20 +5,24 @@ import com.google.protobuf.CodedInputStream;
 import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
 
-/** Reads protobuf wire format within limits. Confined to one thread, used once. */
+/** Reads one message in protobuf wire format and enforces the limits. Not thread-safe. */
 final class WireReader {
+
+  /** Deeper nesting could overflow the stack. */
+  static final int DEPTH_MAX = 64;
+
+  /** For all collections of a message together. A single byte can allocate an element. */
+  static final int ELEMENTS_MAX = 1_000_000;
 
   private final CodedInputStream in;
   private final int size;
-  private final DecodeLimits limits;
   private final ReplyAddresses replies;
   private int depth;
   private int elements;
 
-  WireReader(ByteString bytes, DecodeLimits limits, ReplyAddresses replies) {
+  WireReader(ByteString bytes, ReplyAddresses replies) {
     this.in = bytes.newCodedInput();
     this.size = bytes.size();
-    this.limits = limits;
     this.replies = replies;
   }
 
@@ -30,34 +34,33 @@ final class WireReader {
     return replies;
   }
 
-  /** Begins an embedded message; give what is returned to {@link #end}. */
+  /** Starts an embedded message. Pass the result to {@link #end}. */
   int begin() throws CodecException, IOException {
-    if (++depth > limits.depthMax()) {
-      throw new CodecException(
-          Kind.LIMIT, "expected at most " + limits.depthMax() + " levels, got more");
+    if (++depth > DEPTH_MAX) {
+      throw new CodecException(Kind.LIMIT, "expected at most " + DEPTH_MAX + " levels, got more");
     }
     int length = in.readRawVarint32();
     return in.pushLimit(length);
   }
 
-  void end(int begun) throws CodecException, IOException {
+  void end(int start) throws CodecException, IOException {
     if (!in.isAtEnd()) {
       throw new CodecException(Kind.MALFORMED, "expected the end of a message, got more bytes");
     }
-    in.popLimit(begun);
+    in.popLimit(start);
     depth--;
   }
 
-  /** How many bytes the innermost message still has. */
+  /** The unread bytes of the innermost message. */
   int bytesLeft() {
     int untilLimit = in.getBytesUntilLimit();
     return untilLimit >= 0 ? untilLimit : size - in.getTotalBytesRead();
   }
 
   void countElement() throws CodecException {
-    if (++elements > limits.elementsMax()) {
+    if (++elements > ELEMENTS_MAX) {
       throw new CodecException(
-          Kind.LIMIT, "expected at most " + limits.elementsMax() + " elements, got more");
+          Kind.LIMIT, "expected at most " + ELEMENTS_MAX + " elements, got more");
     }
   }
 }

@@ -2,6 +2,7 @@ package io.roster.net.codec;
 
 import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.core.identity.Alias;
 import io.roster.net.codec.CodecException.Kind;
@@ -11,11 +12,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes protobuf wire format into an array that grows. Confined to one thread, used once.
+ * Writes one message in protobuf wire format. Not thread-safe.
  *
- * <p>The length before an embedded message is not known when the message begins; one byte is kept
- * for it, and the few messages of 128 bytes or more are moved when they end. That is cheaper than
- * to work every size out beforehand.
+ * <p>One byte is reserved for the length of an embedded message. A message of 128 bytes or more is
+ * shifted when it ends. This is faster than computing all sizes in advance.
  */
 final class WireWriter {
 
@@ -24,26 +24,20 @@ final class WireWriter {
   /** Room for the small fields that follow a large one. */
   private static final int SPARE_BYTES = 48;
 
-  private final DecodeLimits limits;
   private byte[] bytes = new byte[48];
   private int size;
   private int depth;
   private @Nullable Alias replyAlias;
 
-  WireWriter(DecodeLimits limits) {
-    this.limits = limits;
-  }
-
   ByteString toByteString() {
     return UnsafeByteOperations.unsafeWrap(bytes, 0, size);
   }
 
-  /** Notes that an answer is awaited at {@code alias}. */
-  void noteReply(Alias alias) {
+  void setReplyAlias(Alias alias) {
     replyAlias = alias;
   }
 
-  /** Where an answer to what was written is awaited. */
+  /** The address of the last reply handle written. */
   Optional<Alias> replyAlias() {
     return Optional.ofNullable(replyAlias);
   }
@@ -89,12 +83,7 @@ final class WireWriter {
     size += value.length;
   }
 
-  void bytes(ByteString value) throws CodecException {
-    varint(value.size());
-    raw(value);
-  }
-
-  /** Writes bytes as they are, without a length. */
+  /** Writes bytes without a length prefix. */
   void raw(ByteString value) throws CodecException {
     ensure(value.size());
     value.copyTo(bytes, size);
@@ -106,8 +95,7 @@ final class WireWriter {
     try {
       length = Utf8.encodedLength(value);
     } catch (IllegalArgumentException e) {
-      throw new CodecException(
-          Kind.NOT_ENCODABLE, "expected text without lone surrogates, got: some", e);
+      throw new CodecException(Kind.NOT_ENCODABLE, "the string contains a lone surrogate", e);
     }
     varint(length);
     ensure(length);
@@ -121,29 +109,26 @@ final class WireWriter {
     }
   }
 
-  /** Begins an embedded message; give what is returned to {@link #end}. */
+  /** Starts an embedded message. Pass the result to {@link #end}. */
   int begin() throws CodecException {
-    if (++depth > limits.depthMax()) {
+    if (++depth > WireReader.DEPTH_MAX) {
       throw new CodecException(
-          Kind.LIMIT, "expected at most " + limits.depthMax() + " levels, got more");
+          Kind.LIMIT, "expected at most " + WireReader.DEPTH_MAX + " levels, got more");
     }
     ensure(1);
     return size++;
   }
 
-  void end(int begun) throws CodecException {
+  void end(int start) throws CodecException {
     depth--;
-    int length = size - begun - 1;
-    int lengthBytes = 1;
-    for (int rest = length >>> 7; rest != 0; rest >>>= 7) {
-      lengthBytes++;
-    }
+    int length = size - start - 1;
+    int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(length);
     if (lengthBytes > 1) {
       ensure(lengthBytes - 1);
-      System.arraycopy(bytes, begun + 1, bytes, begun + lengthBytes, length);
+      System.arraycopy(bytes, start + 1, bytes, start + lengthBytes, length);
       size += lengthBytes - 1;
     }
-    putVarint(begun, length);
+    putVarint(start, length);
   }
 
   private void ensure(int more) throws CodecException {

@@ -4,10 +4,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message whose only field, number one, holds a value: how scalars and collections are written
- * where a message is needed.
- */
+/** Wraps a scalar or collection in a message, as field 1. */
 record WrapperCodec(Shape shape) implements MessageBody {
 
   private static final int VALUE = 1;
@@ -19,14 +16,14 @@ record WrapperCodec(Shape shape) implements MessageBody {
 
   @Override
   public Object readBody(WireReader in) throws CodecException, IOException {
-    @Nullable Object gathered = null;
+    @Nullable Object partial = null;
     for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
       if (WireFormat.getTagFieldNumber(tag) == VALUE) {
-        gathered = shape.read(in, WireFormat.getTagWireType(tag), gathered);
+        partial = shape.read(in, WireFormat.getTagWireType(tag), partial);
       } else {
         in.in().skipField(tag);
       }
     }
-    return shape.finish(gathered);
+    return shape.finish(partial);
   }
 }

@@ -34,7 +34,7 @@ class MessageEvolutionTest {
   }
 
   @Test
-  void an_appended_component_is_its_default_where_the_sender_does_not_know_it() throws Exception {
+  void a_missing_component_gets_its_default_value() throws Exception {
     assertThat(read(After.class, new Before("n")))
         .isEqualTo(new After("n", 0, Optional.empty(), List.of()));
   }
@@ -46,7 +46,7 @@ class MessageEvolutionTest {
   }
 
   @Test
-  void a_number_by_annotation_does_not_depend_on_the_order() throws Exception {
+  void an_explicit_field_number_overrides_the_declaration_order() throws Exception {
     assertThat(read(Renumbered.class, new Before("n"))).isEqualTo(new Renumbered("", "n"));
   }
 }

@@ -22,11 +22,11 @@ class MessageRegistrationTest {
 
   record Half(@Field(1) int a, int b) {}
 
-  @SuppressWarnings("ArrayRecordComponent") // what is refused
+  @SuppressWarnings("ArrayRecordComponent") // the case under test
   record WithArray(int[] numbers) {}
 
   @Test
-  void a_type_that_has_no_form_is_refused_with_the_component() {
+  void the_error_names_an_unsupported_component() {
     assertThatThrownBy(() -> MessageTypes.builder().register("d", WithLocale.class))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("WithLocale.at")

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Users' messages of every type that has a form on the wire, damaged in every way. */
+/** Fuzzes the decoder with messages of every supported type. */
 class MessageTypesFuzzTest {
 
   private final MessageTypes types = new MessageTypesTest().types;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.WireFormat;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Named;
@@ -20,6 +21,7 @@ import io.roster.net.codec.CodecException.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -127,7 +129,7 @@ class MessageTypesTest {
     SYSTEM.close();
   }
 
-  private Object thereAndBack(Object message) throws CodecException {
+  private Object roundTrip(Object message) throws CodecException {
     var encoded = types.encode(message);
     return types.decode(encoded.type(), encoded.value(), alias -> ReplyTo.of(SYSTEM, alias));
   }
@@ -226,17 +228,17 @@ class MessageTypesTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void a_message_comes_back_equal(Object message) throws Exception {
-    assertThat(thereAndBack(message)).isEqualTo(message);
+  void a_message_survives_a_round_trip(Object message) throws Exception {
+    assertThat(roundTrip(message)).isEqualTo(message);
   }
 
   @Test
-  void bytes_come_back_equal() throws Exception {
-    assertThat((byte[]) thereAndBack(new byte[] {1, 2, 3})).containsExactly(1, 2, 3);
+  void bytes_survive_a_round_trip() throws Exception {
+    assertThat((byte[]) roundTrip(new byte[] {1, 2, 3})).containsExactly(1, 2, 3);
   }
 
   @Test
-  void a_reply_handle_travels_as_its_address() throws Exception {
+  void a_reply_handle_is_encoded_as_its_alias() throws Exception {
     var alias = new Alias(NODE, 9);
 
     var encoded = types.encode(new Ask("why", ReplyTo.of(SYSTEM, alias)));
@@ -267,7 +269,7 @@ class MessageTypesTest {
   @Test
   void a_collection_that_was_decoded_cannot_be_changed() throws Exception {
     @SuppressWarnings("unchecked")
-    var list = (List<Object>) thereAndBack(new ArrayList<>(List.of("a")));
+    var list = (List<Object>) roundTrip(new ArrayList<>(List.of("a")));
 
     assertThatThrownBy(() -> list.add("b")).isInstanceOf(UnsupportedOperationException.class);
   }
@@ -298,7 +300,7 @@ class MessageTypesTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // what this shows
+    @SuppressWarnings("NullAway") // the case under test
     void null_is_refused_with_the_component() {
       var refusal = encoding(new Tree(null, List.of()));
 
@@ -315,7 +317,7 @@ class MessageTypesTest {
     }
 
     @Test
-    void a_value_that_must_be_there_and_is_not_is_named() {
+    void the_error_names_a_missing_required_component() {
       assertThat(decoding("everything", ByteString.EMPTY)).hasMessageContaining("Everything.id");
     }
 
@@ -325,7 +327,7 @@ class MessageTypesTest {
     }
 
     @Test
-    void what_nests_too_deep_is_refused_when_written() {
+    void encoding_refuses_deep_nesting() {
       var tree = new Tree("leaf", List.of());
       for (int depth = 0; depth < 100; depth++) {
         tree = new Tree("t", List.of(tree));
@@ -335,31 +337,23 @@ class MessageTypesTest {
     }
 
     @Test
-    void what_nests_too_deep_is_refused_when_read() throws Exception {
-      var deep =
-          MessageTypes.builder()
-              .limits(new DecodeLimits(500, 1000))
-              .register("tree", Tree.class)
-              .build();
-      var tree = new Tree("leaf", List.of());
+    void decoding_refuses_deep_nesting() throws Exception {
+      var tree = ByteString.EMPTY;
       for (int depth = 0; depth < 100; depth++) {
-        tree = new Tree("t", List.of(tree));
+        var parent = new WireWriter();
+        parent.tag(2, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        parent.bytes(tree.toByteArray());
+        tree = parent.toByteString();
       }
 
-      assertThat(decoding("tree", deep.encode(tree).value()).kind()).isEqualTo(Kind.LIMIT);
+      assertThat(decoding("tree", tree).kind()).isEqualTo(Kind.LIMIT);
     }
 
     @Test
     void more_elements_than_the_limit_are_refused() throws Exception {
-      var few = MessageTypes.builder().limits(new DecodeLimits(10, 5)).build();
-      var six = types.encode(List.of(1, 2, 3, 4, 5, 6));
+      var list = types.encode(Collections.nCopies(WireReader.ELEMENTS_MAX + 1, 0));
 
-      var refusal =
-          catchThrowableOfType(
-              CodecException.class,
-              () -> few.decode(six.type(), six.value(), a -> ReplyTo.of(SYSTEM, a)));
-
-      assertThat(refusal.kind()).isEqualTo(Kind.LIMIT);
+      assertThat(decoding("list", list.value()).kind()).isEqualTo(Kind.LIMIT);
     }
 
     @Test
@@ -369,16 +363,15 @@ class MessageTypesTest {
 
       assertThat(decoding("set", types.encode(pairs).value()).kind()).isEqualTo(Kind.LIMIT);
       assertThat(decoding("map", types.encode(map).value()).kind()).isEqualTo(Kind.LIMIT);
-      assertThat(thereAndBack(Set.copyOf(pairs.subList(0, 200)))).isInstanceOf(Set.class);
+      assertThat(roundTrip(Set.copyOf(pairs.subList(0, 200)))).isInstanceOf(Set.class);
     }
 
     @Test
     void an_unknown_variant_is_an_unknown_type() throws Exception {
-      record Star(int points) {}
+
       var bytes = ByteString.copyFrom(new byte[] {10, 4, 'S', 't', 'a', 'r', 18, 0});
 
       assertThat(decoding("shape", bytes).kind()).isEqualTo(Kind.UNKNOWN_TYPE);
-      assertThat(new Star(5).points()).isEqualTo(5);
     }
   }
 }

@@ -52,7 +52,7 @@ class TypeCodecTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("values")
-  void a_value_survives_its_bytes(Type type, Object value) throws CodecException {
+  void a_value_survives_a_round_trip(Type type, Object value) throws CodecException {
     var codec = types.codecOf(type);
 
     assertThat(codec.decode(codec.encode(value), TypeCodecTest::noReplies)).isEqualTo(value);
@@ -69,7 +69,7 @@ class TypeCodecTest {
   }
 
   @Test
-  void a_type_without_a_form_is_refused_before_any_value_is_written() {
+  void an_unsupported_type_is_refused_when_its_codec_is_created() {
     assertThatThrownBy(() -> types.codecOf(new TypeToken<Map<String, Locale>>() {}.getType()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("got: java.util.Locale");

@@ -8,9 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Registering a message registers the types of its answers. */
+/** Registering a message also registers its reply types. */
 @Timeout(60)
-class AnswerTypesTest {
+class ReplyTypesTest {
 
   sealed interface Shop {
 
@@ -29,7 +29,7 @@ class AnswerTypesTest {
   record Price(ReplyTo<Amount> replyTo) {}
 
   @Test
-  void an_answer_is_called_after_its_message() throws CodecException {
+  void a_reply_type_is_named_after_its_message() throws CodecException {
     var types = MessageTypes.builder().register("shop", Shop.class).build();
 
     assertThat(types.encode(new Amount(3)).type()).isEqualTo("shop.Amount");
@@ -37,7 +37,7 @@ class AnswerTypesTest {
   }
 
   @Test
-  void an_answer_keeps_the_alias_that_it_was_given() throws CodecException {
+  void a_reply_type_keeps_an_explicit_alias() throws CodecException {
     var types =
         MessageTypes.builder()
             .register("shop", Shop.class)
@@ -48,13 +48,13 @@ class AnswerTypesTest {
   }
 
   @Test
-  void an_answer_to_two_messages_needs_an_alias_of_its_own() {
+  void a_reply_type_of_two_messages_needs_an_explicit_alias() {
     var builder =
         MessageTypes.builder().register("shop", Shop.class).register("price", Price.class);
 
     assertThatThrownBy(builder::build)
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("Amount: expected an alias of its own")
+        .hasMessageContaining("Amount: register it explicitly")
         .hasMessageContaining("[shop, price]");
   }
 }

@@ -8,12 +8,12 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Finds the types that answer a message: {@code Total} for one with a {@code ReplyTo<Total>}. */
-final class Answers {
+/** Finds the reply types of a message: {@code Total} for a component {@code ReplyTo<Total>}. */
+final class ReplyTypes {
 
-  private Answers() {}
+  private ReplyTypes() {}
 
-  /** The types that answer {@code message}, or one of its variants, and need an alias. */
+  /** The reply types of {@code message} and its variants that need an alias. */
   static List<Class<?>> of(Class<?> message) {
     Stream<Class<?>> records =
         message.isSealed() ? CodecFactory.leaves(message).stream() : Stream.of(message);
@@ -22,7 +22,7 @@ final class Answers {
         .flatMap(type -> Stream.of(type.getRecordComponents()))
         .filter(component -> component.getType() == ReplyTo.class)
         .map(RecordComponent::getGenericType)
-        .flatMap(Answers::messages)
+        .flatMap(ReplyTypes::messages)
         .distinct()
         .toList();
   }
@@ -33,13 +33,13 @@ final class Answers {
       case ParameterizedType generic ->
           Stream.concat(
               messages(generic.getRawType()),
-              Stream.of(generic.getActualTypeArguments()).flatMap(Answers::messages));
+              Stream.of(generic.getActualTypeArguments()).flatMap(ReplyTypes::messages));
       case Class<?> raw when isMessage(raw) -> Stream.of(raw);
       default -> Stream.empty();
     };
   }
 
-  private static boolean isMessage(Class<?> type) {
+  static boolean isMessage(Class<?> type) {
     return type.isRecord()
         || type.isEnum()
         || (type.isInterface() && type.isSealed())

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** After a short network failure, one direction may recover before the other. */
 @Timeout(60)
-class DeafNodeIT {
+class OneWayFailureIT {
 
   private static final LinkOptions SHORT_TIMEOUT =
       ClientNode.OPTIONS.withTimes(
