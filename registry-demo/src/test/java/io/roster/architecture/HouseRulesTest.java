@@ -67,7 +67,7 @@ class HouseRulesTest {
               "io.roster.node.fleet.internal.protocol",
               "io.roster.node.fleet.internal.record",
               "io.roster.node.names.claim",
-              "io.roster.node.names.protocol")
+              "io.roster.node.names.internal")
           .should()
           .callMethod(System.class, "nanoTime")
           .orShould()

@@ -3,7 +3,6 @@ package io.roster.node;
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.time.HybridClock;
 import io.roster.core.time.Ticker;
 import io.roster.net.entry.ClientAcceptor;
 import io.roster.net.membership.GossipOptions;
@@ -42,8 +41,6 @@ import io.roster.node.hazelcast.port.MemberSecurity;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.ForwardingNameStore;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.LocalProcesses;
-import io.roster.node.names.NamesPorts;
 import io.roster.node.toolbox.Toolbox;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -245,7 +242,6 @@ final class NodeStarter {
                 new InetSocketAddress(listen.advertise(), listen.ports().arbiter()),
                 new MemberSecurity(
                     Cookie.of(security.secret().keyFor("hazelcast", 32)), security.certificates()))
-            .withScope(options.names().scope())
             .withRebuildAfter(options.local().arbiter().rebuildAfter()),
         membership,
         Ticker.SYSTEM);
@@ -253,15 +249,9 @@ final class NodeStarter {
 
   private GlobalNames names(
       ProcessSystem system, NodeParts.Network network, HazelcastArbiter arbiter) {
-    var time = new NamesPorts.Time(system.ticker(), system.timers(), HybridClock.system());
+    var store = ForwardingNameStore.start(arbiter.store(), network.transport());
     return GlobalNames.start(
-        new NamesPorts(
-            LocalProcesses.of(system),
-            network.transport(),
-            network.membership(),
-            ForwardingNameStore.start(arbiter.store(), network.transport()),
-            time),
-        options.names());
+        system, network.transport(), network.membership(), store, options.names());
   }
 
   private Fleet fleet(

@@ -8,32 +8,30 @@ import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Operations on entries of one partition. Runs where the entries are stored, and on the backups
- * alike; running it twice changes nothing more.
- */
+/** Idempotent operations on the entries of one partition. Runs on the owner and on the backups. */
 final class Batch<V, O, A>
     implements EntryProcessor<String, byte[], byte[]>, IdentifiedDataSerializable {
 
   private static final long serialVersionUID = 1L;
 
-  /** How long a tombstone is kept: longer than splits usually last. */
+  /** Longer than most splits. */
   private static final int TOMBSTONE_HOURS = 24;
 
   private final transient Schema<V, O, A> schema;
   private final transient Map<String, List<O>> operations = new LinkedHashMap<>();
 
-  /** The operations as bytes: the owner of the partition passes them on to the backups. */
+  /** Kept so that the partition owner can forward them to the backups. */
   private final transient List<byte[]> encoded = new ArrayList<>();
 
-  /** An empty batch, to add to or to read. */
   Batch(Schema<V, O, A> schema) {
     this.schema = schema;
   }
@@ -49,26 +47,33 @@ final class Batch<V, O, A>
         .add(operation);
   }
 
-  /** The entries that it changes. */
   Set<String> keys() {
     return operations.keySet();
   }
 
-  /** Answers the operations on one entry, as {@link Portions}. */
+  /** Applies the operations on one entry and returns their joined results. */
   @Override
   public byte[] process(Map.Entry<String, byte[]> entry) {
     try {
-      var update =
-          schema.update(entry.getValue(), operations.getOrDefault(entry.getKey(), List.of()));
-      update.next().ifPresent(next -> write((ExtendedMapEntry<String, byte[]>) entry, next));
-      return Portions.join(update.answers());
+      byte[] stored = entry.getValue();
+      Optional<V> current =
+          stored == null ? Optional.empty() : Optional.of(schema.values().decode(stored));
+      Optional<V> next = Optional.empty();
+      var results = new ArrayList<byte[]>(1);
+      for (O operation : operations.getOrDefault(entry.getKey(), List.of())) {
+        var change = schema.rule().apply(operation, next.or(() -> current));
+        next = change.next().isPresent() ? change.next() : next;
+        results.add(schema.answers().encode(change.answer()));
+      }
+      next.ifPresent(value -> write((ExtendedMapEntry<String, byte[]>) entry, value));
+      return join(results);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   private void write(ExtendedMapEntry<String, byte[]> entry, V value) {
-    int hours = schema.isTombstone().test(value) ? TOMBSTONE_HOURS : 0; // zero: for ever
+    int hours = schema.isTombstone().test(value) ? TOMBSTONE_HOURS : 0; // 0 means no expiry
     entry.setValue(schema.values().encode(value), hours, TimeUnit.HOURS);
   }
 
@@ -99,7 +104,9 @@ final class Batch<V, O, A>
     }
   }
 
-  /* As Hazelcast's readByteArray, which allocates whatever length the sender claims. */
+  /*
+   * Hazelcast's readByteArray would allocate any length that the sender claims.
+   */
   private static byte[] readBytes(ObjectDataInput in) throws IOException {
     int length = in.readInt();
     int available = ((InputStream) in).available();
@@ -114,5 +121,35 @@ final class Batch<V, O, A>
   @Override
   public String toString() {
     return "Batch" + keys();
+  }
+
+  /** Concatenates the arrays with length prefixes. */
+  static byte[] join(List<byte[]> portions) {
+    int length = 0;
+    for (byte[] portion : portions) {
+      length += Integer.BYTES + portion.length;
+    }
+    var joined = ByteBuffer.allocate(length);
+    for (byte[] portion : portions) {
+      joined.putInt(portion.length).put(portion);
+    }
+    return joined.array();
+  }
+
+  /** Reverses {@link #join}, or throws {@link IllegalArgumentException}. */
+  static List<byte[]> split(byte[] joined) {
+    var rest = ByteBuffer.wrap(joined);
+    var portions = new ArrayList<byte[]>();
+    while (rest.hasRemaining()) {
+      int length = rest.remaining() < Integer.BYTES ? -1 : rest.getInt();
+      if (length < 0 || length > rest.remaining()) {
+        throw new IllegalArgumentException(
+            "expected a portion of at most " + rest.remaining() + " bytes, got: " + length);
+      }
+      byte[] portion = new byte[length];
+      rest.get(portion);
+      portions.add(portion);
+    }
+    return portions;
   }
 }

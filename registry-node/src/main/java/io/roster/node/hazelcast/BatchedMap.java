@@ -26,15 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/*
- * Group commit. Each partition has at most one batch under way; what arrives meanwhile forms the next
- * one. So a lone operation is sent at once, many go out in large batches, operations on one entry keep
- * their order, and a partition that does not answer delays no other.
- */
-
 /**
- * Submits operations to the entries of one Hazelcast map, in batches. Works while there is an
- * instance. Thread-safe.
+ * Submits operations to one Hazelcast map with group commit. Thread-safe.
+ *
+ * <p>Each partition has at most one batch in flight; operations that arrive meanwhile form the
+ * next. A single operation is sent immediately, operations on one entry stay in order, and a
+ * stalled partition delays no other.
  */
 final class BatchedMap<V, O, A> {
 
@@ -45,63 +42,44 @@ final class BatchedMap<V, O, A> {
   /** How long an operation may wait for its partition. */
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** A backup that exists has answered by then, unless the cluster is very busy. */
+  /** A live backup replies within this time, unless the cluster is overloaded. */
   private static final long ACKNOWLEDGED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** After a failure, whatever takes longer is taken for lost. */
+  /** After a failure, a batch that takes longer counts as lost. */
   private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Schema<V, O, A> schema;
   private final String name;
-  private final Supplier<@Nullable String> objection;
+  private final Supplier<@Nullable String> guard;
   private final Executor sender;
-  private final Map<Integer, Lane<O, A>> lanes = new ConcurrentHashMap<>();
+  private final Map<Integer, PartitionQueue<O, A>> queues = new ConcurrentHashMap<>();
   private final List<Consumer<Predicate<ProcessName>>> repairListeners =
       new CopyOnWriteArrayList<>();
-  private volatile @Nullable HazelcastInside hazelcast;
+  private volatile @Nullable HazelcastInternals hazelcast;
 
-  /** When a connection between members was last lost, with the messages on it. */
+  /** When a connection between members was last lost. */
   private volatile long cutNanos = System.nanoTime();
 
-  /** What became of an operation. */
-  sealed interface Result<A> {
-
-    /** The entry gave an answer. */
-    record Answered<A>(A answer) implements Result<A> {}
-
-    /** The operation had no effect. */
-    record NotDone<A>(String detail) implements Result<A> {}
-
-    /** The operation may have had an effect. */
-    record Unknown<A>(String detail) implements Result<A> {}
-  }
-
   /**
-   * A map without an instance.
+   * Creates a map that is unavailable until {@link #use}.
    *
-   * @param objection why answers of this member cannot be relied on; null if they can
-   * @param sender sends for callers on virtual threads: Hazelcast keeps buffers for every thread
-   *     that calls it
+   * @param guard returns why this member's results are unreliable, or null
+   * @param sender sends on behalf of virtual threads, because Hazelcast keeps buffers per thread
    */
   BatchedMap(
-      Schema<V, O, A> schema, String name, Supplier<@Nullable String> objection, Executor sender) {
+      Schema<V, O, A> schema, String name, Supplier<@Nullable String> guard, Executor sender) {
     this.schema = schema;
     this.name = name;
-    this.objection = objection;
+    this.guard = guard;
     this.sender = sender;
   }
 
-  /** Works with {@code instance} from now on; null for none. */
   void use(@Nullable HazelcastInstance instance) {
-    hazelcast = instance == null ? null : new HazelcastInside(instance);
+    hazelcast = instance == null ? null : new HazelcastInternals(instance);
   }
 
-  /**
-   * Submits an operation. Does not block.
-   *
-   * @param done called once, on any thread; must not block
-   */
-  void submit(O operation, Consumer<Result<A>> done) {
+  /** Does not block. Calls {@code done} once, on any thread; it must not block either. */
+  void submit(O operation, Consumer<A> done) {
     var one = new Waiting<>(operation, done, System.nanoTime());
     if (!Thread.currentThread().isVirtual()) {
       enqueue(one);
@@ -110,50 +88,50 @@ final class BatchedMap<V, O, A> {
     try {
       sender.execute(() -> enqueue(one));
     } catch (RejectedExecutionException e) {
-      one.tell(new Result.NotDone<>("the store is closed"));
+      one.complete(schema.unavailable().apply("the store is closed"));
     }
   }
 
   private void enqueue(Waiting<O, A> one) {
-    var present = hazelcast;
-    if (present == null) {
-      one.tell(new Result.NotDone<>("Hazelcast has not joined yet"));
+    var current = hazelcast;
+    if (current == null) {
+      one.complete(schema.unavailable().apply("Hazelcast has not joined yet"));
       return;
     }
     int partition;
     try {
-      partition = present.partition(schema.key().apply(one.operation).value());
+      partition = current.partition(schema.key().apply(one.operation).value());
     } catch (RuntimeException e) {
-      one.tell(new Result.NotDone<>("Hazelcast: " + e));
+      one.complete(schema.unavailable().apply("Hazelcast: " + e));
       return;
     }
-    Lane<O, A> lane = lanes.computeIfAbsent(partition, _ -> new Lane<>());
-    if (lane.add(one)) {
-      sendNext(partition, lane);
+    PartitionQueue<O, A> queue = queues.computeIfAbsent(partition, _ -> new PartitionQueue<>());
+    if (queue.add(one)) {
+      sendNext(partition, queue);
     }
   }
 
-  /** Sends what waits for a partition that has no batch under way. */
-  private void sendNext(int partition, Lane<O, A> lane) {
-    List<Waiting<O, A>> sent = lane.next(schema);
+  private void sendNext(int partition, PartitionQueue<O, A> queue) {
+    List<Waiting<O, A>> sent = queue.next(schema);
     if (sent.isEmpty()) {
       return;
     }
-    var present = hazelcast;
-    String reason = present == null ? "Hazelcast is being restarted" : objection.get();
-    if (present == null || reason != null) {
-      sent.forEach(one -> one.tell(new Result.NotDone<>(String.valueOf(reason))));
-      sendNext(partition, lane);
+    var current = hazelcast;
+    String reason = current == null ? "Hazelcast is being restarted" : guard.get();
+    if (current == null || reason != null) {
+      sent.forEach(one -> one.complete(schema.unavailable().apply(String.valueOf(reason))));
+      sendNext(partition, queue);
       return;
     }
     var batch = new Batch<>(schema);
 
-    var flight = new Flight<>(sent, present.version(partition));
-    lane.flight = flight;
+    var flight =
+        new Flight<>(sent, current.version(partition), System.nanoTime(), new AtomicBoolean());
+    queue.flight = flight;
     CompletionStage<Map<String, byte[]>> running;
     try {
       sent.forEach(one -> batch.add(one.operation));
-      running = present.run(name, partition, batch);
+      running = current.run(name, partition, batch);
     } catch (RuntimeException e) {
       running = CompletableFuture.failedFuture(e);
     }
@@ -162,7 +140,7 @@ final class BatchedMap<V, O, A> {
             (answers, failure) -> {
               if (flight.end()) {
                 returned(sent, answers, failure);
-                sendNext(partition, lane);
+                sendNext(partition, queue);
               }
             },
             Runnable::run);
@@ -172,39 +150,41 @@ final class BatchedMap<V, O, A> {
       List<Waiting<O, A>> sent,
       @Nullable Map<String, byte[]> answers,
       @Nullable Throwable failure) {
-    String reason = objection.get();
+    String reason = guard.get();
     if (answers == null || reason != null) {
       LOG.debug("{}: {} operations failed: {}", name, sent.size(), reason, failure);
       String detail = reason == null ? "Hazelcast: " + failure : reason;
-      sent.forEach(one -> one.tell(new Result.Unknown<>(detail)));
+      sent.forEach(one -> one.complete(schema.indeterminate().apply(detail)));
       return;
     }
-    // The answers of one entry come in the order of its operations.
+    // The results for one entry are in the order of its operations.
     var byKey = new HashMap<String, Iterator<byte[]>>();
     answers.forEach((key, joined) -> byKey.put(key, split(joined)));
     for (var one : sent) {
-      one.tell(decode(byKey.get(schema.key().apply(one.operation).value())));
+      one.complete(decode(byKey.get(schema.key().apply(one.operation).value())));
     }
   }
 
-  /* None if they cannot be read: each operation must get some answer. */
+  /*
+   * Does not throw, because every operation must complete.
+   */
   private Iterator<byte[]> split(byte[] joined) {
     try {
-      return Portions.split(joined).iterator();
+      return Batch.split(joined).iterator();
     } catch (IllegalArgumentException e) {
       LOG.warn("{}: expected answers of a batch, got: {}", name, e.getMessage());
       return List.<byte[]>of().iterator();
     }
   }
 
-  private Result<A> decode(@Nullable Iterator<byte[]> rest) {
+  private A decode(@Nullable Iterator<byte[]> rest) {
     if (rest == null || !rest.hasNext()) {
-      return new Result.Unknown<>("Hazelcast gave no answer for the entry");
+      return schema.indeterminate().apply("Hazelcast returned no result for the entry");
     }
     try {
-      return new Result.Answered<>(schema.answers().decode(rest.next()));
+      return schema.answers().decode(rest.next());
     } catch (IOException e) {
-      return new Result.Unknown<>("Hazelcast: " + e);
+      return schema.indeterminate().apply("Hazelcast: " + e);
     }
   }
 
@@ -223,81 +203,69 @@ final class BatchedMap<V, O, A> {
     repairListeners.forEach(listener -> listener.accept(key -> mayBeIn(partition, key)));
   }
 
-  /** Whether the entry belongs to {@code partition}; true if there is no member to ask. */
   private boolean mayBeIn(int partition, ProcessName key) {
-    var present = hazelcast;
+    var current = hazelcast;
     try {
-      return present == null || present.partition(key.value()) == partition;
+      return current == null || current.partition(key.value()) == partition;
     } catch (HazelcastInstanceNotActiveException e) {
       return true;
     }
   }
 
-  /** Answers operations that have waited for too long. To be called at intervals. */
+  /** Fails operations that have been queued for too long. Call it periodically. */
   void refuseOverdue() {
     long now = System.nanoTime();
-    for (var lane : lanes.values()) {
-      lane.overdue(now)
-          .forEach(one -> one.tell(new Result.NotDone<>("a part of Hazelcast does not answer")));
+    for (var queue : queues.values()) {
+      queue
+          .overdue(now)
+          .forEach(
+              one ->
+                  one.complete(schema.unavailable().apply("a Hazelcast partition does not reply")));
     }
   }
 
-  /** Takes note that messages between members may have been lost. */
   void connectionLost() {
     cutNanos = System.nanoTime();
   }
 
   /**
-   * Answers operations that may wait for a backup which is none any more, or for a message that was
-   * lost. To be called for a while when a member or a connection has failed, or a partition has
-   * migrated: Hazelcast itself gives up only after seconds.
+   * Fails batches that may be waiting for a former backup or a lost message; Hazelcast would wait
+   * for seconds. Call it repeatedly after a failure or migration.
    */
-  void giveUp(IntPredicate partitions) {
-    var present = hazelcast;
-    if (present == null) {
+  void failStalled(IntPredicate partitions) {
+    var current = hazelcast;
+    if (current == null) {
       return;
     }
     long now = System.nanoTime();
-    lanes.forEach(
-        (partition, lane) -> {
-          var flight = lane.flight;
+    queues.forEach(
+        (partition, queue) -> {
+          var flight = queue.flight;
           if (flight == null || !partitions.test(partition)) {
             return;
           }
           boolean mayBeLost =
-              flight.version != present.version(partition) || flight.sinceNanos - cutNanos < 0;
+              flight.version != current.version(partition) || flight.sinceNanos - cutNanos < 0;
           if (now - flight.sinceNanos > (mayBeLost ? ACKNOWLEDGED_NANOS : LOST_NANOS)
               && flight.end()) {
-            flight.sent.forEach(one -> one.tell(new Result.Unknown<>("a member has failed")));
-            sendNext(partition, lane);
+            flight.sent.forEach(
+                one -> one.complete(schema.indeterminate().apply("a member has failed")));
+            sendNext(partition, queue);
           }
         });
   }
 
-  /** A batch on its way. */
-  private static final class Flight<O, A> {
-    private final List<Waiting<O, A>> sent;
-
-    /** See {@link HazelcastInside#version}. */
-    private final int version;
-
-    private final long sinceNanos = System.nanoTime();
-    private final AtomicBoolean isOver = new AtomicBoolean();
-
-    Flight(List<Waiting<O, A>> sent, int version) {
-      this.sent = sent;
-      this.version = version;
-    }
-
-    /** Whether the caller is the one to answer it. */
+  private record Flight<O, A>(
+      List<Waiting<O, A>> sent, int version, long sinceNanos, AtomicBoolean isOver) {
+    /** Returns true once; that caller completes the operations. */
     boolean end() {
       return isOver.compareAndSet(false, true);
     }
   }
 
-  private record Waiting<O, A>(O operation, Consumer<Result<A>> done, long sinceNanos) {
+  private record Waiting<O, A>(O operation, Consumer<A> done, long sinceNanos) {
 
-    void tell(Result<A> result) {
+    void complete(A result) {
       try {
         done.accept(result);
       } catch (RuntimeException e) {
@@ -306,15 +274,14 @@ final class BatchedMap<V, O, A> {
     }
   }
 
-  /** The operations on one partition that were not sent yet. */
-  private static final class Lane<O, A> {
+  /** The unsent operations of one partition. */
+  private static final class PartitionQueue<O, A> {
     private final ArrayDeque<Waiting<O, A>> waiting = new ArrayDeque<>();
     private boolean isBusy;
 
-    /** The latest batch. */
     private volatile @Nullable Flight<O, A> flight;
 
-    /** Returns whether the caller is to send it. */
+    /** Returns whether the caller must send the next batch. */
     synchronized boolean add(Waiting<O, A> one) {
       waiting.add(one);
       boolean wasBusy = isBusy;
@@ -322,7 +289,7 @@ final class BatchedMap<V, O, A> {
       return !wasBusy;
     }
 
-    /** Takes the next batch; none if the partition is idle from now on. */
+    /** Takes the next batch. If it is empty, the partition becomes idle. */
     synchronized List<Waiting<O, A>> next(Schema<?, O, A> schema) {
       var batch = new ArrayList<Waiting<O, A>>();
       long bytes = 0;

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a Hazelcast member what gossip knows of failed nodes, and so shortens its waits. Confined
- * to the arbiter's thread, except for {@link #later}, {@link #migrated}, {@link #connectionLost}
- * and {@link #merging}.
+ * Reports failures that gossip detects to Hazelcast, to shorten its timeouts. Confined to the
+ * arbiter thread, except for {@link #later}, {@link #migrated}, {@link #connectionLost} and {@link
+ * #merging}.
  */
 final class Failover {
 
@@ -36,14 +36,14 @@ final class Failover {
   /** How long Hazelcast may take to replace a member that has failed. */
   private static final long FAILOVER_MILLIS = 2_000;
 
-  private static final long FAILOVER_LOOK_MILLIS = 100;
+  private static final long FAILOVER_POLL_MILLIS = 100;
 
-  /** Gossip decides whether a suspect is dead within this many times this long. */
-  private static final int DOUBTS_MAX = 20;
+  /** Gossip resolves a suspicion within this many polls. */
+  private static final int SUSPECT_POLLS_MAX = 20;
 
-  private static final long DOUBT_MILLIS = 50;
+  private static final long SUSPECT_POLL_MILLIS = 50;
 
-  /** By so much nodes differ in when they take another for dead. */
+  /** The spread between the times at which nodes declare a node dead. */
   private static final long TAKE_OVER_MILLIS = 300;
 
   /** When to check a partition after its migration. */
@@ -67,7 +67,6 @@ final class Failover {
   private final Supplier<@Nullable HazelcastInstance> instance;
   private final List<BatchedMap<?, ?, ?>> maps;
 
-  /** When nodes began to be silent. */
   private final Map<NodeName, Long> silentNanos = new HashMap<>();
 
   Failover(
@@ -84,7 +83,6 @@ final class Failover {
     this.maps = maps;
   }
 
-  /** Gossip gets no answer of {@code node}. */
   void silent(NodeId node) {
     long now = ticker.nowNanos();
     silentNanos.put(node.name(), now);
@@ -92,137 +90,130 @@ final class Failover {
         SILENT_MILLIS,
         () ->
             ifRunning(
-                inside -> {
+                internals -> {
                   // Gossip may suspect a node that is only busy.
-                  if (inside.hasHeard(node.toString(), Duration.ofMillis(SILENT_MILLIS))) {
+                  if (internals.hasReceived(node.toString(), Duration.ofMillis(SILENT_MILLIS))) {
                     silentNanos.remove(node.name(), now);
                   }
                 }));
   }
 
-  /** Gossip gets answers of {@code node} again. */
-  void answersAgain(NodeId node) {
+  void recovered(NodeId node) {
     var since = silentNanos.remove(node.name());
     long silence = since == null ? 0 : ticker.nowNanos() - since;
     if (silence > TimeUnit.MILLISECONDS.toNanos(SILENT_MILLIS)) {
-      ifRunning(inside -> inside.replaceConnections(node.toString(), Duration.ofNanos(silence)));
-      // The other node may have taken this one for dead, and acts on that about now.
-      later(BACK_MILLIS, () -> ifRunning(HazelcastInside::beat));
+      ifRunning(
+          internals -> internals.replaceConnections(node.toString(), Duration.ofNanos(silence)));
+      // The other node may have declared this one dead, and removes it at about that time.
+      later(BACK_MILLIS, () -> ifRunning(HazelcastInternals::heartbeat));
     }
   }
 
   /**
-   * Gossip has given up a node. When its master is gone, Hazelcast's next one takes over with those
-   * members alone that suspect the old one at that moment, and waits for seconds for any other that
-   * is gone and not suspected yet. Those that it leaves out have to merge. So a node tells
-   * Hazelcast of all that are gone at once, and the next master's node a little later than the
-   * others.
+   * Handles a dead node. If it was the master, the next master keeps only the members that already
+   * suspect the old one, and waits seconds for dead members that it does not suspect. So each node
+   * reports all dead nodes at once, and the next master's node reports last.
    */
-  void someFailed() {
-    someFailed(DOUBTS_MAX);
+  void nodeFailed() {
+    nodeFailed(SUSPECT_POLLS_MAX);
   }
 
-  private void someFailed(int doubtsLeft) {
-    if (doubtsLeft > 0 && isAnyoneInDoubt()) {
-      later(DOUBT_MILLIS, () -> someFailed(doubtsLeft - 1));
+  private void nodeFailed(int pollsLeft) {
+    if (pollsLeft > 0 && hasSuspects()) {
+      later(SUSPECT_POLL_MILLIS, () -> nodeFailed(pollsLeft - 1));
     } else {
       withMember(
-          inside -> {
-            var gone = gone(inside);
-            boolean isAlone = inside.members().size() - gone.size() <= 1;
+          internals -> {
+            var gone = gone(internals);
+            boolean isAlone = internals.members().size() - gone.size() <= 1;
             later(takesOver() && !isAlone ? TAKE_OVER_MILLIS : 0, () -> suspect(gone));
           });
     }
   }
 
-  /** Runs {@code action} on the arbiter's thread. */
   void later(long millis, Runnable action) {
     try {
       var _ = thread.schedule(action, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      // Closed: there is no Hazelcast left to look after.
+      // The arbiter is closed.
     }
   }
 
-  /** Whether gossip is sure of all nodes, and this member does not wait to become master. */
-  boolean mayTell() {
-    return !isAnyoneInDoubt() && !takesOver();
+  /** Whether gossip has no suspects and this member is not about to become master. */
+  boolean mayReport() {
+    return !hasSuspects() && !takesOver();
   }
 
   private boolean takesOver() {
-    var present = instance.get();
-    return present != null
-        && present.getLifecycleService().isRunning()
-        && Views.takesOver(self, membership.members(), new HazelcastInside(present).members());
+    var current = instance.get();
+    return current != null
+        && current.getLifecycleService().isRunning()
+        && Views.takesOver(self, membership.members(), new HazelcastInternals(current).members());
   }
 
-  private boolean isAnyoneInDoubt() {
+  private boolean hasSuspects() {
     return membership.members().stream().anyMatch(m -> m.state() == MemberState.SUSPECT);
   }
 
-  private Set<String> gone(HazelcastInside inside) {
-    return Views.compare(self, membership.members(), inside.members()).gone();
+  private Set<String> gone(HazelcastInternals internals) {
+    return Views.compare(self, membership.members(), internals.members()).gone();
   }
 
   private void suspect(Set<String> gone) {
     withMember(
-        inside -> {
-          // Also those that are back by now: they have removed this member, and a master that takes
-          // over would wait for them.
-          inside.suspect(Sets.union(gone, gone(inside)));
+        internals -> {
+          // Include nodes that have returned: they have removed this member, and a new master would
+          // wait for them.
+          internals.suspect(Sets.union(gone, gone(internals)));
           repeat(
               () -> {
-                withMember(HazelcastInside::resumeMigration);
-                giveUp(_ -> true);
+                withMember(HazelcastInternals::resumeMigration);
+                failStalled(_ -> true);
               });
         });
   }
 
-  /** Hazelcast promotes backups within this time, and may wait for members that are gone. */
+  /** Repeats the action while Hazelcast promotes backups and may wait for dead members. */
   private void repeat(Runnable action) {
-    for (long millis = 0; millis <= FAILOVER_MILLIS; millis += FAILOVER_LOOK_MILLIS) {
+    for (long millis = 0; millis <= FAILOVER_MILLIS; millis += FAILOVER_POLL_MILLIS) {
       later(millis, action);
     }
   }
 
-  private void ifRunning(Consumer<HazelcastInside> action) {
-    var present = instance.get();
-    if (present != null && present.getLifecycleService().isRunning()) {
+  private void ifRunning(Consumer<HazelcastInternals> action) {
+    var current = instance.get();
+    if (current != null && current.getLifecycleService().isRunning()) {
       withMember(action);
     }
   }
 
-  /** Also while the member leaves: it may be the one that looks after those that fail. */
-  private void withMember(Consumer<HazelcastInside> action) {
-    var present = instance.get();
-    if (present == null) {
+  /** Also runs while the member leaves, because it may be the master. */
+  private void withMember(Consumer<HazelcastInternals> action) {
+    var current = instance.get();
+    if (current == null) {
       return;
     }
     try {
-      action.accept(new HazelcastInside(present));
+      action.accept(new HazelcastInternals(current));
     } catch (HazelcastInstanceNotActiveException e) {
-      // It has ended, and has nobody to look after.
+      // The member has stopped.
     } catch (RuntimeException e) {
-      LOG.warn("name store: Hazelcast did not take note of a failure", e);
+      LOG.warn("name store: could not report a failure to Hazelcast", e);
     }
   }
 
-  private void giveUp(IntPredicate partitions) {
-    maps.forEach(map -> map.giveUp(partitions));
+  private void failStalled(IntPredicate partitions) {
+    maps.forEach(map -> map.failStalled(partitions));
   }
 
-  /**
-   * A backup that arrives before or after its member holds the partition is dropped without an
-   * answer.
-   */
+  /** Hazelcast silently drops a backup that arrives while its partition migrates. */
   void migrated(int partition) {
-    MIGRATED_MILLIS.forEach(millis -> later(millis, () -> giveUp(one -> one == partition)));
+    MIGRATED_MILLIS.forEach(millis -> later(millis, () -> failStalled(one -> one == partition)));
   }
 
-  /** A connection between members has ended, with the messages on it. */
   void connectionLost() {
     maps.forEach(BatchedMap::connectionLost);
-    repeat(() -> giveUp(_ -> true));
+    repeat(() -> failStalled(_ -> true));
   }
 
   /**
@@ -241,8 +232,8 @@ final class Failover {
           JOIN_ASK_MILLIS,
           () ->
               ifRunning(
-                  inside -> {
-                    if (inside.askToJoin(others.get())) {
+                  internals -> {
+                    if (internals.askToJoin(others.get())) {
                       askToJoin(others, left - 1);
                     }
                   }));

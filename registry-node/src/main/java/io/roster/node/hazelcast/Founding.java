@@ -5,22 +5,19 @@ import io.roster.net.membership.Member;
 import java.util.Comparator;
 import java.util.List;
 
-/*
- * A node offers to found by telling where its member is to listen. One whose start failed withdraws
- * that, so that the next name has its turn. It offers again only when nobody else does: with a fixed
- * time it would be first once more, and of several that cannot start some would be before all others
- * for ever.
+/**
+ * Decides whether a node starts its Hazelcast member.
+ *
+ * <p>A node offers to found the cluster by gossiping its address, and withdraws the offer if its
+ * start fails. It offers again only when no other node does. With a fixed delay instead, nodes that
+ * cannot start could take turns and block the others forever.
  */
-
-/** Whether a node may start its Hazelcast member. Pure. */
 enum Founding {
-  /** Somebody else founds. */
   WAIT,
-  /** Nobody offers to found, so this node is to. */
+  /** No node offers to found the cluster. */
   OFFER,
-  /** Nobody has joined yet, and this node comes first of those that offer. */
+  /** No member has joined, and this node is the first candidate by name. */
   FOUND,
-  /** There is a member to join. */
   JOIN;
 
   static Founding decide(NodeId self, List<Member> members) {

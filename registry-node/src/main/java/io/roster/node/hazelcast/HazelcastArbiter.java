@@ -13,7 +13,7 @@ import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.hazelcast.port.MemberPort;
-import io.roster.node.names.store.NameStore;
+import io.roster.node.names.internal.NameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,28 +33,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/*
- * Gossip is the authority, Hazelcast follows. Nobody starts a member until gossip has elected a
- * founder or knows one that has joined, so a cluster is founded once. Whom gossip gives up, Hazelcast
- * is told at once, on every node. Whom gossip sees alive, Hazelcast can find, on both sides of a
- * split, and is made to look for. Where the two disagree for long, the smaller side's members are started again: names do not
- * depend on it, for every owner writes its claims back.
- */
-
 /**
- * The stores of names and of workers' records, on a Hazelcast member of this node. Starts the
- * member when gossip says that it may, keeps it in line with gossip, and starts it again when it
- * has ended. Thread-safe.
+ * Runs the embedded Hazelcast member that stores names and worker records. Thread-safe.
+ *
+ * <p>Gossip decides the membership and Hazelcast follows. The member starts when gossip has chosen
+ * a founder or knows a running member. It restarts if it stops, or if it is on the smaller side of
+ * a lasting disagreement with gossip.
  */
 public final class HazelcastArbiter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastArbiter.class);
-  private static final long LOOK_MILLIS = 250;
+  private static final long CHECK_MILLIS = 250;
 
-  /** Between two looks while Hazelcast and gossip agree; news of either cause one at once. */
-  private static final long REST_MILLIS = 1_000;
+  /** The check interval while the views agree. A change of either view triggers a check. */
+  private static final long IDLE_CHECK_MILLIS = 1_000;
 
-  private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long FOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(5);
 
@@ -78,22 +71,18 @@ public final class HazelcastArbiter implements AutoCloseable {
   private volatile boolean closed;
   private volatile Predicate<NodeName> isRelayed = _ -> false;
 
-  /** Written by the thread alone. */
+  // Only the arbiter thread writes the following fields.
   private volatile InetSocketAddress address;
 
-  /** Written by the thread alone. */
   private volatile ViewRepair repair;
 
-  /** The present member's. Confined to the thread. */
-  private @Nullable MergeSearch search;
+  private @Nullable Thread search;
 
-  /** How often this node has looked. Confined to the thread. */
-  private long looks;
+  private long checks;
 
   /** When this node last offered to found. Confined to the thread. */
   private long offeredNanos;
 
-  /** When a start that failed may be tried again. Confined to the thread. */
   private long notBeforeNanos;
 
   private HazelcastArbiter(HazelcastOptions options, Membership membership, Ticker ticker)
@@ -112,10 +101,10 @@ public final class HazelcastArbiter implements AutoCloseable {
     this.exclusions = new Exclusions(ticker);
     this.namesGuard = new ViewGuard(membership, () -> instance, this::decidesNames);
     this.names =
-        new HazelcastNameStore(HazelcastConfigs.namesMap(options), this::objectionToNames, sender);
+        new HazelcastNameStore(HazelcastConfigs.NAMES_MAP, this::namesUnavailableReason, sender);
     this.records =
         new HazelcastRecordStore(
-            HazelcastConfigs.recordsMap(options),
+            HazelcastConfigs.RECORDS_MAP,
             new ViewGuard(membership, () -> instance, ViewGuard::isMostOf),
             sender);
     this.maps = List.of(names.map(), records.map());
@@ -128,29 +117,25 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   /**
-   * Begins to look after a member; returns at once. The store answers {@code Unavailable} until the
-   * member has joined.
+   * Returns immediately. The stores are unavailable until the member has joined.
    *
    * @throws IOException if the address cannot be bound
    */
   public static HazelcastArbiter start(
       HazelcastOptions options, Membership membership, Ticker ticker) throws IOException {
     var arbiter = new HazelcastArbiter(options, membership, ticker);
-    membership.updateMetadata(present -> arbiter.announced(present, false));
+    membership.updateMetadata(current -> arbiter.announced(current, false));
     membership.subscribe(arbiter::memberEvent);
-    arbiter.thread.execute(arbiter::look);
+    arbiter.thread.execute(arbiter::check);
     return arbiter;
   }
 
-  /** Says which nodes this one reaches through a relay only. Hazelcast has no relays. */
+  /** Sets the test for nodes that only a relay reaches. Hazelcast cannot use relays. */
   public void relayed(Predicate<NodeName> isRelayed) {
     this.isRelayed = isRelayed;
   }
 
-  /**
-   * The nodes that Hazelcast lacks, if that is all it disagrees on and names work here
-   * nevertheless.
-   */
+  /** The nodes missing from Hazelcast, if there is no other difference and names still work. */
   public Set<String> workingWithout() {
     var seen = members();
     var views = Views.compare(self, membership.members(), seen);
@@ -167,7 +152,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     return ViewGuard.decidesNames(gossip, hazelcast);
   }
 
-  private @Nullable String objectionToNames() {
+  private @Nullable String namesUnavailableReason() {
     String reason = namesGuard.get();
     return reason == null && exclusions.areRecent()
         ? "Hazelcast has just excluded several nodes"
@@ -178,85 +163,70 @@ public final class HazelcastArbiter implements AutoCloseable {
     return views.missing().stream().map(Views::nameOf).anyMatch(isRelayed);
   }
 
-  /** The arbiter as names use it. */
   public NameStore store() {
     return names;
   }
 
-  /** The store of workers' records. */
   public RecordStore records() {
     return records;
   }
 
-  /** Where the member listens, or is to listen at the next try. */
+  /** The member's address. It may change after a failed start. */
   public InetSocketAddress address() {
     return address;
   }
 
   /** Whether the member has joined. */
   public boolean isReady() {
-    var present = instance;
-    return present != null && present.getLifecycleService().isRunning();
+    return running().isPresent();
   }
 
-  /**
-   * Whether everything that is stored has its copies: the end of any one member loses nothing. Asks
-   * the other members, and waits for them.
-   */
+  private Optional<HazelcastInternals> running() {
+    return Optional.ofNullable(instance)
+        .filter(member -> member.getLifecycleService().isRunning())
+        .map(HazelcastInternals::new);
+  }
+
+  /** Whether every entry has its backups. Blocks while it asks the other members. */
   public boolean hasAllCopies() {
-    var present = instance;
-    return present != null
-        && present.getLifecycleService().isRunning()
+    var current = instance;
+    return current != null
+        && current.getLifecycleService().isRunning()
         && disagreement().isZero()
-        && new HazelcastInside(present).silentMembers().isEmpty()
-        && present.getPartitionService().isClusterSafe();
+        && new HazelcastInternals(current).silentMembers().isEmpty()
+        && current.getPartitionService().isClusterSafe();
   }
 
-  /**
-   * The nodes that Hazelcast counts as members, by the text of their ids; none if it has not
-   * joined.
-   */
+  /** The node ids of Hazelcast's members; empty until this member has joined. */
   public List<String> members() {
-    var present = instance;
-    return present == null || !present.getLifecycleService().isRunning()
-        ? List.of()
-        : List.copyOf(new TreeSet<>(new HazelcastInside(present).members()));
+    return List.copyOf(new TreeSet<>(running().map(HazelcastInternals::members).orElse(List.of())));
   }
 
-  /**
-   * The addresses of Hazelcast members that belong to no node. They should not exist: every node's
-   * member says whose it is from the moment that it joins.
-   */
+  /** The addresses of Hazelcast members that are not Roster nodes. Normally empty. */
   public List<String> foreignMembers() {
-    var present = instance;
-    return present == null || !present.getLifecycleService().isRunning()
-        ? List.of()
-        : new HazelcastInside(present).foreignMembers();
+    return running().map(HazelcastInternals::foreignMembers).orElse(List.of());
   }
 
-  /**
-   * For how long Hazelcast and gossip have disagreed about who is up, repairs included; zero if
-   * they agree, and until the member has first joined.
-   */
+  /** How long Hazelcast and gossip have disagreed, across restarts. Zero before the first join. */
   public Duration disagreement() {
     return repair.lasting(ticker.nowNanos());
   }
 
-  /** How often the member was started again because the two went on to disagree. */
+  /** How often a disagreement has caused a restart of the member. */
   public long rebuilds() {
     return rebuilds.get();
   }
 
   /**
-   * As {@link #close}, once the other members have everything that this one stores. To be called
-   * while gossip counts this node as up: members give up one that is gone, with its copies.
+   * Migrates this member's entries, then closes. Call it before leaving gossip, or the other
+   * members drop this one with its entries.
    */
   public void leave() {
     isLeaving = true;
     membership.updateMetadata(metadata -> metadata.withArbiterReady(false));
-    var present = instance;
-    if (present != null) {
-      end(present); // Meanwhile it goes on hearing of members that fail.
+    var current = instance;
+    if (current != null) {
+      shutDown(current); // failures of other members are still handled meanwhile
     }
     close();
   }
@@ -269,20 +239,20 @@ public final class HazelcastArbiter implements AutoCloseable {
     try {
       thread.shutdownNow();
       sender.shutdown();
-      var present = instance;
-      if (present != null) {
-        end(present);
+      var current = instance;
+      if (current != null) {
+        shutDown(current);
       }
     } finally {
       instance = null;
     }
   }
 
-  /** Ends the member as Hazelcast itself does when it finds no way on. */
+  /** Simulates a fatal error in Hazelcast. */
   void failMember() {
-    var present = instance;
-    if (present != null) {
-      present.getLifecycleService().terminate();
+    var current = instance;
+    if (current != null) {
+      current.getLifecycleService().terminate();
     }
   }
 
@@ -290,39 +260,34 @@ public final class HazelcastArbiter implements AutoCloseable {
     if (closed) {
       return;
     }
-    try {
-      switch (event) {
-        case MemberEvent.Suspected(Member member) ->
-            thread.execute(() -> failover.silent(member.id()));
-        case MemberEvent.Refuted(Member member) ->
-            thread.execute(() -> failover.answersAgain(member.id()));
-        case MemberEvent.Down _ -> thread.execute(failover::someFailed);
-        case MemberEvent.Up(Member member) -> {
-          thread.execute(() -> failover.answersAgain(member.id()));
-          thread.execute(this::look);
-        }
-        case MemberEvent.Updated _ -> thread.execute(this::look);
+    var node = event.member().id();
+    switch (event) {
+      case MemberEvent.Suspected _ -> failover.later(0, () -> failover.silent(node));
+      case MemberEvent.Refuted _ -> failover.later(0, () -> failover.recovered(node));
+      case MemberEvent.Down _ -> failover.later(0, failover::nodeFailed);
+      case MemberEvent.Up _ -> {
+        failover.later(0, () -> failover.recovered(node));
+        failover.later(0, this::check);
       }
-    } catch (RejectedExecutionException e) {
-      // Closed since the look above: there is no Hazelcast left to tell.
+      case MemberEvent.Updated _ -> failover.later(0, this::check);
     }
   }
 
-  /** Looks now, and from then on regularly. */
-  private void look() {
-    lookOnce();
-    boolean isAtRest = isReady() && repair.differing().isEmpty();
-    long present = ++looks;
+  /** Checks now and schedules the next check. */
+  private void check() {
+    checkOnce();
+    boolean isIdle = isReady() && repair.differing().isEmpty();
+    long current = ++checks;
     failover.later(
-        isAtRest ? REST_MILLIS : LOOK_MILLIS,
+        isIdle ? IDLE_CHECK_MILLIS : CHECK_MILLIS,
         () -> {
-          if (looks == present) { // else a later one has planned the next
-            look();
+          if (checks == current) { // otherwise a later check has scheduled its own
+            check();
           }
         });
   }
 
-  private void lookOnce() {
+  private void checkOnce() {
     try {
       if (closed || isLeaving) {
         return;
@@ -330,18 +295,18 @@ public final class HazelcastArbiter implements AutoCloseable {
       port.logRefusals();
       maps.forEach(BatchedMap::refuseOverdue);
       records.tick();
-      var present = instance;
-      if (present == null) {
+      var current = instance;
+      if (current == null) {
         startIfAllowed();
-      } else if (!present.getLifecycleService().isRunning()) {
-        LOG.warn("name store: the Hazelcast member of {} has ended, starting another", self);
+      } else if (!current.getLifecycleService().isRunning()) {
+        LOG.warn("name store: the Hazelcast member of {} has stopped, restarting it", self);
         repair = repair.ended(ticker.nowNanos());
         drop();
       } else {
-        compare(present);
+        compare(current);
       }
     } catch (RuntimeException e) {
-      if (!closed) { // else its start was broken off
+      if (!closed) { // closing interrupts a start
         LOG.warn("name store: {}", e.toString(), e);
       }
     }
@@ -355,39 +320,41 @@ public final class HazelcastArbiter implements AutoCloseable {
       case WAIT -> {}
       case OFFER -> {
         offeredNanos = ticker.nowNanos();
-        membership.updateMetadata(present -> announced(present, false));
+        membership.updateMetadata(current -> announced(current, false));
       }
       case FOUND -> {
-        // Gossip may have yet to tell of others that offer, and two founders would have to merge.
+        // Wait for other offers, because two founders would have to merge.
         if (ticker.nowNanos() - offeredNanos >= FOUND_AFTER_NANOS) {
-          begin("founding");
+          startMember("founding");
         }
       }
-      case JOIN -> begin("joining");
+      case JOIN -> startMember("joining");
     }
   }
 
-  private void begin(String how) {
-    notBeforeNanos = ticker.nowNanos() + AGAIN_NANOS;
+  private void startMember(String how) {
+    notBeforeNanos = ticker.nowNanos() + RETRY_NANOS;
     LOG.info(
         "name store: {} the Hazelcast cluster of {} at {}", how, options.clusterName(), address);
     var started = member();
     if (closed) {
-      end(started);
+      shutDown(started);
       return;
     }
     started.getLifecycleService().addLifecycleListener(this::lifecycle);
     started
         .getPartitionService()
         .addPartitionLostListener(event -> partitionLost(event.getPartitionId()));
-    started.getCluster().addMembershipListener(new MemberNews(() -> failover.later(0, this::look)));
-    var inside = new HazelcastInside(started);
-    inside.cancelPolling();
-    inside.onConnectionLost(failover::connectionLost);
-    search = new MergeSearch(self.name(), inside);
+    started
+        .getCluster()
+        .addMembershipListener(new OnMembershipChange(() -> failover.later(0, this::check)));
+    var internals = new HazelcastInternals(started);
+    internals.cancelPolling();
+    internals.onConnectionLost(failover::connectionLost);
+    search = null;
     instance = started;
     use(started);
-    membership.updateMetadata(present -> announced(present, true));
+    membership.updateMetadata(current -> announced(current, true));
   }
 
   private HazelcastInstance member() {
@@ -400,20 +367,22 @@ public final class HazelcastArbiter implements AutoCloseable {
       return member;
     } finally {
       if (!started && !closed) {
-        standBack();
+        withdrawOffer();
       }
     }
   }
 
-  /* Whoever cannot start a member must not keep those waiting that can. */
-  private void standBack() {
-    notBeforeNanos = ticker.nowNanos() + AGAIN_NANOS;
+  /*
+   * Lets another node found the cluster after a failed start.
+   */
+  private void withdrawOffer() {
+    notBeforeNanos = ticker.nowNanos() + RETRY_NANOS;
     membership.updateMetadata(NodeMetadata::withoutArbiter);
     if (options.bind().getPort() != 0) {
       return;
     }
     try {
-      // Another process may have taken the one that was free when it was chosen.
+      // Another process may have taken the port.
       address = freeAddress(options.bind());
     } catch (IOException e) {
       LOG.warn("{}, trying {} again", e.getMessage(), address);
@@ -450,18 +419,18 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   private void drop() {
-    var present = instance;
+    var current = instance;
     instance = null;
     use(null);
     membership.updateMetadata(metadata -> announced(metadata, false));
-    if (present != null) {
-      present.getLifecycleService().terminate();
+    if (current != null) {
+      current.getLifecycleService().terminate();
     }
   }
 
-  private void compare(HazelcastInstance present) {
-    var inside = new HazelcastInside(present);
-    var hazelcast = inside.members();
+  private void compare(HazelcastInstance current) {
+    var internals = new HazelcastInternals(current);
+    var hazelcast = internals.members();
     var views = Views.compare(self, membership.members(), hazelcast);
     exclusions.update(Set.copyOf(hazelcast), views.missing());
     boolean isOutnumbered = !ViewGuard.isMostOf(membership.members(), hazelcast);
@@ -471,23 +440,23 @@ public final class HazelcastArbiter implements AutoCloseable {
     if (cannotReach(views)) {
       // If it joined, writes would stall until Hazelcast has excluded a member again.
       repair = repair.ended(ticker.nowNanos());
-    } else if (!views.missing().isEmpty() && search != null) {
-      inside.connect(readyAddresses());
-      search.begin();
+    } else if (!views.missing().isEmpty()) {
+      internals.connect(readyAddresses());
+      startMergeSearch(internals);
     }
-    resumeHeartbeats(inside, views);
+    resumeHeartbeats(internals, views);
     var step = repair.compare(views, ticker.nowNanos());
     repair = step.next();
     switch (step.action()) {
-      case ViewRepair.Leave() -> {}
+      case ViewRepair.Wait() -> {}
       case ViewRepair.Suspect(var nodes) -> {
-        if (failover.mayTell()) {
-          inside.suspect(nodes);
+        if (failover.mayReport()) {
+          internals.suspect(nodes);
         }
       }
       case ViewRepair.Rebuild() -> {
         LOG.warn(
-            "name store: Hazelcast sees {} and gossip {}, starting this node's member again",
+            "name store: Hazelcast sees {} and gossip {}, restarting the local member",
             hazelcast,
             views.expected());
         rebuilds.incrementAndGet();
@@ -501,13 +470,27 @@ public final class HazelcastArbiter implements AutoCloseable {
    * Two members that suspect each other send each other no heartbeats. The master would exclude one
    * of them even though their connection works again.
    */
-  private void resumeHeartbeats(HazelcastInside inside, Views views) {
-    var silent = inside.silentMembers();
-    inside.beat(
+  private void resumeHeartbeats(HazelcastInternals internals, Views views) {
+    var silent = internals.silentMembers();
+    internals.heartbeat(
         node ->
             silent.contains(node)
                 && views.expected().contains(node)
                 && !isRelayed.test(Views.nameOf(node)));
+  }
+
+  /** Runs one search at a time on its own thread, because a merge must not delay failover. */
+  private void startMergeSearch(HazelcastInternals internals) {
+    if (search != null && search.isAlive()) {
+      return;
+    }
+    search =
+        Thread.ofPlatform()
+            .daemon()
+            .name("arbiter-merge@" + self.name())
+            .uncaughtExceptionHandler(
+                (_, e) -> LOG.debug("name store: merge failed, will retry", e))
+            .start(internals::searchOthers);
   }
 
   private List<InetSocketAddress> readyAddresses() {
@@ -523,7 +506,9 @@ public final class HazelcastArbiter implements AutoCloseable {
     return metadata.withArbiter(address).withArbiterReady(ready).withArbiterOutnumbered(false);
   }
 
-  /* Hazelcast wants to know its port beforehand, for others read it in the gossip. */
+  /*
+   * Chooses the port before the member starts, because gossip announces it.
+   */
   private static InetSocketAddress freeAddress(InetSocketAddress bind) throws IOException {
     try (var socket = new ServerSocket()) {
       socket.setReuseAddress(true);
@@ -534,8 +519,10 @@ public final class HazelcastArbiter implements AutoCloseable {
     }
   }
 
-  /* A graceful end hands over what the member keeps; it is cut short if that takes too long. */
-  private static void end(HazelcastInstance instance) {
+  /*
+   * Shuts down gracefully, or terminates after a timeout.
+   */
+  private static void shutDown(HazelcastInstance instance) {
     var graceful =
         Thread.ofPlatform()
             .daemon()
@@ -551,8 +538,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     }
   }
 
-  /** Runs an action whenever Hazelcast's member list changes. */
-  private record MemberNews(Runnable action) implements MembershipListener {
+  private record OnMembershipChange(Runnable action) implements MembershipListener {
 
     @Override
     public void memberAdded(MembershipEvent event) {

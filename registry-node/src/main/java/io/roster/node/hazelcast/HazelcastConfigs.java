@@ -14,18 +14,19 @@ import java.util.Map;
 
 /** The configuration of the embedded member. */
 final class HazelcastConfigs {
+  static final String NAMES_MAP = "roster.names.default";
+  static final String RECORDS_MAP = "roster.workers.default";
 
-  /** Where a member says which start of which node it belongs to. */
+  /** The member attribute that holds the node id. */
   static final String NODE_ATTRIBUTE = "roster.node";
 
-  /** Members without it are of an earlier version, and may not know {@link ReplicatedBatch}. */
+  /** Members without it run an older version that cannot wait for backups of names. */
   static final String REPLICATES_ATTRIBUTE = "roster.replicates";
 
   /*
-   * Fast where the defaults wait for humans: a cut is noticed after five seconds without gossip's
-   * word. A merge is looked for when gossip sees whom Hazelcast misses, never by Hazelcast's own timer: two
-   * searches at once would merge twice; its pace remains, as the time that a side has to freeze itself. Nothing is sent home, no hook stops the member behind
-   * our back, and an operation whose backups did not answer is reported as of unknown outcome.
+   * Timeouts are much shorter than the defaults. The merge timer is off because gossip triggers
+   * merges, and two searches would merge twice. Its interval still limits how long a cluster may
+   * take to freeze.
    */
   private static final Map<String, String> PROPERTIES =
       Map.ofEntries(
@@ -47,9 +48,9 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.merge.first.run.delay.seconds", String.valueOf(Integer.MAX_VALUE)),
           Map.entry("hazelcast.merge.next.run.delay.seconds", "1"),
 
-          // What is sent on a connection that breaks, Hazelcast awaits for so long.
+          // How long Hazelcast waits for a reply that a broken connection lost.
           Map.entry("hazelcast.operation.call.timeout.millis", "2000"),
-          // A busy cluster takes this long. Of members that fail, gossip tells sooner.
+          // A busy cluster needs this long. Gossip reports failed members sooner.
           Map.entry("hazelcast.operation.backup.timeout.millis", "2000"),
           Map.entry("hazelcast.operation.fail.on.indeterminate.state", "true"),
           Map.entry("hazelcast.invocation.retry.pause.millis", "100"),
@@ -69,26 +70,18 @@ final class HazelcastConfigs {
 
   private HazelcastConfigs() {}
 
-  static String namesMap(HazelcastOptions options) {
-    return "roster.names." + options.scope();
-  }
-
-  static String recordsMap(HazelcastOptions options) {
-    return "roster.workers." + options.scope();
-  }
-
   static Config config(
       HazelcastOptions options,
       NodeId self,
       InetSocketAddress address,
       DiscoveryService discovery) {
     var config = new Config().setClusterName(options.clusterName());
-    // Unique in a JVM, where many nodes may live.
+    // Must be unique in the JVM, which may run many nodes.
     config.setInstanceName(
         "roster-" + options.clusterName() + "-" + self + "-" + System.nanoTime());
     config.setClassLoader(HazelcastConfigs.class.getClassLoader());
     PROPERTIES.forEach(config::setProperty);
-    config.setProperty("hazelcast.partition.count", String.valueOf(options.partitions()));
+    config.setProperty("hazelcast.partition.count", "61");
     config.getMetricsConfig().setEnabled(false);
     config.getJetConfig().setEnabled(false);
     config
@@ -100,23 +93,22 @@ final class HazelcastConfigs {
         .getSerializationConfig()
         .addDataSerializableFactory(Serializables.FACTORY_ID, new Serializables())
         .setJavaSerializationFilterConfig(filter());
-    // Two synchronous backups would stop every write when one node is slow.
-    config.addMapConfig(
-        new MapConfig(namesMap(options))
-            .setBackupCount(Math.min(1, options.backups()))
-            .setAsyncBackupCount(Math.max(0, options.backups() - 1))
-            .setMergePolicyConfig(new MergePolicyConfig(NameMergePolicy.class.getName(), 500)));
-
-    config.addMapConfig(
-        new MapConfig(recordsMap(options))
-            .setBackupCount(1)
-            .setAsyncBackupCount(1)
-            .setMergePolicyConfig(new MergePolicyConfig(RecordMergePolicy.class.getName(), 100)));
+    config.addMapConfig(map(NAMES_MAP, NameMergePolicy.class, 500));
+    config.addMapConfig(map(RECORDS_MAP, RecordMergePolicy.class, 100));
     return config;
   }
 
-  /* One endpoint, for members alone, on the cluster's interface: clients, REST and memcache find
-   * nobody who speaks to them. */
+  /** Two synchronous backups would stop every write when one node is slow. */
+  private static MapConfig map(String name, Class<? extends JoinPolicy> policy, int mergeBatch) {
+    return new MapConfig(name)
+        .setBackupCount(1)
+        .setAsyncBackupCount(1)
+        .setMergePolicyConfig(new MergePolicyConfig(policy.getName(), mergeBatch));
+  }
+
+  /*
+   * Opens only the member endpoint: no client, REST or memcache endpoint.
+   */
   private static void network(
       AdvancedNetworkConfig network, InetSocketAddress address, DiscoveryService discovery) {
     network.setEnabled(true);
@@ -137,9 +129,8 @@ final class HazelcastConfigs {
   }
 
   /*
-   * Members use Java serialisation among themselves for failures and for the cluster's state, without
-   * which no merge can freeze the side that gives way. Of Hazelcast's own classes those that run what
-   * they are sent are out; of the JDK's only what exceptions are made of is in.
+   * Members need Java serialization for exceptions and, during merges, the cluster state. Excludes
+   * Hazelcast classes that run code and JDK packages that exceptions do not need.
    */
   static JavaSerializationFilterConfig filter() {
     var allowed =

@@ -1,19 +1,25 @@
 package io.roster.node.hazelcast;
 
+import com.google.common.collect.Lists;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.names.store.NameStore;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
-import io.roster.node.names.store.StoredName;
+import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -21,34 +27,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A {@link NameStore} on a Hazelcast map. Works while there is an instance and answers {@code
- * Unavailable} while there is none. Thread-safe.
- */
+/** A {@link NameStore} on a Hazelcast map. */
 final class HazelcastNameStore implements NameStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastNameStore.class);
-  private static final int SCAN_PORTION = 1_000;
+  private static final int SCAN_BATCH = 1_000;
+  private static final int TOMBSTONES_MAX = 100_000;
 
   private final String mapName;
-  private final Supplier<@Nullable String> objection;
+  private final Supplier<@Nullable String> guard;
   private final BatchedMap<StoredName, StoreOperation, StoreAnswer> map;
+
+  private final Semaphore scanning = new Semaphore(1);
+
+  /** The encoded local tombstones in the order in which scans found them. Guarded by scanning. */
+  private final SequencedSet<ByteBuffer> tombstones = new LinkedHashSet<>();
 
   private volatile @Nullable HazelcastInstance instance;
 
-  /**
-   * A store that has no instance yet.
-   *
-   * @param objection see {@link BatchedMap}
-   * @param sender see {@link BatchedMap}
-   */
-  HazelcastNameStore(String mapName, Supplier<@Nullable String> objection, Executor sender) {
-    this.objection = objection;
+  HazelcastNameStore(String mapName, Supplier<@Nullable String> guard, Executor sender) {
+    this.guard = guard;
     this.mapName = mapName;
-    this.map = new BatchedMap<>(Schemas.NAMES, mapName, objection, sender);
+    this.map = new BatchedMap<>(Schema.NAMES, mapName, guard, sender);
   }
 
-  /** Works with {@code instance} from now on; null for none. */
   void use(@Nullable HazelcastInstance instance) {
     this.instance = instance;
     map.use(instance);
@@ -66,30 +68,22 @@ final class HazelcastNameStore implements NameStore {
     if (operation instanceof StoreOperation.Find(ProcessName name)) {
       find(name, done);
     } else {
-      map.submit(operation, result -> done.accept(answer(result)));
+      map.submit(operation, done);
     }
   }
 
-  private static StoreAnswer answer(BatchedMap.Result<StoreAnswer> result) {
-    return switch (result) {
-      case BatchedMap.Result.Answered<StoreAnswer>(var answer) -> answer;
-      case BatchedMap.Result.NotDone<StoreAnswer>(var detail) ->
-          new StoreAnswer.Unavailable(detail);
-      case BatchedMap.Result.Unknown<StoreAnswer>(var detail) ->
-          new StoreAnswer.Indeterminate(detail);
-    };
-  }
-
-  /* Members of an earlier version fail a batch with such an operation, so it is applied here. */
+  /*
+   * Does not use a batch, because older members reject batches that contain this operation.
+   */
   private void find(ProcessName name, Consumer<StoreAnswer> done) {
-    var present = instance;
-    String reason = present == null ? "Hazelcast has not joined yet" : objection.get();
-    if (present == null || reason != null) {
+    var current = instance;
+    String reason = current == null ? "Hazelcast has not joined yet" : guard.get();
+    if (current == null || reason != null) {
       done.accept(new StoreAnswer.Unavailable(String.valueOf(reason)));
       return;
     }
     try {
-      IMap<String, byte[]> entries = present.getMap(mapName);
+      IMap<String, byte[]> entries = current.getMap(mapName);
       var _ =
           entries
               .getAsync(name.value())
@@ -106,7 +100,7 @@ final class HazelcastNameStore implements NameStore {
     }
     try {
       Optional<StoredName> stored =
-          bytes == null ? Optional.empty() : Optional.of(Schemas.NAMES.values().decode(bytes));
+          bytes == null ? Optional.empty() : Optional.of(Schema.NAMES.values().decode(bytes));
       return new StoreOperation.Find(name).apply(stored).answer();
     } catch (IOException e) {
       return new StoreAnswer.Unavailable("Hazelcast: " + e);
@@ -115,33 +109,43 @@ final class HazelcastNameStore implements NameStore {
 
   @Override
   public void scan(Consumer<List<StoredName.Held>> found) {
-    Thread.ofPlatform().daemon().name("name-scan").start(() -> scanNow(found));
+    Thread.ofPlatform().daemon().name("name-scan").start(() -> scanNow(found, TOMBSTONES_MAX));
   }
 
-  private void scanNow(Consumer<List<StoredName.Held>> found) {
-    var present = instance;
-    if (present == null) {
-      found.accept(List.of());
+  /** Reports the held names, then removes the oldest tombstones above the limit. Blocks. */
+  void scanNow(Consumer<List<StoredName.Held>> found, int tombstonesMax) {
+    var current = instance;
+    if (current == null || !scanning.tryAcquire()) {
       return;
     }
     try {
-      IMap<String, byte[]> entries = present.getMap(mapName);
-      var keys = List.copyOf(entries.localKeySet());
-      for (int i = 0; i < Math.max(1, keys.size()); i += SCAN_PORTION) {
-        var portion = keys.subList(i, Math.min(keys.size(), i + SCAN_PORTION));
-        found.accept(held(entries.getAll(new HashSet<>(portion))));
+      IMap<String, byte[]> entries = current.getMap(mapName);
+      var freed = new HashSet<ByteBuffer>();
+      for (var keys : Lists.partition(List.copyOf(entries.localKeySet()), SCAN_BATCH)) {
+        found.accept(held(entries.getAll(new HashSet<>(keys)), freed));
       }
-    } catch (RuntimeException e) {
-      LOG.debug("name store: a scan failed; the next one looks again", e);
+      tombstones.retainAll(freed);
+      tombstones.addAll(freed);
+      while (tombstones.size() > tombstonesMax) {
+        byte[] oldest = tombstones.removeFirst().array();
+        // Conditional, because the name may have been registered again.
+        entries.remove(Schema.NAMES.values().decode(oldest).name().value(), oldest);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("name store: scan failed", e);
+    } finally {
+      scanning.release();
     }
   }
 
-  private static List<StoredName.Held> held(Map<String, byte[]> entries) {
+  /** Returns the held names and adds the tombstones to {@code freed}. */
+  private static List<StoredName.Held> held(Map<String, byte[]> entries, Set<ByteBuffer> freed) {
     var held = new ArrayList<StoredName.Held>();
     for (byte[] bytes : entries.values()) {
       try {
-        if (Schemas.NAMES.values().decode(bytes) instanceof StoredName.Held one) {
-          held.add(one);
+        switch (Schema.NAMES.values().decode(bytes)) {
+          case StoredName.Held one -> held.add(one);
+          case StoredName.Freed _ -> freed.add(ByteBuffer.wrap(bytes));
         }
       } catch (IOException e) {
         LOG.warn("name store: {}", e.getMessage());

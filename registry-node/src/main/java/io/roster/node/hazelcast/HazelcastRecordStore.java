@@ -11,6 +11,7 @@ import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.node.hazelcast.Serializables.KeptRecords;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -26,22 +27,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Stores workers' records in a Hazelcast map, with one synchronous and one asynchronous backup.
- * Works while there is an instance and answers {@code Unavailable} while there is none.
- * Thread-safe.
- */
+/** Stores worker records in a Hazelcast map, with one synchronous and one asynchronous backup. */
 final class HazelcastRecordStore implements RecordStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastRecordStore.class);
 
   private final String mapName;
   private final BatchedMap<WorkerRecord, RecordOperation, RecordAnswer> map;
-  private final Supplier<@Nullable String> objection;
+  private final Supplier<@Nullable String> guard;
 
   private final List<Consumer<ProcessName>> joinListeners = new CopyOnWriteArrayList<>();
 
-  /** What this member stored before it joined another cluster, until it is stored there. */
+  /** Records from before a merge or restart, until the new cluster has stored them. */
   private final Map<ProcessName, WorkerRecord> saved = new ConcurrentHashMap<>();
 
   private final Migrations migrations = new Migrations(Ticker.SYSTEM);
@@ -49,44 +46,37 @@ final class HazelcastRecordStore implements RecordStore {
 
   private volatile @Nullable HazelcastInstance instance;
 
-  /**
-   * A store that has no instance yet.
-   *
-   * @param objection see {@link BatchedMap}
-   * @param sender see {@link BatchedMap}
-   */
-  HazelcastRecordStore(String mapName, Supplier<@Nullable String> objection, Executor sender) {
+  HazelcastRecordStore(String mapName, Supplier<@Nullable String> guard, Executor sender) {
     this.mapName = mapName;
-    this.objection = objection;
-    this.map = new BatchedMap<>(Schemas.RECORDS, mapName, objection, sender);
+    this.guard = guard;
+    this.map = new BatchedMap<>(Schema.RECORDS, mapName, guard, sender);
   }
 
-  /** Works with {@code instance} from now on; null for none. */
   void use(@Nullable HazelcastInstance instance) {
     this.instance = instance;
     map.use(instance);
     if (instance != null) {
       repaired();
-      // To register a listener is to wait for all members.
+      // Adding a listener blocks until all members reply.
       Thread.ofPlatform().daemon().name("joined-records").start(() -> addListeners(instance));
     }
   }
 
   /** Listens for migrations, and for records that a merge joins on any member. */
-  private void addListeners(HazelcastInstance present) {
+  private void addListeners(HazelcastInstance current) {
     EntryMergedListener<String, byte[]> listener =
-        event -> joinListeners.forEach(told -> told.accept(new ProcessName(event.getKey())));
+        event -> joinListeners.forEach(each -> each.accept(new ProcessName(event.getKey())));
     try {
-      present.getMap(mapName).addEntryListener(listener, false);
-      present.getPartitionService().addMigrationListener(migrations);
+      current.getMap(mapName).addEntryListener(listener, false);
+      current.getPartitionService().addMigrationListener(migrations);
     } catch (HazelcastInstanceNotActiveException e) {
       // The next member registers its own.
     } catch (RuntimeException e) {
-      LOG.warn("workers' records: cannot add listeners to this Hazelcast member", e);
+      LOG.warn("record store: cannot add listeners to this Hazelcast member", e);
     }
   }
 
-  /** Tells everybody that records may have been lost or joined. */
+  /** Reports that records may have been lost or merged. */
   void repaired() {
     isChangingCluster = false;
     map.repaired();
@@ -101,7 +91,7 @@ final class HazelcastRecordStore implements RecordStore {
     migrations.onCompleted(listener);
   }
 
-  /** Goes on storing saved records. */
+  /** Retries storing the saved records. */
   void tick() {
     if (isChangingCluster) {
       return;
@@ -110,7 +100,8 @@ final class HazelcastRecordStore implements RecordStore {
       map.submit(
           new RecordOperation.Restore(record),
           result -> {
-            if (result instanceof BatchedMap.Result.Answered<?>) {
+            if (!(result instanceof RecordAnswer.Unavailable
+                || result instanceof RecordAnswer.Indeterminate)) {
               saved.remove(record.name(), record);
             }
           });
@@ -118,60 +109,49 @@ final class HazelcastRecordStore implements RecordStore {
   }
 
   /**
-   * Keeps what this member stores, to join it into the records of another cluster after the next
-   * {@link #repaired}. Hazelcast merges by itself too, but gives up at the first message without an
-   * answer.
+   * Saves the local records, to restore them after the next {@link #repaired}. Hazelcast's own
+   * merge stops at the first lost reply.
    */
   void save() {
     isChangingCluster = true;
-    var present = instance;
-    if (present == null) {
+    var current = instance;
+    if (current == null) {
       return;
     }
     try {
-      IMap<String, byte[]> entries = present.getMap(mapName);
+      IMap<String, byte[]> entries = current.getMap(mapName);
       for (byte[] bytes : entries.getAll(new HashSet<>(entries.localKeySet())).values()) {
-        WorkerRecord record = Schemas.RECORDS.values().decode(bytes);
+        WorkerRecord record = Schema.RECORDS.values().decode(bytes);
         saved.merge(record.name(), record, WorkerRecord::join);
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("workers' records: could not save those of this Hazelcast member", e);
+      LOG.warn("record store: could not save the local records", e);
     }
   }
 
   @Override
   public void submit(RecordOperation operation, Consumer<RecordAnswer> done) {
-    map.submit(operation, result -> done.accept(answer(result)));
-  }
-
-  private static RecordAnswer answer(BatchedMap.Result<RecordAnswer> result) {
-    return switch (result) {
-      case BatchedMap.Result.Answered<RecordAnswer>(var answer) -> answer;
-      case BatchedMap.Result.NotDone<RecordAnswer>(var detail) ->
-          new RecordAnswer.Unavailable(detail);
-      case BatchedMap.Result.Unknown<RecordAnswer>(var detail) ->
-          new RecordAnswer.Indeterminate(detail);
-    };
+    map.submit(operation, done);
   }
 
   @Override
   public List<WorkerRecord> findKept() {
-    var present = instance;
-    if (present == null) {
+    var current = instance;
+    if (current == null) {
       return List.of();
     }
-    IMap<String, byte[]> entries = present.getMap(mapName);
+    IMap<String, byte[]> entries = current.getMap(mapName);
     return entries.values(new KeptRecords()).stream().map(KeptRecords::decode).toList();
   }
 
   @Override
   public boolean isCutOff(NodeId node) {
-    var present = instance;
-    if (present == null || objection.get() != null) {
+    var current = instance;
+    if (current == null || guard.get() != null) {
       return false;
     }
     try {
-      return !new HazelcastInside(present).members().contains(node.toString());
+      return !new HazelcastInternals(current).members().contains(node.toString());
     } catch (HazelcastInstanceNotActiveException e) {
       return false;
     }

@@ -1,23 +1,17 @@
 package io.roster.node.hazelcast;
 
-import com.hazelcast.nio.ObjectDataInput;
-import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.spi.merge.MergingValue;
 import com.hazelcast.spi.merge.SplitBrainMergePolicy;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of the entries of a map when Hazelcast merges two clusters: their join. Never
- * removes an entry, which would leave it on the backups, and never throws, which would lose the
- * entries that follow. Owners write back whatever the join got wrong.
+ * Merges two copies of an entry after a split. It never removes an entry, which would stay on the
+ * backups, and never throws, which would lose the following entries.
  */
 interface JoinPolicy
-    extends SplitBrainMergePolicy<Object, MergingValue<Object>, Object>,
-        IdentifiedDataSerializable {
+    extends SplitBrainMergePolicy<Object, MergingValue<Object>, Object>, Serializables.Stateless {
 
-  /** What the map holds. */
   Schema<?, ?, ?> schema();
 
   @Override
@@ -39,15 +33,4 @@ interface JoinPolicy
       return ours;
     }
   }
-
-  @Override
-  default int getFactoryId() {
-    return Serializables.FACTORY_ID;
-  }
-
-  @Override
-  default void writeData(ObjectDataOutput out) {}
-
-  @Override
-  default void readData(ObjectDataInput in) {}
 }

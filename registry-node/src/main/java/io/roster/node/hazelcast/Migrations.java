@@ -43,7 +43,7 @@ final class Migrations implements MigrationListener {
 
   @Override
   public void replicaMigrationFailed(ReplicaMigrationEvent event) {
-    // No progress: migrations that keep failing must not hold workers back.
+    // Not progress: repeated failures must not delay workers.
   }
 
   @Override

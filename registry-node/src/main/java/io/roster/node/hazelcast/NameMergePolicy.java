@@ -5,7 +5,7 @@ public final class NameMergePolicy implements JoinPolicy {
 
   @Override
   public Schema<?, ?, ?> schema() {
-    return Schemas.NAMES;
+    return Schema.NAMES;
   }
 
   @Override

@@ -5,7 +5,7 @@ public final class RecordMergePolicy implements JoinPolicy {
 
   @Override
   public Schema<?, ?, ?> schema() {
-    return Schemas.RECORDS;
+    return Schema.RECORDS;
   }
 
   @Override

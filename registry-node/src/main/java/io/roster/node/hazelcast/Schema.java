@@ -1,28 +1,32 @@
 package io.roster.node.hazelcast;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.record.RecordAnswer;
+import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.node.fleet.internal.record.WorkerRecord.Status;
+import io.roster.node.fleet.internal.wire.StoreWire;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
+import io.roster.node.names.wire.StoreCodec;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What the entries of a Hazelcast map are and how they change. Members store and exchange all of it
- * as bytes.
+ * The values ({@code V}), operations ({@code O}) and results ({@code A}) of a Hazelcast map.
  *
- * @param <V> a value
- * @param <O> an operation on one value
- * @param <A> the answer to an operation
- * @param batchType the number of a {@link Batch} of these operations among {@link Serializables}
- * @param key the entry that an operation changes
- * @param size roughly how many bytes an operation has, if it can be a large one
- * @param isTombstone whether a value only tells that something is over, so that it expires
- * @param join what becomes of two copies of a value when clusters merge
+ * @param batchType the type id in {@link Serializables}
+ * @param size estimates the bytes of a large operation
+ * @param isTombstone selects the values that expire
+ * @param join merges two copies after a split
+ * @param unavailable the result of an operation that had no effect
+ * @param indeterminate the result of an operation that may have had an effect
  */
 record Schema<V, O, A>(
     int batchType,
@@ -31,11 +35,12 @@ record Schema<V, O, A>(
     Codec<A> answers,
     Function<O, ProcessName> key,
     ToLongFunction<O> size,
-    Rule<V, O, A> rule,
+    BiFunction<O, Optional<V>, Change<V, A>> rule,
     Predicate<V> isTombstone,
-    BinaryOperator<V> join) {
+    BinaryOperator<V> join,
+    Function<String, A> unavailable,
+    Function<String, A> indeterminate) {
 
-  /** From values to bytes and back. */
   record Codec<T>(Function<T, byte[]> encoder, Decoder<T> decoder) {
 
     byte[] encode(T value) {
@@ -51,39 +56,62 @@ record Schema<V, O, A>(
     }
   }
 
-  /** From bytes to a value. */
   @FunctionalInterface
   interface Decoder<T> {
     T decode(byte[] bytes) throws Exception;
   }
 
-  /** What an operation does to a value. */
-  @FunctionalInterface
-  interface Rule<V, O, A> {
-    Change<V, A> apply(O operation, Optional<V> present);
-  }
-
-  /** The next value, if it changes, and the answer. */
+  /** {@code next} is empty if the value is unchanged. */
   record Change<V, A>(Optional<V> next, A answer) {}
 
-  /** The next value, if it changes, and the encoded answers. */
-  record Update<V>(Optional<V> next, List<byte[]> answers) {}
-
-  /** Applies operations in their order. */
-  Update<V> update(byte @Nullable [] stored, List<O> requested) throws IOException {
-    Optional<V> present = stored == null ? Optional.empty() : Optional.of(values.decode(stored));
-    Optional<V> next = Optional.empty();
-    var given = new ArrayList<byte[]>(requested.size());
-    for (O operation : requested) {
-      var change = rule.apply(operation, next.or(() -> present));
-      next = change.next().isPresent() ? change.next() : next;
-      given.add(answers.encode(change.answer()));
-    }
-    return new Update<>(next, given);
-  }
-
-  /** Joins two copies of a value. */
   byte[] join(byte[] one, byte[] other) throws IOException {
     return values.encode(join.apply(values.decode(one), values.decode(other)));
+  }
+
+  static final Schema<StoredName, StoreOperation, StoreAnswer> NAMES =
+      new Schema<>(
+          Serializables.NAME_BATCH,
+          new Codec<>(StoreCodec::encode, StoreCodec::decodeStored),
+          new Codec<>(StoreCodec::encode, StoreCodec::decodeOperation),
+          new Codec<>(StoreCodec::encode, StoreCodec::decodeAnswer),
+          StoreOperation::name,
+          _ -> 0,
+          (operation, current) -> {
+            var applied = operation.apply(current);
+            return new Change<>(applied.next(), applied.answer());
+          },
+          stored -> !stored.isHeld(),
+          StoredName::join,
+          StoreAnswer.Unavailable::new,
+          StoreAnswer.Indeterminate::new);
+
+  static final Schema<WorkerRecord, RecordOperation, RecordAnswer> RECORDS =
+      new Schema<>(
+          Serializables.RECORD_BATCH,
+          new Codec<>(StoreWire::encode, StoreWire::decodeRecord),
+          new Codec<>(StoreWire::encode, StoreWire::decodeOperation),
+          new Codec<>(StoreWire::encode, StoreWire::decodeAnswer),
+          RecordOperation::name,
+          Schema::estimateSize,
+          (operation, current) -> {
+            var applied = operation.apply(current);
+            return new Change<>(applied.next(), applied.answer());
+          },
+          record -> record.status() == Status.ENDED,
+          WorkerRecord::join,
+          RecordAnswer.Unavailable::new,
+          RecordAnswer.Indeterminate::new);
+
+  private static long estimateSize(RecordOperation operation) {
+    return switch (operation) {
+      case RecordOperation.Write write -> write.change().inserted().size();
+      case RecordOperation.Restore(WorkerRecord record) ->
+          record.state().map(state -> (long) state.size()).orElse(0L);
+      case RecordOperation.Open _,
+          RecordOperation.Confirm _,
+          RecordOperation.Close _,
+          RecordOperation.Discard _ ->
+          0;
+    };
   }
 }

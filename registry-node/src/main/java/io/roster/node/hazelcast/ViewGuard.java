@@ -12,14 +12,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/*
- * A member that others expelled while its process stood still goes on as a cluster of its own. No backup
- * is required there, so writes would succeed although the workers run elsewhere by now. But gossip still
- * sees the others, or sees them again. So a part that does not contain most of the nodes that gossip sees
- * answers nothing.
+/**
+ * Rejects the results of a Hazelcast member that may have been excluded. Thread-safe.
+ *
+ * <p>A member that was excluded during a pause continues as its own cluster. It needs no backup, so
+ * its writes would succeed although its workers now run elsewhere. A Hazelcast cluster must
+ * therefore contain most of the nodes that gossip sees.
  */
-
-/** Rejects the answers of a Hazelcast member that may have been expelled. Thread-safe. */
 final class ViewGuard implements Supplier<@Nullable String> {
 
   private final Membership membership;
@@ -30,10 +29,6 @@ final class ViewGuard implements Supplier<@Nullable String> {
 
   private record Verdict(List<Member> gossip, Object hazelcast, boolean isEnough) {}
 
-  /**
-   * A guard that accepts a part of Hazelcast if {@code isEnough} does, given gossip's members and
-   * Hazelcast's.
-   */
   ViewGuard(
       Membership membership,
       Supplier<@Nullable HazelcastInstance> instance,
@@ -43,48 +38,48 @@ final class ViewGuard implements Supplier<@Nullable String> {
     this.instance = instance;
   }
 
-  /** Why answers cannot be relied on; null if they can. */
+  /** Returns why results are unreliable, or null. */
   @Override
   public @Nullable String get() {
     if (!membership.isInContact()) {
-      return "this process stood still and has not heard from another node since";
+      return "this node was paused and has not reached another node since";
     }
-    var present = instance.get();
-    if (present == null) {
+    var current = instance.get();
+    if (current == null) {
       return "Hazelcast has not joined yet";
     }
     try {
-      return judge(present).isEnough ? null : "Hazelcast does not see most nodes";
+      return evaluate(current).isEnough ? null : "Hazelcast does not see most nodes";
     } catch (HazelcastInstanceNotActiveException e) {
       return "Hazelcast has ended";
     }
   }
 
-  /** Asked twice for each batch, and the views rarely change. */
+  /** Cached, because it runs twice per batch. */
   @SuppressWarnings("ReferenceEquality") // Hazelcast replaces its set at each change
-  private Verdict judge(HazelcastInstance present) {
+  private Verdict evaluate(HazelcastInstance current) {
     var gossip = membership.members();
-    Object hazelcast = present.getCluster().getMembers();
+    Object hazelcast = current.getCluster().getMembers();
     Verdict known = last;
     if (known == null || !known.gossip.equals(gossip) || known.hazelcast != hazelcast) {
       known =
           new Verdict(
               gossip,
               hazelcast,
-              isEnough.test(gossip, new HashSet<>(new HazelcastInside(present).members())));
+              isEnough.test(gossip, new HashSet<>(new HazelcastInternals(current).members())));
       last = known;
     }
     return known;
   }
 
-  /** Whether {@code seen} has more of the nodes that store something than it lacks. */
+  /** Whether {@code seen} contains a majority of the nodes that have a Hazelcast member. */
   static boolean isMostOf(List<Member> members, Collection<String> seen) {
     return lead(members, seen) > 0;
   }
 
   /**
-   * As {@link #isMostOf}; if no part has most nodes, the one with the first node. That is enough
-   * for names: their owners restore what this part lacks.
+   * Like {@link #isMostOf}, but without any majority the part with the first node decides. That is
+   * safe for names, because owners restore missing claims.
    */
   static boolean decidesNames(List<Member> members, Collection<String> seen) {
     int lead = lead(members, seen);
@@ -101,15 +96,15 @@ final class ViewGuard implements Supplier<@Nullable String> {
   }
 
   private static int lead(List<Member> members, Collection<String> seen) {
-    int present = 0;
+    int current = 0;
     int missing = 0;
     for (Member member : members) {
       if (member.isUp() && seen.contains(member.id().toString())) {
-        present++;
+        current++;
       } else if (member.isUp() && member.metadata().arbiterReady()) {
         missing++;
       }
     }
-    return present - missing;
+    return current - missing;
   }
 }

@@ -6,87 +6,71 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Keeps Hazelcast's view of the members in line with gossip's: whom to tell it that they are gone,
- * and when only a fresh member of this node helps. Pure and immutable: views and clock in, an
- * action out.
+ * Decides how to align Hazelcast's member list with gossip's.
  *
- * @param bound for how long the views may differ before a member is started again
- * @param differing the present difference, if there is one
+ * @param bound how long the views may differ before a member restarts
  */
 record ViewRepair(Duration bound, Optional<Difference> differing) {
 
-  /**
-   * A time without agreement.
-   *
-   * @param sinceNanos when it began
-   * @param patienceNanos from when on the bound counts: the beginning, or the last repair
-   */
-  record Difference(long sinceNanos, long patienceNanos) {}
+  /** The timeout starts when the difference begins, and again after each restart. */
+  record Difference(long sinceNanos, long timeoutStartNanos) {}
 
-  /** What is to be done now. */
   sealed interface Action {}
 
-  /** Hazelcast follows, or has time left to. */
-  record Leave() implements Action {}
+  record Wait() implements Action {}
 
-  /** Hazelcast is told, once more, that these nodes are gone. */
+  /** Reports these nodes to Hazelcast as dead. */
   record Suspect(NavigableSet<String> nodes) implements Action {}
 
-  /** This node's Hazelcast member, and nothing else, is started again. */
+  /** Restarts the local Hazelcast member. */
   record Rebuild() implements Action {}
 
-  /** The next state and what to do. */
   record Step(ViewRepair next, Action action) {}
 
-  /** As things are before the views were first compared. */
   static ViewRepair within(Duration bound) {
     return new ViewRepair(bound, Optional.empty());
   }
 
-  /** Looks at both views. */
   Step compare(Views views, long nowNanos) {
     if (views.agree()) {
-      return new Step(within(bound), new Leave());
+      return new Step(within(bound), new Wait());
     }
-    var present = differing.orElse(new Difference(nowNanos, nowNanos));
-    long patient = nowNanos - present.patienceNanos();
-    if (isDue(views.turn(), patient)) {
-      return new Step(differing(present.sinceNanos(), nowNanos), new Rebuild());
+    var current = differing.orElse(new Difference(nowNanos, nowNanos));
+    long waited = nowNanos - current.timeoutStartNanos();
+    if (isDue(views.turn(), waited)) {
+      return new Step(differing(current.sinceNanos(), nowNanos), new Rebuild());
     }
     var suspects = new TreeSet<>(views.gone());
-    // Somebody may have joined Hazelcast before gossip brought the news.
-    if (patient >= bound.toNanos() / 2) {
+    // A new node may join Hazelcast before gossip reports it.
+    if (waited >= bound.toNanos() / 2) {
       suspects.addAll(views.strangers());
     }
     return new Step(
-        differing(present.sinceNanos(), present.patienceNanos()),
-        suspects.isEmpty() ? new Leave() : new Suspect(suspects));
+        differing(current.sinceNanos(), current.timeoutStartNanos()),
+        suspects.isEmpty() ? new Wait() : new Suspect(suspects));
   }
 
-  /**
-   * The views differ, and the time until a repair begins anew: the member has ended, or cannot
-   * join.
-   */
+  /** Restarts the timeout, because the member has stopped or cannot join. */
   ViewRepair ended(long nowNanos) {
     return differing(differing.map(Difference::sinceNanos).orElse(nowNanos), nowNanos);
   }
 
-  /** For how long the views have differed without a break; zero if they agree. */
+  /** How long the views have differed; zero if they agree. */
   Duration lasting(long nowNanos) {
     return differing
-        .map(present -> Duration.ofNanos(nowNanos - present.sinceNanos()))
+        .map(current -> Duration.ofNanos(nowNanos - current.sinceNanos()))
         .orElse(Duration.ZERO);
   }
 
-  private boolean isDue(Views.Turn turn, long patientNanos) {
+  private boolean isDue(Views.Turn turn, long waitedNanos) {
     return switch (turn) {
       case NEVER -> false;
-      case FIRST -> patientNanos >= bound.toNanos();
-      case SECOND -> patientNanos >= 2 * bound.toNanos();
+      case FIRST -> waitedNanos >= bound.toNanos();
+      case SECOND -> waitedNanos >= 2 * bound.toNanos();
     };
   }
 
-  private ViewRepair differing(long sinceNanos, long patienceNanos) {
-    return new ViewRepair(bound, Optional.of(new Difference(sinceNanos, patienceNanos)));
+  private ViewRepair differing(long sinceNanos, long timeoutStartNanos) {
+    return new ViewRepair(bound, Optional.of(new Difference(sinceNanos, timeoutStartNanos)));
   }
 }

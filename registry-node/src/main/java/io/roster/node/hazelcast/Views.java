@@ -12,14 +12,12 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Gossip's view of who is up beside Hazelcast's, by the text of node ids. Pure.
+ * Compares the node ids that gossip and Hazelcast know.
  *
- * @param expected the nodes that gossip sees up with a member that has joined
- * @param missing those of them that Hazelcast does not count
- * @param gone those that Hazelcast counts and gossip has given up, or knows a later start of
- * @param strangers those that Hazelcast counts and gossip has never heard of, or has forgotten
- * @param agree whether Hazelcast counts whom gossip expects, and nobody else
- * @param turn whose part it is to start its member again if the views go on to differ
+ * @param expected live nodes whose member has joined
+ * @param missing expected nodes that Hazelcast lacks
+ * @param gone Hazelcast members whose node is dead or has restarted
+ * @param strangers Hazelcast members that gossip does not know
  */
 record Views(
     NavigableSet<String> expected,
@@ -29,22 +27,14 @@ record Views(
     boolean agree,
     Turn turn) {
 
-  /** When this node starts its Hazelcast member again. */
+  /** After which timeout this node restarts its member if the views keep differing. */
   enum Turn {
-    /** Others do. */
     NEVER,
-    /** As soon as the views have differed for too long. */
     FIRST,
-    /** If that did not help for as long again. */
     SECOND
   }
 
-  /**
-   * The two views.
-   *
-   * @param members as gossip knows them
-   * @param hazelcast as Hazelcast knows them, its oldest member first
-   */
+  /** {@code hazelcast} lists the oldest member first. */
   static Views compare(NodeId self, List<Member> members, List<String> hazelcast) {
     var expected = new TreeSet<String>();
     Map<String, Member> known = new HashMap<>();
@@ -73,14 +63,14 @@ record Views(
       }
     }
     boolean agree = expected.equals(new TreeSet<>(hazelcast));
-    boolean ghosts = !gone.isEmpty() || !strangers.isEmpty();
+    boolean hasExtras = !gone.isEmpty() || !strangers.isEmpty();
     return new Views(
         expected,
         missing,
         gone,
         strangers,
         agree,
-        turn(self, expected, missing, hazelcast, ghosts));
+        turn(self, expected, missing, hazelcast, hasExtras));
   }
 
   static NodeName nameOf(String node) {
@@ -88,18 +78,17 @@ record Views(
   }
 
   /*
-   * Where some are missing, a part that is no smaller than all others together stays to be joined; of
-   * two equal ones that with the first node. Every other part gives way: whether the missing are one
-   * part or several cannot be seen from here. The one with the first node does so later, for where there
-   * are several and none of them is half of all, nobody would be left to join. Where Hazelcast counts
-   * too many, its oldest member comes first, for what it says of the members holds for the others.
+   * If members are missing, a majority stays, as does a half with the first node. Other parts
+   * restart. The part with the first node restarts later, so that one part is always left to join.
+   * If Hazelcast has extra members, the oldest live member restarts first, because the others copy
+   * its list.
    */
   private static Turn turn(
       NodeId self,
       NavigableSet<String> expected,
       NavigableSet<String> missing,
       List<String> hazelcast,
-      boolean ghosts) {
+      boolean hasExtras) {
     if (!missing.isEmpty()) {
       int here = expected.size() - missing.size();
       boolean first = !missing.contains(expected.first());
@@ -108,16 +97,14 @@ record Views(
       }
       return first ? Turn.SECOND : Turn.FIRST;
     }
-    if (!ghosts) {
+    if (!hasExtras) {
       return Turn.NEVER;
     }
     var oldest = hazelcast.stream().filter(expected::contains).findFirst();
     return oldest.isPresent() && oldest.get().equals(self.toString()) ? Turn.FIRST : Turn.SECOND;
   }
 
-  /**
-   * Whether the member of {@code self} is to be Hazelcast's next master: all older ones are gone.
-   */
+  /** Whether {@code self} is the next master because all older members are gone. */
   static boolean takesOver(NodeId self, List<Member> members, List<String> hazelcast) {
     var up = new HashSet<String>();
     members.stream().filter(Member::isUp).forEach(member -> up.add(member.id().toString()));

@@ -9,10 +9,10 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
-import io.roster.node.names.store.NameStore;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
-import io.roster.node.names.store.StoredName;
+import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.StoreFrame;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class ForwardingNameStore implements NameStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(ForwardingNameStore.class);
 
-  /** Nodes of an earlier protocol would not answer. */
+  /** Nodes with an older protocol would not reply. */
   private static final int PROTOCOL_MIN = 2;
 
   private final NameStore local;
@@ -42,13 +42,11 @@ public final class ForwardingNameStore implements NameStore {
   private final Executor submitter;
   private final AtomicLong requests = new AtomicLong();
 
-  /**
-   * Each is answered by its peer, whose store answers in bounded time, or by the end of the link.
-   */
+  /** Needs no timeout: the peer's store replies in bounded time, or the link goes down. */
   private final Map<Long, Forwarded> forwarded = new ConcurrentHashMap<>();
 
   /**
-   * Selects the peer. It changes only when that peer cannot help, so operations keep their order.
+   * Selects the peer. It changes only when that peer is unavailable, so operations stay in order.
    */
   private final AtomicInteger choice = new AtomicInteger();
 
@@ -57,11 +55,11 @@ public final class ForwardingNameStore implements NameStore {
   private ForwardingNameStore(NameStore local, Transport transport) {
     this.local = local;
     this.transport = transport;
-    // Not the threads of links, which heartbeats need.
+    // Keeps store calls off the I/O threads, which also send heartbeats.
     this.submitter = MoreExecutors.newSequentialExecutor(Thread::startVirtualThread);
   }
 
-  /** Wraps {@code local}, and submits the operations of peers to it from now on. */
+  /** Wraps {@code local} and starts serving the operations that peers forward. */
   public static NameStore start(NameStore local, Transport transport) {
     var store = new ForwardingNameStore(local, transport);
     transport.onFrames(Feature.NAME_STORE, store::receive);
@@ -116,7 +114,7 @@ public final class ForwardingNameStore implements NameStore {
     local.submit(
         asked.operation(),
         answer -> {
-          // A later start of the peer uses the same request numbers.
+          // A restarted peer reuses request numbers.
           if (transport.peers().contains(from)) {
             var _ = send(from.name(), new StoreFrame.Answer(asked.request(), answer));
           }

@@ -6,14 +6,18 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
+import io.roster.net.membership.Membership;
+import io.roster.net.transport.Transport;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.protocol.NamesInput.Mode;
-import io.roster.node.names.protocol.TableReport;
+import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.NamesInput.Mode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,69 +27,64 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Names that hold in the whole cluster. Thread-safe.
+ * Cluster-wide process names. Thread-safe.
  *
- * <p>A name has one owner within a connected part of the cluster. A lookup reads this node's memory
- * and never waits for anybody; it sees what this node registered at once and what others registered
- * a moment later. A name is free again when its owner ends, before anybody hears of the end, and
- * when its owner's node is gone. When parts of a cluster meet again each name ends with one owner,
- * the same on every node; a process that lost its name gets a {@code NameConflict} exit, which it
- * can trap, and is killed when its grace is over. A process that claimed its name with a fence is
- * left alone: it finds out by itself what to do.
+ * <p>A name has one owner within a connected part of the cluster. Lookups read local memory and
+ * never block; they see registrations of other nodes one message later. A name is released when its
+ * owner exits, before links and monitors fire, and when its owner's node is gone.
+ *
+ * <p>After a split heals, all nodes agree on one owner. The loser gets a {@code NameConflict} exit
+ * signal, which it can trap, and is killed after a grace period. A loser that registered with a
+ * fence gets no signal.
  *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/global.html">global</a>
  */
 public final class GlobalNames implements NameRegistry, AutoCloseable {
 
-  private final NamesShell shell;
+  private final NamesPart part;
 
-  private GlobalNames(NamesShell shell) {
-    this.shell = shell;
+  private GlobalNames(NamesPart part) {
+    this.part = part;
   }
 
-  /** Starts the names of a node: from now on they take the frames of their feature. */
-  public static GlobalNames start(NamesPorts ports, NamesOptions options) {
-    var shell = new NamesShell(ports, options);
-    shell.start();
-    return new GlobalNames(shell);
+  public static GlobalNames start(
+      ProcessSystem system,
+      Transport transport,
+      Membership membership,
+      NameStore store,
+      NamesOptions options) {
+    var part = new NamesPart(system, transport, membership, store, options);
+    part.start();
+    return new GlobalNames(part);
   }
 
-  /** {@link #register(ProcessName, Pid, Map)} without metadata. */
   @Override
   public Registration register(ProcessName name, Pid pid) {
     return register(name, pid, Map.of());
   }
 
   /**
-   * Claims {@code name} for a process and waits until the arbiter has answered, at most as long as
-   * the options say. May be called on any node; the node of {@code pid} does it. Lookups on both
-   * nodes know of it when this returns. Claiming it again for the same process changes nothing.
+   * Registers {@code name} for a process of any node, waiting at most {@link
+   * NamesOptions#registerTimeout}. On return, lookups on this node and on the process's node see
+   * the name. Registering it again for the same process has no effect.
    *
-   * @param metadata what other nodes can read beside the pid
-   * @return {@code Registered}; {@code AlreadyRegistered} with the present owner; {@code NotAlive};
-   *     {@code Refused} if it certainly did not happen, such as without a link to the node of
-   *     {@code pid}; {@code Unknown} if it may have, which the next look at the name tells, or if
-   *     another node was asked for it and may still do it
+   * @param metadata readable on every node through {@link #claim}
+   * @return {@code Registered}; {@code AlreadyRegistered} with the current owner; {@code NotAlive};
+   *     {@code Refused} if it certainly failed; {@code Unknown} if it may have succeeded or, for a
+   *     remote process, may still succeed
    * @throws IllegalArgumentException if the metadata is too long
    */
   public Registration register(ProcessName name, Pid pid, Map<String, String> metadata) {
     return await(name, registerAsync(name, pid, metadata));
   }
 
-  /**
-   * {@link #register(ProcessName, Pid, Map)} without waiting. What is to follow must not block: it
-   * may run on the thread of this node's names.
-   */
+  /** Registers without waiting. Dependent stages may run on the names thread and must not block. */
   public CompletableFuture<Registration> registerAsync(
       ProcessName name, Pid pid, Map<String, String> metadata) {
-    return shell.register(name, pid, metadata, new Mode.Unique());
+    return part.register(name, pid, metadata, new Mode.Unique());
   }
 
-  /**
-   * Claims many names at once: they wait together and go to the arbiter in few messages.
-   *
-   * @return what became of each
-   */
+  /** Registers many names concurrently. */
   public Map<ProcessName, Registration> registerAll(Map<ProcessName, Pid> claims) {
     var futures = new LinkedHashMap<ProcessName, CompletableFuture<Registration>>();
     claims.forEach((name, pid) -> futures.put(name, registerAsync(name, pid, Map.of())));
@@ -95,55 +94,41 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   }
 
   /**
-   * Claims {@code name}, or finds out who has it: both count as success.
-   *
-   * @return {@code Registered} with the owner, this process or another, or why neither is known
+   * Like {@link #register}, but returns {@code Registered} with the current owner if the name is
+   * taken.
    */
   public Registration registerOrGet(ProcessName name, Pid pid) {
     var outcome = register(name, pid);
-    return switch (outcome) {
-      case Registration.AlreadyRegistered(ProcessName taken, Pid owner) ->
-          new Registration.Registered(taken, owner);
-      case Registration.Registered _,
-          Registration.NotAlive _,
-          Registration.Refused _,
-          Registration.Unknown _ ->
-          outcome;
-    };
+    return outcome instanceof Registration.AlreadyRegistered(_, Pid owner)
+        ? new Registration.Registered(name, owner)
+        : outcome;
   }
 
   /**
-   * Claims {@code name} whoever holds it. A former owner lives on without the name. On this node
-   * the name is never absent meanwhile.
+   * Registers {@code name} even if it is taken. The former owner keeps running. Lookups on this
+   * node find an owner throughout.
    *
    * @see <a href="https://www.erlang.org/doc/apps/kernel/global.html#re_register_name/2">
    *     re_register_name</a>
    */
   public Registration reRegister(ProcessName name, Pid pid) {
-    return await(name, shell.register(name, pid, Map.of(), new Mode.Replace()));
+    return await(name, part.register(name, pid, Map.of(), new Mode.Replace()));
   }
 
   /**
-   * Claims {@code name} for a process of this node that replaces others, and does not wait. A
-   * holder with a smaller fence lives on without the name; any other keeps it, and the answer is
-   * {@code AlreadyRegistered}.
-   *
-   * @param fence orders the claims of processes that replace each other, see {@link Claim#FENCE}
+   * Registers {@code name} for a local process, replacing an owner with a smaller {@linkplain
+   * Claim#FENCE fence}. Any other owner keeps the name.
    */
   public CompletableFuture<Registration> supersedeAsync(ProcessName name, Pid pid, String fence) {
-    return shell.register(name, pid, Map.of(Claim.FENCE, fence), new Mode.Supersede());
+    return part.register(name, pid, Map.of(Claim.FENCE, fence), new Mode.Supersede());
   }
 
   /**
-   * Hands {@code name} from one process to another, of any nodes, by a compare-and-set in the
-   * arbiter: it succeeds only if {@code from} holds the name. The epoch grows by one, the tenure
-   * and the metadata stay. May be called on any node; the node of {@code to} does it. The former
-   * owner lives on without the name; lookups elsewhere may find it for a moment longer, never
-   * nobody.
+   * Moves {@code name} between processes of any nodes if {@code from} holds it. The epoch
+   * increases; tenure and metadata stay. The former owner keeps running, and other nodes may find
+   * it for a moment longer.
    *
-   * @return {@code Registered} with {@code to}; {@code AlreadyRegistered} if another process than
-   *     {@code from} holds the name; {@code Refused}, at once, if nobody does; or as {@link
-   *     #register}
+   * @return {@code Refused} immediately if the name is free; otherwise as {@link #register}
    */
   public Registration transfer(ProcessName name, Pid from, Pid to) {
     return await(name, transferAsync(name, from, to));
@@ -151,20 +136,20 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** {@link #transfer} without waiting. */
   public CompletableFuture<Registration> transferAsync(ProcessName name, Pid from, Pid to) {
-    return shell.transfer(name, from, to);
+    return part.register(
+        name, to, Map.of(), new Mode.Transfer(Objects.requireNonNull(from, "from")));
   }
 
   /**
-   * Gives {@code name} up if {@code pid} holds it. May be called on any node; the node of {@code
-   * pid} does it. Lookups on both nodes know of it when this returns.
+   * Releases {@code name} if {@code pid}, a process of any node, holds it. On return, lookups on
+   * both nodes see the change.
    *
-   * @return whether {@code pid} held the name; false, too, if its node cannot be reached in time
+   * @return false if {@code pid} did not hold the name or its node did not reply in time
    */
   @Override
   public boolean unregister(ProcessName name, Pid pid) {
     try {
-      return shell
-          .unregister(name, pid)
+      return part.unregister(name, pid)
           .get(options().registerTimeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -176,54 +161,48 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   @Override
   public Optional<Pid> whereis(ProcessName name) {
-    return shell.replica().whereis(name);
+    return part.replica.whereis(name);
   }
 
-  /** The claim that stands for {@code name}: owner, epoch, metadata. Does not block. */
+  /** Looks up the owner, epoch and metadata of a name. */
   public Optional<Claim> claim(ProcessName name) {
-    return shell.replica().claim(name);
+    return part.replica.claim(name);
   }
 
-  /** All names and their owners, as this node knows them. */
   public SortedMap<ProcessName, Pid> names() {
     var names = new TreeMap<ProcessName, Pid>();
     claims().forEach(claim -> names.put(claim.name(), claim.owner()));
     return names;
   }
 
-  /** All claims that stand, as this node knows them, in no order. */
+  /** The current claims, unordered and without locks. */
   public List<Claim> claims() {
-    return shell.replica().claims().stream().filter(claim -> !Claim.isLock(claim.name())).toList();
+    return part.replica.claims().filter(claim -> !Claim.isLock(claim.name())).toList();
   }
 
-  /** The claims that stand for locks, which the other lists leave out. */
   public List<Claim> lockClaims() {
-    return shell.replica().claims().stream().filter(claim -> Claim.isLock(claim.name())).toList();
+    return part.replica.claims().filter(claim -> Claim.isLock(claim.name())).toList();
   }
 
-  /** Sends {@code message} to whoever holds {@code name}. Does not block. */
+  /** Sends {@code message} to the owner of {@code name}. Does not block. */
   public SendResult send(ProcessName name, Object message) {
     var owner = whereis(name);
     return owner.isPresent()
-        ? shell.ports().processes().send(owner.get(), message)
+        ? part.system.send(owner.get(), message)
         : new SendResult.NoSuchProcess(new Named(name, self().name()));
   }
 
-  /** Hears of every change of {@code name} from now on, as this node sees it. */
+  /** Subscribes to future changes of {@code name}, as this node sees them. */
   public NameEvent.Subscription watch(ProcessName name, NameEvent.Listener listener) {
-    return shell.watches().add(name, listener);
+    return part.watches.add(name, listener);
   }
 
-  /** Hears of every change of every name from now on, as this node sees it. */
+  /** Subscribes to future changes of all names. */
   public NameEvent.Subscription watchAll(NameEvent.Listener listener) {
-    return shell.watches().addToAll(listener);
+    return part.watches.addToAll(listener);
   }
 
-  /**
-   * Waits until somebody holds {@code name}.
-   *
-   * @return the owner, or nothing if there was none in time or the thread was interrupted
-   */
+  /** Waits until {@code name} has an owner. Returns empty on timeout or interruption. */
   public Optional<Pid> await(ProcessName name, Duration timeout) {
     var found = new CompletableFuture<Optional<Pid>>();
     try (var _ =
@@ -238,41 +217,34 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     }
   }
 
-  /** The conflicts that this node heard of, the latest last; the oldest are forgotten. */
+  /** The most recent conflicts that this node knows, oldest first. */
   public List<Conflict> conflicts() {
-    return shell.conflicts();
+    return part.conflicts();
   }
 
-  /** How this node's table compares with its peers' and with the arbiter. */
-  public CompletableFuture<TableReport> report() {
-    return shell.report();
-  }
-
-  /** This node. */
   public NodeId self() {
-    return shell.ports().transport().self();
+    return part.system.node();
   }
 
-  /** How these names behave. */
   public NamesOptions options() {
-    return shell.options();
+    return part.options;
   }
 
-  /** Stops; registrations that wait are answered {@code Unknown}. */
+  /** Pending registrations complete with {@code Unknown}. */
   @Override
   public void close() {
-    shell.close();
+    part.close();
   }
 
   private Registration await(ProcessName name, CompletableFuture<Registration> outcome) {
     try {
-      // The table answers in time; the rest is for a thread that had no time to tell.
+      // The table enforces the timeout. The margin covers a delayed names thread.
       return outcome.get(options().registerTimeout().toMillis() + 2_000, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Registration.Unknown(name, "the caller was interrupted");
     } catch (TimeoutException e) {
-      return new Registration.Unknown(name, "no answer from the names of this node");
+      return new Registration.Unknown(name, "no reply from the names thread");
     } catch (ExecutionException e) {
       throw new IllegalStateException("invariant: registrations do not fail", e);
     }

@@ -1,44 +1,21 @@
 package io.roster.node.names;
 
 import io.roster.node.names.claim.Resolver;
-import io.roster.node.names.protocol.NameTableOptions;
 import java.time.Duration;
 
 /**
- * How a node's global names behave. Immutable. All nodes of a cluster use the same scope and
- * resolver.
+ * Options for global names.
  *
- * @param scope which table; tables of different scopes know nothing of each other
- * @param resolver which of several claims stands after a heal; the older one by default
- * @param registerTimeout how long a registration may wait for the arbiter. Higher rides out longer
- *     disturbances, lower answers sooner; five seconds by default, a little more than a split takes
- *     to be noticed
- * @param loserGrace how long a process that lost its name may go on to put its things in order;
- *     three seconds by default. Lower frees what it holds sooner, higher lets it finish more
- * @param table intervals and limits of the protocol
+ * @param resolver picks the winner of a conflict; must be the same on all nodes
+ * @param registerTimeout how long a registration may wait; the default is a little longer than it
+ *     takes to detect a split
+ * @param loserGrace how long a process that lost its name may clean up before it is killed
  */
-public record NamesOptions(
-    String scope,
-    Resolver resolver,
-    Duration registerTimeout,
-    Duration loserGrace,
-    NameTableOptions table) {
-
-  /** What the parameters say. */
+public record NamesOptions(Resolver resolver, Duration registerTimeout, Duration loserGrace) {
   public static final NamesOptions DEFAULT =
-      new NamesOptions(
-          "default",
-          Resolver.KEEP_OLDER,
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(3),
-          NameTableOptions.DEFAULT);
+      new NamesOptions(Resolver.KEEP_OLDER, Duration.ofSeconds(5), Duration.ofSeconds(3));
 
-  /** Checks scope and durations. */
   public NamesOptions {
-    if (!scope.matches("[A-Za-z0-9._-]{1,63}")) {
-      throw new IllegalArgumentException(
-          "expected a scope of 1 to 63 letters, digits, '.', '_' or '-', got: \"" + scope + "\"");
-    }
     if (!registerTimeout.isPositive()) {
       throw new IllegalArgumentException(
           "expected registerTimeout to be positive, got: " + registerTimeout);
@@ -49,18 +26,15 @@ public record NamesOptions(
     }
   }
 
-  /** The same with another resolver. */
   public NamesOptions withResolver(Resolver resolver) {
-    return new NamesOptions(scope, resolver, registerTimeout, loserGrace, table);
+    return new NamesOptions(resolver, registerTimeout, loserGrace);
   }
 
-  /** The same with another limit for registrations. */
   public NamesOptions withRegisterTimeout(Duration registerTimeout) {
-    return new NamesOptions(scope, resolver, registerTimeout, loserGrace, table);
+    return new NamesOptions(resolver, registerTimeout, loserGrace);
   }
 
-  /** The same with another grace for losers. */
   public NamesOptions withLoserGrace(Duration loserGrace) {
-    return new NamesOptions(scope, resolver, registerTimeout, loserGrace, table);
+    return new NamesOptions(resolver, registerTimeout, loserGrace);
   }
 }

@@ -1,13 +1,15 @@
 package io.roster.node.names;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who wants to hear of names. Thread-safe. */
+/** The listeners for name events. Thread-safe. */
 final class Watches {
 
   private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
@@ -39,12 +41,22 @@ final class Watches {
     return () -> all.remove(listener);
   }
 
-  void tell(NameEvent event) {
-    byName.getOrDefault(event.name(), List.of()).forEach(listener -> tell(listener, event));
-    all.forEach(listener -> tell(listener, event));
+  void changed(ProcessName name, Optional<Pid> before, Optional<Pid> now) {
+    if (before.isEmpty()) {
+      now.ifPresent(owner -> deliver(new NameEvent.Registered(name, owner)));
+    } else if (now.isEmpty()) {
+      deliver(new NameEvent.Unregistered(name, before.get()));
+    } else if (!before.equals(now)) {
+      deliver(new NameEvent.Moved(name, before.get(), now.get()));
+    }
   }
 
-  private static void tell(NameEvent.Listener listener, NameEvent event) {
+  private void deliver(NameEvent event) {
+    byName.getOrDefault(event.name(), List.of()).forEach(listener -> deliver(listener, event));
+    all.forEach(listener -> deliver(listener, event));
+  }
+
+  private static void deliver(NameEvent.Listener listener, NameEvent event) {
     try {
       listener.on(event);
     } catch (RuntimeException e) {

@@ -14,19 +14,19 @@ class ForeignMembersIT {
 
   @Test
   @Timeout(60)
-  void a_member_without_a_node_is_told_by_its_address() {
+  void a_member_without_a_node_is_reported_by_its_address() {
     var node = config();
     node.getMemberAttributeConfig().setAttribute(HazelcastConfigs.NODE_ATTRIBUTE, "a#7");
     var ours = Hazelcast.newHazelcastInstance(node);
     var plain = Hazelcast.newHazelcastInstance(config());
     try {
-      var inside = new HazelcastInside(ours);
+      var internals = new HazelcastInternals(ours);
       var address = plain.getCluster().getLocalMember().getAddress();
 
       await().until(() -> ours.getCluster().getMembers().size() == 2);
 
-      assertThat(inside.members()).containsExactly("a#7");
-      assertThat(inside.foreignMembers()).containsExactly("127.0.0.1:" + address.getPort());
+      assertThat(internals.members()).containsExactly("a#7");
+      assertThat(internals.foreignMembers()).containsExactly("127.0.0.1:" + address.getPort());
     } finally {
       plain.getLifecycleService().terminate();
       ours.getLifecycleService().terminate();
@@ -37,8 +37,8 @@ class ForeignMembersIT {
   @ValueSource(
       strings = {"", "c", "#1", "c#", "c#x", "c#0", "c#01", "c#9999999999999999999", "c d#1"})
   void an_attribute_that_is_no_id_belongs_to_no_node(String attribute) {
-    assertThat(HazelcastInside.isNode("c#1")).isTrue();
-    assertThat(HazelcastInside.isNode(attribute)).isFalse();
+    assertThat(HazelcastInternals.isNode("c#1")).isTrue();
+    assertThat(HazelcastInternals.isNode(attribute)).isFalse();
   }
 
   private static Config config() {

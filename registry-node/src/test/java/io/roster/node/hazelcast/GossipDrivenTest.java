@@ -50,7 +50,7 @@ class GossipDrivenTest {
     }
 
     @Test
-    void whoever_finds_one_that_has_joined_joins_it_even_if_first() {
+    void even_the_first_node_joins_an_existing_cluster() {
       var members =
           List.of(member("a", MemberState.ALIVE, false), member("b", MemberState.ALIVE, true));
 
@@ -58,7 +58,7 @@ class GossipDrivenTest {
     }
 
     @Test
-    void the_dead_neither_found_nor_are_joined() {
+    void dead_nodes_are_ignored() {
       var members =
           List.of(member("a", MemberState.DEAD, true), member("b", MemberState.ALIVE, false));
 
@@ -66,7 +66,7 @@ class GossipDrivenTest {
     }
 
     @Test
-    void a_node_that_withdrew_keeps_nobody_waiting_and_waits_for_who_offers() {
+    void a_node_that_withdrew_waits_for_the_next_candidate() {
       var members = List.of(withdrawn("a"), member("b", MemberState.ALIVE, false));
 
       assertThat(Founding.decide(id("b"), members)).isEqualTo(Founding.FOUND);
@@ -74,7 +74,7 @@ class GossipDrivenTest {
     }
 
     @Test
-    void where_nobody_offers_any_more_everybody_does_again() {
+    void all_nodes_offer_again_if_no_candidate_is_left() {
       var members = List.of(withdrawn("a"), withdrawn("b"), member("c", MemberState.DEAD, false));
 
       assertThat(Founding.decide(id("a"), members)).isEqualTo(Founding.OFFER);
@@ -167,13 +167,13 @@ class GossipDrivenTest {
   }
 
   @Test
-  void portions_come_apart_as_they_were_joined() {
+  void split_reverses_join() {
     var portions = List.of(new byte[] {1, 2}, new byte[0], new byte[] {3});
 
-    assertThat(Portions.split(Portions.join(portions))).containsExactlyElementsOf(portions);
-    assertThatThrownBy(() -> Portions.split(new byte[] {0, 0, 0, 9, 1}))
+    assertThat(Batch.split(Batch.join(portions))).containsExactlyElementsOf(portions);
+    assertThatThrownBy(() -> Batch.split(new byte[] {0, 0, 0, 9, 1}))
         .hasMessageContaining("expected a portion of at most 1 bytes, got: 9");
-    assertThatThrownBy(() -> Portions.split(new byte[] {0, 0, 0}))
+    assertThatThrownBy(() -> Batch.split(new byte[] {0, 0, 0}))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -198,7 +198,7 @@ class GossipDrivenTest {
     assertThatThrownBy(
             () ->
                 HazelcastOptions.of(
-                    "c", new InetSocketAddress("0.0.0.0", 0), Protection.SECRET_ALONE.security()))
+                    "c", new InetSocketAddress("0.0.0.0", 0), Protection.SECRET_ONLY.security()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("expected the address of one interface");
   }

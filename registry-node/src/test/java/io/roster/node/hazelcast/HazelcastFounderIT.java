@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class HazelcastFounderIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private final InMemoryCluster cluster = new InMemoryCluster();
   private final List<HazelcastArbiter> arbiters = new ArrayList<>();
@@ -39,21 +39,21 @@ class HazelcastFounderIT {
     HazelcastArbiter second;
     try (var _ = occupy(first)) {
       second = start("b", 0);
-      await().atMost(PATIENCE).until(second::isReady);
+      await().atMost(TIMEOUT).until(second::isReady);
       assertThat(first.isReady()).isFalse();
       assertThat(first.address().getPort()).isEqualTo(port);
     }
-    await().atMost(PATIENCE).until(first::isReady);
+    await().atMost(TIMEOUT).until(first::isReady);
     assertThat(first.members()).containsExactly("a#1", "b#1");
-    await().atMost(PATIENCE).until(() -> second.disagreement().isZero());
+    await().atMost(TIMEOUT).until(() -> second.disagreement().isZero());
   }
 
   @Test
-  void one_that_may_choose_takes_another_port() throws IOException {
+  void a_node_with_port_zero_tries_another_port() throws IOException {
     var only = start("a", 0);
     var chosen = only.address();
     try (var _ = occupy(only)) {
-      await().atMost(PATIENCE).until(only::isReady);
+      await().atMost(TIMEOUT).until(only::isReady);
       assertThat(only.address()).isNotEqualTo(chosen);
     }
   }
@@ -64,7 +64,7 @@ class HazelcastFounderIT {
             HazelcastOptions.of(
                 "founder-" + ProcessHandle.current().pid(),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                Protection.SECRET_ALONE.security()),
+                Protection.SECRET_ONLY.security()),
             cluster.start(name, 1).membership(),
             Ticker.SYSTEM);
     arbiters.add(arbiter);
@@ -77,7 +77,9 @@ class HazelcastFounderIT {
     }
   }
 
-  /* A node waits for a second before it founds, so the port is still to be had. */
+  /*
+   * The port is still free, because a node waits a second before it founds a cluster.
+   */
   private static ServerSocket occupy(HazelcastArbiter arbiter) throws IOException {
     var address = arbiter.address();
     return new ServerSocket(address.getPort(), 1, address.getAddress());

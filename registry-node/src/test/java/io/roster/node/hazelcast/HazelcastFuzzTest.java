@@ -6,13 +6,13 @@ import io.roster.fuzz.Fuzz;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.Records;
 import io.roster.node.names.claim.Claims;
-import io.roster.node.names.store.StoreOperation;
+import io.roster.node.names.internal.StoreOperation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What another Hazelcast member may send, damaged in every way. */
+/** Fuzzes the decoders of batches and their results. */
 class HazelcastFuzzTest {
 
   private final InternalSerializationService hazelcast =
@@ -21,26 +21,26 @@ class HazelcastFuzzTest {
   @Test
   void batches_of_operations_on_names() throws Exception {
     var claim = Claims.claim("a", 3, 7);
-    var batch = new Batch<>(Schemas.NAMES);
+    var batch = new Batch<>(Schema.NAMES);
     batch.add(new StoreOperation.Take(claim, Set.of(claim.id())));
     batch.add(new StoreOperation.Release(Claims.NAME, claim.id()));
 
     Fuzz.codec(
         List.of(encode(batch)),
-        bytes -> decode(Schemas.NAMES, bytes),
+        bytes -> decode(Schema.NAMES, bytes),
         this::encode,
         IOException.class);
   }
 
   @Test
   void batches_of_operations_on_records() throws Exception {
-    var batch = new Batch<>(Schemas.RECORDS);
+    var batch = new Batch<>(Schema.RECORDS);
     batch.add(Records.first(1));
     batch.add(new RecordOperation.Restore(Records.stored("a")));
 
     Fuzz.codec(
         List.of(encode(batch)),
-        bytes -> decode(Schemas.RECORDS, bytes),
+        bytes -> decode(Schema.RECORDS, bytes),
         this::encode,
         IOException.class);
   }
@@ -60,9 +60,9 @@ class HazelcastFuzzTest {
   @Test
   void answers_of_a_batch() {
     Fuzz.codec(
-        List.of(Portions.join(List.of(new byte[] {1, 2}, new byte[0], new byte[] {3}))),
-        Portions::split,
-        Portions::join,
+        List.of(Batch.join(List.of(new byte[] {1, 2}, new byte[0], new byte[] {3}))),
+        Batch::split,
+        Batch::join,
         IllegalArgumentException.class);
   }
 }

@@ -9,7 +9,7 @@ import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import com.hazelcast.spi.impl.operationservice.impl.OperationServiceImpl;
 import java.util.concurrent.CountDownLatch;
 
-/** Reaches into the Hazelcast members of this JVM. */
+/** Access to the Hazelcast members of this JVM. */
 final class HazelcastMembers {
 
   private HazelcastMembers() {}
@@ -36,7 +36,6 @@ final class HazelcastMembers {
     }
   }
 
-  /** The member of a node. */
   static HazelcastInstance memberOf(String node) {
     return Hazelcast.getAllHazelcastInstances().stream()
         .filter(

@@ -5,21 +5,28 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Ticker;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Claims;
-import io.roster.node.names.store.NameStore;
-import io.roster.node.names.store.NameStoreContract;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
+import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.NameStoreContract;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -76,7 +83,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
     return second.store();
   }
 
-  /** What runs ten times a second is always due within 100 ms; what runs once a second is not. */
+  /** A 10 Hz task would always be due within 100 ms. */
   @Test
   void no_member_wakes_up_ten_times_a_second() {
     await()
@@ -84,7 +91,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
         .until(
             () ->
                 Hazelcast.getAllHazelcastInstances().stream()
-                    .flatMap(it -> new HazelcastInside(it).scheduler().getQueue().stream())
+                    .flatMap(it -> new HazelcastInternals(it).scheduler().getQueue().stream())
                     .allMatch(it -> ((Delayed) it).getDelay(TimeUnit.MILLISECONDS) > 100));
   }
 
@@ -92,7 +99,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
   @Test
   void a_name_is_looked_up_without_a_batch() {
     var member = Hazelcast.getAllHazelcastInstances().iterator().next();
-    // Batches need the inside of a real instance.
+    // Batches fail on a proxy, because they use Hazelcast's internals.
     var without =
         HazelcastInstance.class.cast(
             Proxy.newProxyInstance(
@@ -118,5 +125,69 @@ class HazelcastNameStoreIT implements NameStoreContract {
               assertThat(first.disagreement()).isZero();
               assertThat(second.disagreement()).isZero();
             });
+  }
+
+  @Test
+  void a_running_scan_does_not_block_registrations() {
+    var scanning = new CompletableFuture<Boolean>();
+    var resume = new CompletableFuture<Boolean>();
+    var member = HazelcastMembers.memberOf("a#1");
+    try (var sender = Executors.newSingleThreadExecutor();
+        var store = new HazelcastNameStore("scanned", () -> null, sender)) {
+      store.use(member);
+      var claims = localClaims(member);
+      ask(store, take(claims.get(0)));
+      var result =
+          CompletableFuture.supplyAsync(
+              () -> {
+                store.scan(
+                    _ -> {
+                      scanning.complete(true);
+                      resume.join();
+                    });
+                scanning.join();
+                return ask(store, take(claims.get(1)));
+              },
+              Thread::startVirtualThread);
+      try {
+        assertThat(result)
+            .succeedsWithin(Duration.ofSeconds(20))
+            .isInstanceOf(StoreAnswer.Granted.class);
+      } finally {
+        resume.complete(true);
+      }
+    }
+  }
+
+  @Test
+  void a_scan_removes_the_oldest_tombstones_above_the_limit() {
+    var member = HazelcastMembers.memberOf("a#1");
+    try (var store = new HazelcastNameStore("trimmed", () -> null, Runnable::run)) {
+      store.use(member);
+      var claims = localClaims(member);
+      claims.forEach(claim -> ask(store, take(claim)));
+
+      for (var claim : claims.subList(0, 4)) {
+        ask(store, new StoreOperation.Release(claim.name(), claim.id()));
+        store.scanNow(_ -> {}, 2);
+      }
+
+      assertThat(member.getMap("trimmed").keySet())
+          .containsExactlyInAnyOrderElementsOf(
+              claims.stream().skip(2).map(claim -> claim.name().value()).toList());
+    }
+  }
+
+  /** Five claims whose records {@code member} owns. */
+  private List<Claim> localClaims(HazelcastInstance member) {
+    await().atMost(Duration.ofSeconds(30)).until(first::hasAllCopies);
+    var template = Claims.claim("a", 1, 1);
+    var local = member.getCluster().getLocalMember();
+    return IntStream.range(0, 1_000)
+        .mapToObj(i -> "n" + i)
+        .filter(key -> local.equals(member.getPartitionService().getPartition(key).getOwner()))
+        .limit(5)
+        .map(key -> Claim.first(new ProcessName(key), 1, template.owner(), template.id(), Map.of()))
+        .toList();
   }
 }

@@ -37,11 +37,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
-/** Real Hazelcast members in one JVM; gossip is told what to do. */
+/** Real Hazelcast members with fake gossip. */
 @Timeout(180)
 class HazelcastRecordStoreIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final InMemoryCluster cluster = new InMemoryCluster();
   private final List<InMemoryCluster.Node> nodes = new ArrayList<>();
@@ -53,7 +53,7 @@ class HazelcastRecordStoreIT {
     for (var name : List.of("a", "b", "c")) {
       var node = cluster.start(name, 1);
       nodes.add(node);
-      arbiters.add(HazelcastNameStoreIT.arbiter(node, Protection.SECRET_ALONE, rebuildAfter));
+      arbiters.add(HazelcastNameStoreIT.arbiter(node, Protection.SECRET_ONLY, rebuildAfter));
     }
     awaitMembers(3);
   }
@@ -66,14 +66,14 @@ class HazelcastRecordStoreIT {
 
   private void awaitMembers(int count) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> arbiters.stream().allMatch(arbiter -> arbiter.members().size() == count));
   }
 
   private static void awaitPartitions(int owners) {
     var partitions = HazelcastMembers.memberOf("a#1").getPartitionService();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 partitions.getPartitions().stream().map(Partition::getOwner).distinct().count()
@@ -87,10 +87,10 @@ class HazelcastRecordStoreIT {
     return answer.orTimeout(30, TimeUnit.SECONDS).join();
   }
 
-  /** As a worker does: an operation whose outcome is not known is repeated unchanged. */
-  private static RecordAnswer insist(HazelcastArbiter arbiter, RecordOperation operation) {
+  /** Retries after store failures, as a worker does. */
+  private static RecordAnswer retry(HazelcastArbiter arbiter, RecordOperation operation) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> ask(arbiter, operation),
             answer ->
@@ -100,7 +100,7 @@ class HazelcastRecordStoreIT {
 
   private static WorkerRecord open(HazelcastArbiter arbiter, ProcessName name) {
     var open = new Open(name, 1, true, Optional.empty(), epoch(1));
-    return ((RecordAnswer.Opened) insist(arbiter, open)).record();
+    return ((RecordAnswer.Opened) retry(arbiter, open)).record();
   }
 
   private static Write write(WorkerRecord known, String text) {
@@ -114,17 +114,17 @@ class HazelcastRecordStoreIT {
   }
 
   @Test
-  void a_record_is_one_for_all_nodes() {
+  void all_nodes_see_the_same_record() {
     var name = new ProcessName("orders");
     var opened = open(arbiters.get(0), name);
 
-    assertThat(insist(arbiters.get(0), write(opened, "a")))
+    assertThat(retry(arbiters.get(0), write(opened, "a")))
         .isEqualTo(new RecordAnswer.Stored(1, List.of()));
 
     var next = new Open(name, 1, false, Optional.of(epoch(1)), epoch(2));
-    var taken = (RecordAnswer.Opened) insist(arbiters.get(1), next);
+    var taken = (RecordAnswer.Opened) retry(arbiters.get(1), next);
     assertThat(taken.record().state()).contains(state("a"));
-    assertThat(insist(arbiters.get(0), write(opened, "b")))
+    assertThat(retry(arbiters.get(0), write(opened, "b")))
         .isEqualTo(new RecordAnswer.Superseded(epoch(2), true));
   }
 
@@ -144,13 +144,13 @@ class HazelcastRecordStoreIT {
             Optional.of(state("ours")),
             Optional.of(epoch(3)),
             List.of(branch));
-    insist(arbiters.get(0), new RecordOperation.Restore(split));
+    retry(arbiters.get(0), new RecordOperation.Restore(split));
 
     assertThat(arbiters.get(1).records().findKept())
         .flatExtracting(WorkerRecord::branches)
         .containsExactly(branch);
 
-    insist(arbiters.get(1), new RecordOperation.Discard(name, epoch(2)));
+    retry(arbiters.get(1), new RecordOperation.Discard(name, epoch(2)));
     assertThat(arbiters.get(2).records().findKept()).isEmpty();
   }
 
@@ -170,14 +170,14 @@ class HazelcastRecordStoreIT {
     } finally {
       released.countDown();
     }
-    assertThat(insist(arbiters.get(0), write(opened, "a")))
+    assertThat(retry(arbiters.get(0), write(opened, "a")))
         .isEqualTo(new RecordAnswer.Stored(1, List.of()));
   }
 
   @Test
-  void no_write_waits_for_a_backup_that_is_none_any_more() throws Exception {
+  void no_write_waits_for_a_former_backup() throws Exception {
     awaitPartitions(3);
-    // Of those on the member that fails, Hazelcast itself tells.
+    // Hazelcast itself fails the operations on partitions of the failed member.
     var name = names(100).stream().filter(HazelcastRecordStoreIT::isStoredAtA).findAny().get();
     var opened = open(arbiters.get(0), name);
     var released = new CountDownLatch(1);
@@ -194,19 +194,19 @@ class HazelcastRecordStoreIT {
     } finally {
       released.countDown();
     }
-    assertThat(insist(arbiters.get(0), write(opened, "a")))
+    assertThat(retry(arbiters.get(0), write(opened, "a")))
         .isEqualTo(new RecordAnswer.Stored(1, List.of()));
   }
 
   @Test
-  void a_member_that_ends_takes_no_record_along() {
+  void a_member_failure_loses_no_record() {
     var opened = names(200).stream().map(name -> open(arbiters.get(0), name)).toList();
-    opened.forEach(record -> insist(arbiters.get(0), write(record, "a")));
+    opened.forEach(record -> retry(arbiters.get(0), write(record, "a")));
 
     arbiters.get(2).failMember();
 
     for (var record : opened) {
-      assertThat(insist(arbiters.get(0), write(record, "a")))
+      assertThat(retry(arbiters.get(0), write(record, "a")))
           .isEqualTo(new RecordAnswer.Stored(1, List.of()));
     }
   }
@@ -227,7 +227,7 @@ class HazelcastRecordStoreIT {
     arbiters.getFirst().close();
     cluster.crash(nodes.getFirst());
 
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(repaired).containsAll(atA));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(repaired).containsAll(atA));
     assertThat(repaired).hasSizeLessThan(names.size());
   }
 
@@ -240,20 +240,20 @@ class HazelcastRecordStoreIT {
     arbiters.get(0).records().onJoin(joined::add);
     split();
 
-    insist(arbiters.get(0), write(common, "a b"));
-    var other = (RecordAnswer.Opened) insist(arbiters.get(2), over(common));
-    insist(arbiters.get(2), write(other.record(), "a c"));
+    retry(arbiters.get(0), write(common, "a b"));
+    var other = (RecordAnswer.Opened) retry(arbiters.get(2), over(common));
+    retry(arbiters.get(2), write(other.record(), "a c"));
     cluster.heal();
     awaitMembers(3);
 
     var branch = new WorkerRecord.Branch(epoch(1), 2, state("a b"), false);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(ask(arbiters.get(0), new Confirm(name, epoch(2), 2)))
                     .isEqualTo(new RecordAnswer.Stored(2, List.of(branch))));
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(joined).contains(name));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(joined).contains(name));
   }
 
   @Test
@@ -267,7 +267,7 @@ class HazelcastRecordStoreIT {
     stores.forEach(HazelcastRecordStore::repaired);
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(names)
@@ -277,17 +277,17 @@ class HazelcastRecordStoreIT {
                                 .isEqualTo(new RecordAnswer.Stored(0, List.of()))));
   }
 
-  /** Hazelcast stays apart after gossip has met again. */
+  /** Hazelcast stays split after gossip has healed. */
   @Test
   void a_part_without_most_nodes_answers_nothing_and_its_records_survive_its_restart() {
     var name = new ProcessName("orders");
     var common = stored(name, "a");
     split();
-    var other = (RecordAnswer.Opened) insist(arbiters.get(2), over(common));
-    insist(arbiters.get(2), write(other.record(), "a c"));
-    // A member in this state looks for nobody to merge with.
+    var other = (RecordAnswer.Opened) retry(arbiters.get(2), over(common));
+    retry(arbiters.get(2), write(other.record(), "a c"));
+    // A frozen member does not merge.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(IllegalStateException.class)
         .untilAsserted(
             () ->
@@ -299,14 +299,14 @@ class HazelcastRecordStoreIT {
 
     var confirm = new Confirm(name, epoch(2), 2);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> ask(arbiters.get(2), confirm) instanceof RecordAnswer.Unavailable);
-    assertThat(insist(arbiters.get(0), new Confirm(name, epoch(1), 1)))
+    assertThat(retry(arbiters.get(0), new Confirm(name, epoch(1), 1)))
         .isEqualTo(new RecordAnswer.Stored(1, List.of()));
     awaitMembers(3);
     assertThat(arbiters.get(2).rebuilds()).isEqualTo(1);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(ask(arbiters.get(0), confirm))
@@ -319,10 +319,10 @@ class HazelcastRecordStoreIT {
     var known = stored(name, "a");
     assertThat(timeToLive(name)).isEqualTo(Long.MAX_VALUE);
 
-    insist(arbiters.get(0), new RecordOperation.Close(name, known.epoch(), true));
+    retry(arbiters.get(0), new RecordOperation.Close(name, known.epoch(), true));
     assertThat(timeToLive(name)).isEqualTo(Duration.ofDays(1).toMillis());
 
-    insist(arbiters.get(0), new Open(name, 2, true, Optional.empty(), epoch(2)));
+    retry(arbiters.get(0), new Open(name, 2, true, Optional.empty(), epoch(2)));
     assertThat(timeToLive(name)).isEqualTo(Long.MAX_VALUE);
   }
 
@@ -335,7 +335,7 @@ class HazelcastRecordStoreIT {
 
   private WorkerRecord stored(ProcessName name, String text) {
     var opened = open(arbiters.get(0), name);
-    insist(arbiters.get(0), write(opened, text));
+    retry(arbiters.get(0), write(opened, text));
     return opened.written(state(text), List.of(), List.of());
   }
 
@@ -351,11 +351,11 @@ class HazelcastRecordStoreIT {
         .equals(member.getPartitionService().getPartition(name.value()).getOwner());
   }
 
-  /** The last node is on its own. */
+  /** Isolates the last node. */
   private void split() {
-    await().atMost(PATIENCE).until(arbiters.getFirst()::hasAllCopies);
+    await().atMost(TIMEOUT).until(arbiters.getFirst()::hasAllCopies);
     cluster.split(List.of(nodes.get(2)));
-    await().atMost(PATIENCE).until(() -> arbiters.get(2).members().equals(List.of("c#1")));
-    await().atMost(PATIENCE).until(() -> arbiters.get(0).members().size() == 2);
+    await().atMost(TIMEOUT).until(() -> arbiters.get(2).members().equals(List.of("c#1")));
+    await().atMost(TIMEOUT).until(() -> arbiters.get(0).members().size() == 2);
   }
 }

@@ -10,7 +10,7 @@ import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import io.roster.node.names.NamesCluster;
 import io.roster.node.names.NamesOptions;
-import io.roster.node.names.store.NameStore;
+import io.roster.node.names.internal.NameStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -21,11 +21,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Hazelcast stays apart after gossip has met again: only a fresh member helps. */
+/** Hazelcast stays split after gossip has healed, so a member must restart. */
 @Timeout(180)
 class HazelcastRepairIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REBUILD_AFTER = Duration.ofSeconds(6);
 
   private final List<HazelcastArbiter> arbiters = new ArrayList<>();
@@ -59,44 +59,44 @@ class HazelcastRepairIT {
 
   private void awaitMembers(int count) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(arbiters).allMatch(arbiter -> arbiter.members().size() == count));
   }
 
   @Test
-  void the_smaller_side_starts_its_member_again_and_nothing_else() {
+  void the_smaller_side_restarts_only_its_member() {
     var a = cluster.nodes().get(0);
     var c = cluster.nodes().get(2);
     var name = new ProcessName("orders");
     var owner = c.spawn();
     assertThat(c.names().register(name, owner)).isInstanceOf(Registration.Registered.class);
     cluster.split(c);
-    await().atMost(PATIENCE).until(() -> arbiters.get(2).members().equals(List.of("c#1")));
-    await().atMost(PATIENCE).until(() -> arbiters.get(0).members().size() == 2);
+    await().atMost(TIMEOUT).until(() -> arbiters.get(2).members().equals(List.of("c#1")));
+    await().atMost(TIMEOUT).until(() -> arbiters.get(0).members().size() == 2);
     var stuck = HazelcastMembers.memberOf("c#1");
-    // A member in this state looks for nobody to merge with.
+    // A frozen member does not merge.
     await()
-        .atMost(PATIENCE)
-        // It refuses for as long as it takes over what the others had.
+        .atMost(TIMEOUT)
+        // The state cannot change during migrations.
         .ignoreExceptionsInstanceOf(IllegalStateException.class)
         .untilAsserted(() -> stuck.getCluster().changeClusterState(ClusterState.FROZEN));
 
     cluster.heal();
-    await().atMost(PATIENCE).until(() -> !arbiters.get(2).disagreement().isZero());
+    await().atMost(TIMEOUT).until(() -> !arbiters.get(2).disagreement().isZero());
 
     awaitMembers(3);
     assertThat(stuck.getLifecycleService().isRunning()).isFalse();
     assertThat(arbiters).extracting(HazelcastArbiter::rebuilds).containsExactly(0L, 0L, 1L);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(arbiters).allMatch(arbiter -> arbiter.disagreement().isZero()));
     assertThat(c.system().isAlive(owner)).isTrue();
     assertThat(c.node().transport().peers()).hasSize(2);
-    // The fresh member was told what stands: nobody else gets the name.
+    // The name is still taken after the restart.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(a.names().register(name, a.spawn()))

@@ -11,7 +11,7 @@ import io.roster.node.names.InMemoryCluster;
 import io.roster.node.names.NamesCluster;
 import io.roster.node.names.NamesCluster.NamesNode;
 import io.roster.node.names.NamesOptions;
-import io.roster.node.names.store.NameStore;
+import io.roster.node.names.internal.NameStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Gossip says that a cluster falls apart and meets again; Hazelcast follows, names hold. */
+/** Hazelcast follows the splits and heals that gossip reports. */
 @Timeout(180)
 @ParameterizedClass
 @EnumSource
 class HazelcastSplitIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Protection protection;
   private final List<HazelcastArbiter> arbiters = new ArrayList<>();
@@ -72,7 +72,7 @@ class HazelcastSplitIT {
 
   private void awaitMembers(int count) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(arbiters).allMatch(arbiter -> arbiter.members().size() == count));
   }
@@ -88,7 +88,7 @@ class HazelcastSplitIT {
 
     cluster.split(c, cluster.nodes().get(3));
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               assertThat(arbiters.get(0).members()).containsExactly("a#1", "b#1");
@@ -102,7 +102,7 @@ class HazelcastSplitIT {
     cluster.heal();
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               for (var node : cluster.nodes()) {
@@ -115,10 +115,10 @@ class HazelcastSplitIT {
             });
     awaitMembers(4);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(arbiters).allMatch(arbiter -> arbiter.disagreement().isZero()));
-    // They merged; a fresh member would have met the others as well.
+    // The members merged without a restart.
     assertThat(arbiters).extracting(HazelcastArbiter::rebuilds).containsOnly(0L);
     var late = a.spawn();
     assertThat(a.names().register(kept, late))
@@ -136,7 +136,7 @@ class HazelcastSplitIT {
   }
 
   @Test
-  void a_member_that_ended_by_itself_is_started_again_and_told_what_stands() {
+  void a_member_that_stopped_is_restarted_and_names_survive() {
     var a = cluster.nodes().get(0);
     var name = new ProcessName("orders");
     var pid = a.spawn();
@@ -145,14 +145,14 @@ class HazelcastSplitIT {
     arbiters.forEach(HazelcastArbiter::failMember);
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> arbiters.stream().allMatch(arbiter -> arbiter.members().size() == 4));
     for (var node : cluster.nodes()) {
       assertThat(node.names().whereis(name)).contains(pid);
     }
     var next = a.spawn();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(a.names().register(name, next))

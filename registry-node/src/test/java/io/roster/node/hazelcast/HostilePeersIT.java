@@ -34,13 +34,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Strangers reach the port of a Hazelcast member. */
+/** Attacks on the port of a Hazelcast member. */
 @Timeout(120)
 @ParameterizedClass
 @EnumSource
 class HostilePeersIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long GROWTH_MAX = 50 * 1024 * 1024;
 
   private final Protection protection;
@@ -61,8 +61,8 @@ class HostilePeersIT {
 
   @AfterEach
   void stop() throws IOException {
-    for (var stranger : strangers) {
-      stranger.close();
+    for (var attacker : strangers) {
+      attacker.close();
     }
     arbiters.forEach(HazelcastArbiter::close);
     cluster.close();
@@ -74,7 +74,7 @@ class HostilePeersIT {
 
   private void awaitMembers() {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(arbiters)
@@ -83,18 +83,18 @@ class HostilePeersIT {
 
   private Socket connect() throws IOException {
     var address = arbiters.getFirst().address();
-    var stranger = new Socket(address.getAddress(), address.getPort());
-    strangers.add(stranger);
-    return stranger;
+    var attacker = new Socket(address.getAddress(), address.getPort());
+    strangers.add(attacker);
+    return attacker;
   }
 
   /** Sends these bytes and waits until the node has closed the connection. */
   private void assertRefused(byte[] bytes) throws IOException {
-    var stranger = connect();
-    stranger.setSoTimeout(20_000);
-    stranger.getOutputStream().write(bytes);
+    var attacker = connect();
+    attacker.setSoTimeout(20_000);
+    attacker.getOutputStream().write(bytes);
     try {
-      assertThat(stranger.getInputStream().readAllBytes().length).isLessThan(300);
+      assertThat(attacker.getInputStream().readAllBytes().length).isLessThan(300);
     } catch (SocketException e) {
       // Closed with our bytes unread.
     }
@@ -107,7 +107,7 @@ class HostilePeersIT {
 
   @ParameterizedTest
   @ValueSource(ints = {150_000_000, Integer.MAX_VALUE})
-  void a_packet_header_that_promises_much_allocates_nothing(int size) throws IOException {
+  void a_packet_header_with_a_huge_length_allocates_nothing(int size) throws IOException {
     long before = usedHeap();
     var members = Set.copyOf(Hazelcast.getAllHazelcastInstances());
     var packet =

@@ -50,7 +50,7 @@ class ViewRepairTest {
     "b, a#1- b#1 c#1, a#1 b#1 c#1, true",
     "c, a#1- b#1 c#1, a#1 b#1 c#1, false",
     "c, a#1- b#1- c#1, a#1 b#1 c#1, true",
-    // the present master has nothing to take over
+    // the current master does not take over
     "a, a#1 b#1- c#1, a#1 b#1 c#1, false",
     "b, a#1 b#1 c#1-, a#1 b#1 c#1, false",
   })
@@ -75,10 +75,10 @@ class ViewRepairTest {
         value = {
           // equal, whatever the order; a suspect is no difference
           "a, a#1 b#1, b#1 a#1, true, NEVER",
-          // a member that has not said that it joined is not expected yet
+          // a node is expected only after it reports its join
           "a, a#1 b#1?, a#1, true, NEVER",
           "a, a#1 b#1?, a#1 b#1, false, NEVER",
-          // the smaller part gives way
+          // the smaller part restarts
           "c, a#1 b#1 c#1, c#1, false, FIRST",
           "a, a#1 b#1 c#1, a#1 b#1, false, NEVER",
           // later if the first node is in it
@@ -87,14 +87,14 @@ class ViewRepairTest {
           // of two equal parts the one without the first node
           "a, a#1 b#1, a#1, false, NEVER",
           "b, a#1 b#1, b#1, false, FIRST",
-          // a ghost: the oldest of Hazelcast's members that is up comes first
+          // a dead member: the oldest live member restarts first
           "b, a#1 b#1 c#1-, c#1 b#1 a#1, false, FIRST",
           "a, a#1 b#1 c#1-, c#1 b#1 a#1, false, SECOND",
-          // some missing and a ghost: the missing decide
+          // missing members take precedence over dead ones
           "a, a#1 b#1 c#1-, a#1 c#1, false, NEVER",
           "b, a#1 b#1 c#1-, b#1 c#1, false, FIRST",
         })
-    void agree_or_one_of_them_gives_way(
+    void agree_or_select_the_part_that_restarts(
         String self, String gossip, String hazelcast, boolean agree, Views.Turn turn) {
       var views = views(self, gossip, hazelcast);
 
@@ -134,7 +134,7 @@ class ViewRepairTest {
     }
 
     @Test
-    void the_dead_and_earlier_starts_are_gone_and_the_unknown_strangers() {
+    void dead_and_restarted_nodes_are_gone_and_unknown_nodes_are_strangers() {
       var views = views("a", "a#1 b#2 c#1-", "a#1 b#1 c#1 x#5");
 
       assertThat(views.gone()).containsExactly("b#1", "c#1");
@@ -148,7 +148,7 @@ class ViewRepairTest {
 
     private ViewRepair repair = ViewRepair.within(BOUND);
 
-    private ViewRepair.Action look(Views views, long atSeconds) {
+    private ViewRepair.Action check(Views views, long atSeconds) {
       var step = repair.compare(views, seconds(atSeconds));
       repair = step.next();
       return step.action();
@@ -156,46 +156,46 @@ class ViewRepairTest {
 
     @ParameterizedTest(name = "{0}: after {3} s {4}")
     @CsvSource({
-      "smaller part, c, a#1 b#1 c#1;c#1, 29, Leave",
+      "smaller part, c, a#1 b#1 c#1;c#1, 29, Wait",
       "smaller part, c, a#1 b#1 c#1;c#1, 30, Rebuild",
-      "smaller part with the first node, a, a#1 b#1 c#1;a#1, 59, Leave",
+      "smaller part with the first node, a, a#1 b#1 c#1;a#1, 59, Wait",
       "smaller part with the first node, a, a#1 b#1 c#1;a#1, 60, Rebuild",
-      "larger part, a, a#1 b#1 c#1;a#1 b#1, 3600, Leave",
-      "a ghost at the oldest, a, a#1 b#1 c#1-;a#1 b#1 c#1, 1, Suspect",
-      "a ghost at the oldest, a, a#1 b#1 c#1-;a#1 b#1 c#1, 30, Rebuild",
-      "a ghost at a younger one, b, a#1 b#1 c#1-;a#1 b#1 c#1, 59, Suspect",
-      "a ghost at a younger one, b, a#1 b#1 c#1-;a#1 b#1 c#1, 60, Rebuild",
-      "a stranger, b, a#1 b#1;a#1 b#1 x#1, 14, Leave",
+      "larger part, a, a#1 b#1 c#1;a#1 b#1, 3600, Wait",
+      "a dead member at the oldest, a, a#1 b#1 c#1-;a#1 b#1 c#1, 1, Suspect",
+      "a dead member at the oldest, a, a#1 b#1 c#1-;a#1 b#1 c#1, 30, Rebuild",
+      "a dead member at a younger one, b, a#1 b#1 c#1-;a#1 b#1 c#1, 59, Suspect",
+      "a dead member at a younger one, b, a#1 b#1 c#1-;a#1 b#1 c#1, 60, Rebuild",
+      "a stranger, b, a#1 b#1;a#1 b#1 x#1, 14, Wait",
       "a stranger, b, a#1 b#1;a#1 b#1 x#1, 15, Suspect",
-      "a joiner that gossip knows, b, a#1 b#1 x#1?;a#1 b#1 x#1, 3600, Leave",
+      "a joiner that gossip knows, b, a#1 b#1 x#1?;a#1 b#1 x#1, 3600, Wait",
     })
-    void waits_tells_and_starts_again(
+    void waits_then_suspects_then_restarts(
         String what, String self, String both, long afterSeconds, String action) {
       var views = views(self, both.split(";", -1)[0], both.split(";", -1)[1]);
-      look(views, 100);
+      check(views, 100);
 
-      assertThat(look(views, 100 + afterSeconds).getClass().getSimpleName())
+      assertThat(check(views, 100 + afterSeconds).getClass().getSimpleName())
           .as(what)
           .isEqualTo(action);
     }
 
     @Test
-    void time_begins_anew_after_agreement() {
-      look(views("c", "a#1 b#1 c#1", "c#1"), 0);
-      look(views("c", "a#1 b#1 c#1", "a#1 b#1 c#1"), 29);
+    void the_timeout_restarts_after_agreement() {
+      check(views("c", "a#1 b#1 c#1", "c#1"), 0);
+      check(views("c", "a#1 b#1 c#1", "a#1 b#1 c#1"), 29);
 
-      assertThat(look(views("c", "a#1 b#1 c#1", "c#1"), 31)).isEqualTo(new ViewRepair.Leave());
+      assertThat(check(views("c", "a#1 b#1 c#1", "c#1"), 31)).isEqualTo(new ViewRepair.Wait());
       assertThat(repair.lasting(seconds(41))).isEqualTo(Duration.ofSeconds(10));
     }
 
     @Test
-    void a_repair_that_did_not_help_is_tried_again_after_the_bound_and_the_difference_counts_on() {
+    void a_restart_is_repeated_without_resetting_the_disagreement_time() {
       var views = views("c", "a#1 b#1 c#1", "c#1");
-      look(views, 0);
-      assertThat(look(views, 30)).isInstanceOf(ViewRepair.Rebuild.class);
+      check(views, 0);
+      assertThat(check(views, 30)).isInstanceOf(ViewRepair.Rebuild.class);
 
-      assertThat(look(views, 31)).isEqualTo(new ViewRepair.Leave());
-      assertThat(look(views, 60)).isInstanceOf(ViewRepair.Rebuild.class);
+      assertThat(check(views, 31)).isEqualTo(new ViewRepair.Wait());
+      assertThat(check(views, 60)).isInstanceOf(ViewRepair.Rebuild.class);
       assertThat(repair.lasting(seconds(61))).isEqualTo(Duration.ofSeconds(61));
     }
 
@@ -204,9 +204,9 @@ class ViewRepairTest {
       repair = repair.ended(seconds(10));
       assertThat(repair.lasting(seconds(15))).isEqualTo(Duration.ofSeconds(5));
 
-      // The next one joined late, which is no reason to end it at once.
-      assertThat(look(views("c", "a#1 c#1", "c#1"), 39)).isEqualTo(new ViewRepair.Leave());
-      look(views("c", "a#1 c#1", "a#1 c#1"), 40);
+      // The timeout starts again for the new member.
+      assertThat(check(views("c", "a#1 c#1", "c#1"), 39)).isEqualTo(new ViewRepair.Wait());
+      check(views("c", "a#1 c#1", "a#1 c#1"), 40);
       assertThat(repair.lasting(seconds(50))).isZero();
     }
   }

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.names.NamesCluster;
 import io.roster.node.names.NamesCluster.NamesNode;
 import io.roster.node.names.NamesOptions;
-import io.roster.node.names.store.InMemoryNameStore;
+import io.roster.node.names.internal.InMemoryNameStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ class LocksIT {
   private final NamesCluster cluster = new NamesCluster(NamesOptions.DEFAULT, _ -> store);
   private final NamesNode a = cluster.start("a");
   private final NamesNode b = cluster.start("b");
+  private final int systemProcesses = a.system().processes().size();
   private final Locks onA = new Locks(a.system(), a.names());
   private final Locks onB = new Locks(b.system(), b.names());
 
@@ -53,7 +55,10 @@ class LocksIT {
                       PATIENCE,
                       lock -> {
                         seen.add(lock.token());
-                        var _ = a.names().report().join();
+                        var _ =
+                            a.names()
+                                .unregister(
+                                    new ProcessName("barrier"), new Pid(a.names().self(), 1));
                         return seen.add(lock.token());
                       })
                   .orElseThrow());
@@ -67,7 +72,7 @@ class LocksIT {
 
     assertThat(List.copyOf(seen)).isSorted();
     assertThat(Set.copyOf(seen)).hasSize(200);
-    await().atMost(PATIENCE).until(() -> a.system().processes().isEmpty());
+    await().atMost(PATIENCE).until(() -> a.system().processes().size() == systemProcesses);
   }
 
   @Test
@@ -143,7 +148,7 @@ class LocksIT {
     store.close();
 
     assertThat(onA.lock("l", Duration.ofMillis(500))).isInstanceOf(LockResult.Unavailable.class);
-    assertThat(a.system().processes()).isEmpty();
+    assertThat(a.system().processes()).hasSize(systemProcesses);
   }
 
   @Test
@@ -152,7 +157,7 @@ class LocksIT {
     await().atMost(PATIENCE).until(() -> !onB.list().isEmpty());
     cluster.split(a);
     onB.lock("l", PATIENCE).orElseThrow().close();
-    var _ = b.names().report().join();
+    var _ = b.names().unregister(new ProcessName("barrier"), b.spawn());
 
     cluster.heal();
     store.merge(new InMemoryNameStore());

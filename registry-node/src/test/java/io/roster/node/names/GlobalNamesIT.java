@@ -13,11 +13,11 @@ import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.names.NamesCluster.NamesNode;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.store.InMemoryNameStore;
-import io.roster.node.names.store.NameStore;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
-import io.roster.node.names.store.StoredName;
+import io.roster.node.names.internal.InMemoryNameStore;
+import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 class GlobalNamesIT {
 
   private static final ProcessName ORDERS = new ProcessName("orders");
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final InMemoryNameStore store = new InMemoryNameStore();
   private final NamesCluster cluster =
@@ -53,7 +53,7 @@ class GlobalNamesIT {
   }
 
   private void eventually(org.awaitility.core.ThrowingRunnable assertion) {
-    await().atMost(PATIENCE).untilAsserted(assertion);
+    await().atMost(TIMEOUT).untilAsserted(assertion);
   }
 
   private void eventuallyEverywhere(ProcessName name, Pid owner) {
@@ -69,7 +69,7 @@ class GlobalNamesIT {
   class Register {
 
     @Test
-    void the_owner_is_known_here_at_once_and_everywhere_soon() {
+    void the_owner_is_known_here_immediately_and_everywhere_soon() {
       var pid = a.spawn();
 
       assertThat(a.names().register(ORDERS, pid))
@@ -138,7 +138,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void whoever_waits_for_a_node_that_ends_is_answered_at_once() {
+    void a_call_to_a_dead_node_fails_immediately() {
       var pid = a.spawn();
       a.names().register(ORDERS, pid);
       a.names().close();
@@ -151,31 +151,31 @@ class GlobalNamesIT {
     }
 
     @Test
-    void who_registered_at_a_node_that_ends_goes_on_outside_gossip_and_can_try_again_at_once() {
-      var patient = NamesOptions.DEFAULT.withRegisterTimeout(Duration.ofMinutes(1));
-      try (var slow = new NamesCluster(patient, _ -> new SilentStore())) {
+    void a_registration_on_a_dead_node_completes_on_the_names_thread_and_can_be_retried() {
+      var options = NamesOptions.DEFAULT.withRegisterTimeout(Duration.ofMinutes(1));
+      try (var slow = new NamesCluster(options, _ -> new SilentStore())) {
         var caller = slow.start("caller");
         var ended = slow.start("ended");
         var pid = ended.spawn();
-        eventually(() -> assertThat(caller.names().report().join().copies()).hasSize(1));
+        eventually(() -> assertThat(caller.node().membership().members()).hasSize(2));
         var thread =
             caller
                 .names()
                 .registerAsync(ORDERS, pid, Map.of())
                 .thenApply(_ -> Thread.currentThread().getName());
 
-        slow.giveUp(ended);
+        slow.declareDead(ended);
 
-        assertThat(thread).succeedsWithin(PATIENCE).isEqualTo("names@caller");
+        assertThat(thread).succeedsWithin(TIMEOUT).isEqualTo("names@caller");
         assertThat(caller.names().registerAsync(ORDERS, pid, Map.of()))
-            .succeedsWithin(PATIENCE)
+            .succeedsWithin(TIMEOUT)
             .isEqualTo(new Registration.Refused(ORDERS, "no link to node ended#1"));
       }
     }
 
     @Test
-    @SuppressWarnings("NullAway") // as a caller without such checks may do
-    void a_missing_argument_is_an_error_of_the_caller_and_disturbs_nobody() {
+    @SuppressWarnings("NullAway") // passes null on purpose
+    void a_missing_argument_fails_only_the_caller() {
       var pid = a.spawn();
 
       assertThatThrownBy(() -> a.names().register(null, pid)).hasMessage("name");
@@ -213,7 +213,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void metadata_travels_with_the_claim() {
+    void metadata_is_replicated_with_the_claim() {
       a.names().register(ORDERS, a.spawn(), Map.of("zone", "north"));
 
       eventually(
@@ -223,7 +223,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void many_names_go_together() {
+    void register_all_registers_many_names() {
       var claims = new HashMap<ProcessName, Pid>();
       for (int i = 0; i < 1_000; i++) {
         claims.put(new ProcessName("n" + i), a.spawn());
@@ -240,7 +240,7 @@ class GlobalNamesIT {
   class Release {
 
     @Test
-    void a_name_is_free_on_its_node_before_anybody_hears_of_the_end() throws Exception {
+    void a_name_is_free_on_its_node_before_monitors_fire() throws Exception {
       var heard = new CompletableFuture<Boolean>();
       var pid = a.spawn();
       a.names().register(ORDERS, pid);
@@ -265,7 +265,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void all_names_of_a_process_go_and_no_other() {
+    void an_exit_releases_exactly_the_names_of_that_process() {
       var other = a.spawn();
       a.names().register(ORDERS, other);
       var pid = a.spawn();
@@ -282,7 +282,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void giving_up_is_for_the_owner_alone() {
+    void only_the_owner_can_release_a_name() {
       var pid = a.spawn();
       a.names().register(ORDERS, pid);
 
@@ -294,7 +294,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void any_node_can_give_up_the_name_of_any_process() {
+    void any_node_can_release_the_name_of_any_process() {
       var pid = a.spawn();
       a.names().register(ORDERS, pid);
       eventuallyEverywhere(ORDERS, pid);
@@ -308,7 +308,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void a_name_of_a_node_that_cannot_be_reached_is_not_given_up() {
+    void a_name_of_a_node_that_cannot_be_reached_is_not_released() {
       var pid = a.spawn();
       cluster.crash(a);
 
@@ -331,7 +331,7 @@ class GlobalNamesIT {
   }
 
   @Nested
-  class HandOver {
+  class Transfer {
 
     @Test
     void re_register_replaces_the_owner_and_lets_it_live() {
@@ -412,7 +412,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void transfer_from_one_who_does_not_hold_the_name_is_refused_with_who_does() {
+    void transfer_from_another_process_returns_the_current_owner() {
       var owner = a.spawn();
       a.names().register(ORDERS, owner);
       eventuallyEverywhere(ORDERS, owner);
@@ -426,7 +426,7 @@ class GlobalNamesIT {
   class Watching {
 
     @Test
-    void every_change_of_a_name_is_told_in_order() throws Exception {
+    void every_change_of_a_name_is_delivered_in_order() throws Exception {
       var events = new LinkedBlockingQueue<NameEvent>();
       try (var _ = c.names().watch(ORDERS, events::add)) {
         var first = a.spawn();
@@ -448,7 +448,7 @@ class GlobalNamesIT {
 
     @Test
     void await_returns_the_owner_when_there_is_one() {
-      var found = CompletableFuture.supplyAsync(() -> c.names().await(ORDERS, PATIENCE));
+      var found = CompletableFuture.supplyAsync(() -> c.names().await(ORDERS, TIMEOUT));
 
       var pid = a.spawn();
       a.names().register(ORDERS, pid);
@@ -457,7 +457,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void await_returns_nothing_when_time_is_up() {
+    void await_returns_nothing_on_timeout() {
       assertThat(c.names().await(ORDERS, Duration.ofMillis(10))).isEmpty();
     }
   }
@@ -477,7 +477,7 @@ class GlobalNamesIT {
     }
 
     @Test
-    void an_unknown_name_is_told_to_the_sender() {
+    void an_unknown_name_is_reported_to_the_sender() {
       assertThat(b.names().send(ORDERS, "hello"))
           .isEqualTo(
               new SendResult.NoSuchProcess(
@@ -493,7 +493,8 @@ class GlobalNamesIT {
       var older = b.spawn();
       var heard = new CompletableFuture<Object>();
       cluster.split(a);
-      eventually(() -> assertThat(a.names().report().join().copies()).isEmpty());
+      eventually(
+          () -> assertThat(a.node().membership().members()).filteredOn(m -> !m.isUp()).hasSize(2));
       b.names().register(ORDERS, older);
       var trapping = new CompletableFuture<Boolean>();
       var newer =
@@ -506,7 +507,7 @@ class GlobalNamesIT {
                     self.receive();
                   });
       assertThat(trapping.get(20, TimeUnit.SECONDS)).isTrue();
-      // One arbiter stands for both sides here: the other side's claim is not known to be over.
+      // Both sides share one store here, so remove the other side's claim from it.
       store.forget();
       assertThat(a.names().register(ORDERS, newer)).isInstanceOf(Registration.Registered.class);
 
@@ -526,7 +527,7 @@ class GlobalNamesIT {
     }
   }
 
-  /** An arbiter that never answers. */
+  /** A store that never replies. */
   private static final class SilentStore implements NameStore {
 
     @Override
@@ -546,5 +547,27 @@ class GlobalNamesIT {
   void pids_of_an_unknown_node_are_never_found() {
     assertThat(a.names().whereis(new ProcessName("nobody"))).isEmpty();
     assertThat(a.names().self()).isEqualTo(new NodeId(new NodeName("a"), 1));
+  }
+
+  @Test
+  void a_queued_claim_of_a_dead_node_is_never_visible() {
+    var resume = new CompletableFuture<Boolean>();
+    var visible = new CompletableFuture<Boolean>();
+
+    var blocker = new ProcessName("blocker");
+    a.names().register(new ProcessName("synced"), a.spawn());
+    assertThat(b.names().await(new ProcessName("synced"), TIMEOUT)).isPresent();
+    try (var _ = b.names().watch(blocker, _ -> resume.join());
+        var _ =
+            b.names().watch(ORDERS, _ -> visible.complete(b.names().whereis(ORDERS).isPresent()))) {
+      a.names().register(blocker, a.spawn());
+      a.names().register(ORDERS, a.spawn());
+      cluster.declareDead(a);
+      eventually(() -> assertThat(b.names().names()).isEmpty());
+
+      resume.complete(true);
+
+      assertThat(visible).succeedsWithin(TIMEOUT).isEqualTo(false);
+    }
   }
 }

@@ -32,16 +32,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Links and gossip among nodes of one JVM, told what to do: nodes start, stop, are cut from one
- * another and meet again when the test says so. Frames of a pair of nodes keep their order; what is
- * sent over a cut is lost. Thread-safe.
+ * Fake links and gossip that a test controls. Frames stay in order; a split drops them.
+ * Thread-safe.
  */
 public final class InMemoryCluster implements AutoCloseable {
 
   private final Map<NodeName, Node> nodes = new TreeMap<>();
   private final Set<Set<NodeId>> cuts = new HashSet<>();
 
-  /** Starts a node; it meets all others that it is not cut from. */
+  /** Starts a node and connects it to all others. */
   public synchronized Node start(String name, long incarnation) {
     var node = new Node(new NodeId(new NodeName(name), incarnation));
     var before = nodes.put(node.id.name(), node);
@@ -52,19 +51,18 @@ public final class InMemoryCluster implements AutoCloseable {
     return node;
   }
 
-  /** The node is gone. */
   public synchronized void crash(Node node) {
     nodes.remove(node.id.name());
     others(node).forEach(survivor -> part(survivor, node));
     node.close();
   }
 
-  /** Gossip gives the node up; for once no link to it breaks. */
-  public synchronized void giveUp(Node node) {
+  /** Declares the node dead but keeps its links. */
+  public synchronized void declareDead(Node node) {
     others(node).forEach(survivor -> survivor.tell(() -> survivor.down(node)));
   }
 
-  /** Cuts the nodes of one side off from all others: links break, gossip gives up. */
+  /** Breaks the links between the sides. Each side declares the other dead. */
   public synchronized void split(Collection<Node> side) {
     for (var one : nodes.values()) {
       for (var other : nodes.values()) {
@@ -78,7 +76,6 @@ public final class InMemoryCluster implements AutoCloseable {
     }
   }
 
-  /** Ends all cuts. */
   public synchronized void heal() {
     var healed = List.copyOf(cuts);
     cuts.clear();
@@ -129,7 +126,7 @@ public final class InMemoryCluster implements AutoCloseable {
     return List.copyOf(nodes.values());
   }
 
-  /** One start of one node: its links and its gossip. */
+  /** One incarnation of a node. */
   public final class Node implements AutoCloseable {
     private final NodeId id;
     private final ExecutorService thread;
@@ -147,7 +144,6 @@ public final class InMemoryCluster implements AutoCloseable {
               Thread.ofPlatform().daemon().name("cluster@" + id.name()).factory());
     }
 
-    /** This node's id. */
     public NodeId id() {
       return id;
     }
@@ -187,12 +183,10 @@ public final class InMemoryCluster implements AutoCloseable {
           id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), state, 1, metadata);
     }
 
-    /** The links of this node. */
     public Transport transport() {
       return new Links();
     }
 
-    /** The gossip of this node. */
     public Membership membership() {
       return new Gossip();
     }

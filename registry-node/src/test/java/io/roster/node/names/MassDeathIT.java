@@ -8,7 +8,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.names.NamesCluster.NamesNode;
-import io.roster.node.names.store.InMemoryNameStore;
+import io.roster.node.names.internal.InMemoryNameStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,7 +38,7 @@ class MassDeathIT {
     }
   }
 
-  /** Takes a name, starts the next owner, linked, and waits for ever. */
+  /** Registers a name, spawns the next linked owner and waits. */
   private static ProcessBody owner(NamesNode node, int count) {
     return self -> {
       node.names().register(new ProcessName(node.node().id().name() + "-" + count), self.pid());

@@ -4,14 +4,13 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
-import io.roster.core.time.HybridClock;
-import io.roster.node.names.store.NameStore;
+import io.roster.node.names.internal.NameStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Nodes with processes and global names in one JVM, over links and gossip told what to do. */
+/** Nodes with real processes and names on an {@link InMemoryCluster}. */
 public final class NamesCluster implements AutoCloseable {
 
   private final InMemoryCluster cluster = new InMemoryCluster();
@@ -24,10 +23,9 @@ public final class NamesCluster implements AutoCloseable {
     this.stores = stores;
   }
 
-  /** One node: what a test reaches for. */
   public record NamesNode(InMemoryCluster.Node node, ProcessSystem system, GlobalNames names) {
 
-    /** A process that waits for ever. */
+    /** Spawns an idle process. */
     public Pid spawn() {
       return system.spawn(
           self -> {
@@ -37,26 +35,19 @@ public final class NamesCluster implements AutoCloseable {
           });
     }
 
-    /** Ends a process and waits for the end. */
+    /** Kills a process and waits for its exit. */
     public void kill(Pid pid) {
       system.exit(pid, ExitReason.killed());
       system.awaitExit(pid, Duration.ofSeconds(10));
     }
   }
 
-  /** Starts a node that meets all others. */
   public NamesNode start(String name) {
     var node = cluster.start(name, 1);
     var system = ProcessSystem.builder(node.id()).build();
-    var time = new NamesPorts.Time(system.ticker(), system.timers(), HybridClock.system());
-    var ports =
-        new NamesPorts(
-            LocalProcesses.of(system),
-            node.transport(),
-            node.membership(),
-            stores.apply(node),
-            time);
-    var started = new NamesNode(node, system, GlobalNames.start(ports, options));
+    var names =
+        GlobalNames.start(system, node.transport(), node.membership(), stores.apply(node), options);
+    var started = new NamesNode(node, system, names);
     nodes.add(started);
     return started;
   }
@@ -73,12 +64,11 @@ public final class NamesCluster implements AutoCloseable {
     cluster.heal();
   }
 
-  /** Gossip gives the node up; for once no link to it breaks. */
-  public void giveUp(NamesNode node) {
-    cluster.giveUp(node.node());
+  /** Declares the node dead but keeps its links. */
+  public void declareDead(NamesNode node) {
+    cluster.declareDead(node.node());
   }
 
-  /** The node is gone with its processes. */
   public void crash(NamesNode node) {
     nodes.remove(node);
     node.names().close();
@@ -86,7 +76,7 @@ public final class NamesCluster implements AutoCloseable {
     node.system().close();
   }
 
-  /** Whether all nodes know the same owner of {@code name}, or all know of none. */
+  /** Whether a lookup gives the same result on all nodes. */
   public boolean agreeOn(ProcessName name) {
     return nodes.stream().map(node -> node.names().whereis(name)).distinct().count() == 1;
   }

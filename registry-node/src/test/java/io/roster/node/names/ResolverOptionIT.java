@@ -7,7 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.names.claim.Resolver;
-import io.roster.node.names.store.InMemoryNameStore;
+import io.roster.node.names.internal.InMemoryNameStore;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class ResolverOptionIT {
   private static final ProcessName ORDERS = new ProcessName("orders");
 
   // @start region=resolver
-  /** After a split a room stays where more users are, and any other name with its older owner. */
+  /** The room with more users wins. For other names, the older owner wins. */
   static NodeOptions keepTheFullerRoom(NodeOptions options) {
     Resolver byUsers = Resolver.priority("users");
     Resolver resolver =

@@ -2,25 +2,41 @@ package io.roster.testkit.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.NodeName;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.membership.GossipOptions;
+import io.roster.net.membership.MemberEvent;
+import io.roster.net.membership.swim.GossipEffect;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.testkit.gossip.GossipSim;
+import io.roster.testkit.gossip.SimDisks;
+import io.roster.testkit.gossip.SimNode;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
-import java.time.Duration;
+import io.roster.testkit.sim.SimNetwork;
+import io.roster.testkit.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Gossip and names together, from one seed each; {@code -Dsim.seed=42} runs one again. */
+/**
+ * Names with real gossip, skewed clocks and a store that lags and loses records. {@code
+ * -Dsim.seed=42} repeats one run.
+ */
 class ClusterSimTest {
+  private static final int QUIET_MILLIS = 30_000;
 
-  private static final Duration QUIET = Duration.ofSeconds(30);
-
-  /* Longer than the interval at which tables write everything back to the arbiter. */
-  private static final Duration REPAIRED = Duration.ofSeconds(100);
+  /** Longer than the write-back interval. */
+  private static final int REPAIRED_MILLIS = 100_000;
 
   private static final List<ProcessName> NAMES =
       IntStream.range(0, 8).mapToObj(i -> new ProcessName("name-" + i)).toList();
@@ -36,98 +52,164 @@ class ClusterSimTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void names_have_one_owner_on_each_side_and_one_in_all_after_the_heal(long seed) {
-    var cluster = ClusterSim.of(seed, 3 + (int) (seed % 4), seed % 3 == 0 ? 0.02 : 0);
-    var simulation = cluster.simulation();
-    var random = simulation.fork();
-    var judge = new ClusterJudge(cluster, NAMES);
-    simulation.invariant("told once", judge::nobodyIsToldTwice);
-
-    work(cluster, random, 20);
-    simulation.runFor(QUIET);
-    judge(cluster, judge, List.of(nodes(cluster)));
+    var run = new Run(seed, 3 + (int) (seed % 4), seed % 3 == 0 ? 0.02 : 0);
+    run.work(20);
+    run.checkAfter(QUIET_MILLIS);
 
     for (int round = 0; round < 2; round++) {
-      var sides = sides(cluster, random);
-      cluster.split(sides);
-      work(cluster, random, 30);
-      if (random.nextBoolean()) {
-        simulation.runFor(REPAIRED);
-        judge(cluster, judge, sides);
-        work(cluster, random, 20);
+      run.split();
+      run.work(30);
+      if (run.random.nextBoolean()) {
+        run.checkAfter(REPAIRED_MILLIS);
+        run.work(20);
       }
-      cluster.heal();
-      work(cluster, random, 10);
+      run.heal();
+      run.work(10);
     }
-    simulation.runFor(REPAIRED);
-    judge(cluster, judge, List.of(nodes(cluster)));
-    assertThat(cluster.gossip().isConverged()).isTrue();
+
+    run.checkAfter(REPAIRED_MILLIS);
+    assertThat(run.gossip.isConverged()).isTrue();
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewSeeds")
   void a_split_without_any_change_changes_nothing(long seed) {
-    var cluster = ClusterSim.of(seed, 4, 0);
-    var simulation = cluster.simulation();
-    var judge = new ClusterJudge(cluster, NAMES);
-    NAMES.forEach(name -> cluster.running().get(name.hashCode() & 3).claim(name));
-    simulation.runFor(QUIET);
+    var run = new Run(seed, 4, 0);
+    for (var name : NAMES) {
+      var node = run.names.nodes().get(name.hashCode() & 3);
+      node.register(name, node.spawn());
+    }
+    run.checkAfter(QUIET_MILLIS);
 
-    cluster.split(sides(cluster, simulation.fork()));
-    simulation.runFor(Duration.ofSeconds(1 + seed % 90));
-    cluster.heal();
-    simulation.runFor(QUIET);
+    run.split();
+    run.names.runFor(1_000 * (1 + seed % 90));
+    run.heal();
 
-    judge(cluster, judge, List.of(nodes(cluster)));
-    assertThat(cluster.starts().stream().flatMap(start -> start.holdings().stream()))
-        .hasSize(NAMES.size())
-        .allMatch(holding -> holding.state() == Holding.State.GRANTED);
+    run.checkAfter(QUIET_MILLIS);
+    assertThat(run.names.nodes())
+        .flatMap(node -> node.granted.values())
+        .containsExactlyInAnyOrderElementsOf(NAMES);
   }
 
-  /* Random work of random nodes, with up to a second between one step and the next. */
-  private static void work(ClusterSim cluster, RandomGenerator random, int steps) {
-    for (int i = 0; i < steps; i++) {
-      var running = cluster.running();
-      var node = running.get(random.nextInt(running.size()));
-      var name = NAMES.get(random.nextInt(NAMES.size()));
-      switch (random.nextInt(20)) {
-        case 0 -> crashAndRestart(cluster, node, random);
-        case 1, 2, 3 -> node.giveUp(name);
-        case 4, 5 -> node.end(name);
-        default -> node.claim(name);
+  private static final class Run {
+    final RandomGenerator random;
+    final GossipSim gossip;
+    final NamesSim names;
+    private final SimDisks disks = new SimDisks();
+
+    Run(long seed, int nodes, double loss) {
+      var simulation = new Simulation(seed, Long.getLong("sim.seed") != null);
+      random = simulation.fork();
+      gossip =
+          new GossipSim(
+              simulation,
+              new SimNetwork<>(simulation, LinkQuality.lan().losing(loss)),
+              GossipOptions.lan());
+      gossip.countNoBytes();
+      names = new NamesSim(simulation, _ -> Resolver.KEEP_OLDER);
+      names.usesGossip = true;
+      names.storeLagMillis = 8_000;
+      names.store.lostRecordRate = 0.1;
+      names.store.lostReplyRate = 0.01;
+      names.store.lostReplyMillis = 3_000;
+      gossip.observe((node, _, effects) -> effects.forEach(effect -> forward(node.id(), effect)));
+      gossip.startJoined(nodes);
+      gossip.nodes().forEach(this::start);
+      for (var node : names.nodes()) {
+        names.nodes().stream()
+            .filter(other -> other != node)
+            .forEach(other -> node.send(new NamesInput.MemberUp(other.id)));
       }
-      cluster.simulation().runFor(Duration.ofMillis(random.nextInt(1_000)));
     }
-  }
 
-  private static void crashAndRestart(ClusterSim cluster, SimNames node, RandomGenerator random) {
-    if (cluster.running().size() > 2) {
-      cluster.crash(node);
-      cluster
-          .simulation()
-          .after(Duration.ofMillis(random.nextInt(8_000)), () -> cluster.restart(node));
+    void split() {
+      int count = 2 + random.nextInt(2);
+      var sides =
+          gossip.nodes().stream()
+              .collect(Collectors.groupingBy(_ -> random.nextInt(count)))
+              .values();
+      gossip
+          .network()
+          .split(sides.stream().map(side -> side.stream().map(SimNode::address).toList()).toList());
+      sides.forEach(side -> names.split(side.stream().map(node -> node.name().value()).toList()));
     }
-  }
 
-  private static void judge(ClusterSim cluster, ClusterJudge judge, List<List<NodeName>> sides) {
-    try {
-      judge.eachSideAgrees(sides);
-    } catch (AssertionError e) {
-      throw cluster.simulation().failure(String.valueOf(e.getMessage()), e);
+    void heal() {
+      gossip.network().heal();
+      names.heal();
     }
-  }
 
-  private static List<NodeName> nodes(ClusterSim cluster) {
-    return cluster.gossip().nodes().stream().map(node -> node.name()).toList();
-  }
-
-  private static List<List<NodeName>> sides(ClusterSim cluster, RandomGenerator random) {
-    int count = 2 + random.nextInt(2);
-    var sides = new ArrayList<List<NodeName>>();
-    IntStream.range(0, count).forEach(_ -> sides.add(new ArrayList<>()));
-    for (var name : nodes(cluster)) {
-      sides.get(random.nextInt(count)).add(name);
+    void work(int steps) {
+      for (int i = 0; i < steps; i++) {
+        var running = names.nodes().stream().filter(SimNameNode::isUp).toList();
+        var node = running.get(random.nextInt(running.size()));
+        var name = NAMES.get(random.nextInt(NAMES.size()));
+        switch (random.nextInt(20)) {
+          case 0 -> {
+            if (running.size() > 2) {
+              crashAndRestart(gossip.node(node.name()));
+            }
+          }
+          case 1, 2, 3 ->
+              owners(node, name).findFirst().ifPresent(pid -> node.unregister(name, pid));
+          case 4, 5 -> owners(node, name).findFirst().ifPresent(node::kill);
+          default -> node.register(name, node.spawn());
+        }
+        names.runFor(random.nextInt(1_000));
+      }
     }
-    sides.removeIf(List::isEmpty);
-    return sides;
+
+    /** On each side, every lookup must return the only process that believes it has the name. */
+    void checkAfter(int millis) {
+      names.runFor(millis);
+      for (var side : names.sides()) {
+        var nodes = side.stream().map(names::on).toList();
+        for (var name : NAMES) {
+          var owners = nodes.stream().flatMap(node -> owners(node, name)).toList();
+          nodes.forEach(
+              node ->
+                  assertThat(Stream.ofNullable(node.published.get(name)).map(Claim::owner))
+                      .as(names.simulation::trace)
+                      .isEqualTo(owners));
+        }
+      }
+    }
+
+    private static Stream<Pid> owners(SimNameNode node, ProcessName name) {
+      return node.granted.keySet().stream().filter(pid -> name.equals(node.granted.get(pid)));
+    }
+
+    private void crashAndRestart(SimNode node) {
+      gossip.crash(node);
+      names.crash(node.name().value());
+      var seeds = new ArrayList<>(disks.of(node.name()));
+      seeds.addAll(List.of(GossipSim.address(0), GossipSim.address(1)));
+      names.after(random.nextInt(8_000), () -> start(gossip.restart(node, seeds)));
+    }
+
+    private void start(SimNode node) {
+      names.start(node.name().value(), node.id().incarnation());
+      names.on(node.name().value()).clockSkewMillis = random.nextInt(4_000);
+      savePeers(node);
+    }
+
+    private void savePeers(SimNode node) {
+      if (node.isRunning()) {
+        var _ = disks.save(node);
+        names.after(10_000, () -> savePeers(node));
+      }
+    }
+
+    private void forward(NodeId observer, GossipEffect effect) {
+      if (effect instanceof GossipEffect.Announce(var event)
+          && !event.member().id().equals(observer)) {
+        var member = event.member().id();
+        if (event instanceof MemberEvent.Up) {
+          names.on(observer.name().value()).send(new NamesInput.MemberUp(member));
+        } else if (event instanceof MemberEvent.Down) {
+          names.on(observer.name().value()).send(new NamesInput.MemberDown(member));
+        }
+      }
+    }
   }
 }

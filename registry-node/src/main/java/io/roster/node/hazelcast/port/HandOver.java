@@ -11,8 +11,8 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives Hazelcast a connection that it has not accepted itself. Hazelcast 5.7.0 has no public way
- * to do so, so this calls the two package-private methods that its own acceptor calls.
+ * Passes an accepted connection to Hazelcast. Version 5.7.0 has no public API for this, so this
+ * class calls two package-private methods.
  */
 final class HandOver {
 
@@ -23,10 +23,7 @@ final class HandOver {
 
   private HandOver() {}
 
-  /**
-   * Whether the server took the connection. It does not while it stands still, as it does in a
-   * merge.
-   */
+  /** Returns false while the server is stopped, for example during a merge. */
   static boolean to(TcpServer server, SocketChannel peer) throws IOException {
     // The server starts and stops under the same lock.
     synchronized (server) {

@@ -11,15 +11,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/*
- * Replaces Hazelcast's own acceptor, which a stranger could exploit: every connection that is
- * refused stays in its memory and logs a stack trace, handshakes wait for the few threads that also
- * connect to other members, and when accepting fails once, for lack of file descriptors say, the
- * member shuts down.
- */
 /**
- * Accepts connections from other members and hands those to Hazelcast that have authenticated.
- * Every handshake has a virtual thread of its own. Thread-safe.
+ * Accepts connections, authenticates each on a virtual thread and passes it to Hazelcast.
+ *
+ * <p>Hazelcast's own acceptor is open to attack: it leaks refused connections, runs handshakes on a
+ * few shared threads, and stops the member when one accept fails.
  */
 final class MemberAcceptor {
 
@@ -61,8 +57,8 @@ final class MemberAcceptor {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
-        // Too many open files, most likely: those of strangers are the ones to give up.
-        members.refused("new peers", Refusal.of("cannot accept: " + e.getMessage()));
+        // Probably out of file descriptors: close an unauthenticated connection.
+        members.refused("new peers", PeerRefusedException.of("cannot accept: " + e.getMessage()));
         closeEldest();
         LockSupport.parkNanos(RETRY_NANOS);
       }
@@ -91,10 +87,10 @@ final class MemberAcceptor {
       members.accept(peer.socket());
       leave(peer);
       taken = handOver(peer);
-    } catch (Refusal e) {
+    } catch (PeerRefusedException e) {
       members.refused(from, e);
     } catch (IOException e) {
-      // Port checks do this, and connections that made room for others.
+      // Normal for port checks and evicted connections.
       LOG.debug("name store: lost a connection from {} in its handshake", from, e);
     } finally {
       if (!taken) {
@@ -108,7 +104,9 @@ final class MemberAcceptor {
     newcomers.remove(newcomer);
   }
 
-  /* While Hazelcast merges, it takes no connections for a moment. */
+  /*
+   * Retries, because Hazelcast briefly rejects connections during a merge.
+   */
   private boolean handOver(SocketChannel peer) throws IOException {
     for (int i = 0; i < RETRIES && port.isOpen() && peer.isOpen(); i++) {
       if (HandOver.to(server, peer)) {

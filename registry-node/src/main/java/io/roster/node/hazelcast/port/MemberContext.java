@@ -24,10 +24,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.function.Function;
 
-/**
- * Where Hazelcast 5.7.0 lets others take part in its network: accepted connections come from {@link
- * MemberAcceptor}, opened ones authenticate before their first byte, and both are encrypted.
- */
+/** Installs {@link MemberAcceptor}, outbound authentication and TLS into Hazelcast 5.7.0. */
 final class MemberContext extends DefaultNodeContext {
 
   private final MemberPort members;

@@ -10,13 +10,12 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * What happens on a new connection between two members before Hazelcast sees it: TLS if this node
- * has certificates, then the proof of the secret. Blocks. Thread-safe.
+ * Runs TLS, if configured, and then {@link SecretProof} on a new connection. Blocks. Thread-safe.
  */
 final class MemberHandshake {
 
-  /** Long enough for a busy machine: strangers who wait lose their place to others before. */
-  private static final Duration WITHIN = Duration.ofSeconds(5);
+  /** Long enough for a busy machine. New connections evict idle ones sooner. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final Optional<Certificates> certificates;
   private final SecretProof proof;
@@ -26,14 +25,9 @@ final class MemberHandshake {
     this.proof = new SecretProof(security.secret(), new SecureRandom());
   }
 
-  /**
-   * On a connection that this node opened.
-   *
-   * @return how to encrypt it from now on; nothing without certificates
-   * @throws Refusal if one end refuses the other
-   */
+  /** Authenticates an outbound connection. Returns empty without TLS. */
   Optional<TlsSession> dial(Socket socket) throws IOException {
-    var plain = new PlainWire(socket, WITHIN);
+    var plain = new PlainWire(socket, TIMEOUT);
     if (certificates.isEmpty()) {
       proof.dial(plain);
       return Optional.empty();
@@ -45,15 +39,16 @@ final class MemberHandshake {
       checkNode(engine);
       proof.dial(tls);
     } catch (SSLException e) {
-      // An acceptor that refuses this node's certificate says so after the handshake.
-      throw Refusal.byPeer("expected certificates of one authority: " + e.getMessage());
+      // The acceptor reports a rejected client certificate only after the handshake.
+      throw PeerRefusedException.byPeer(
+          "expected certificates of one authority: " + e.getMessage());
     }
     return Optional.of(tls.session());
   }
 
-  /** The same on a connection that this node accepted. A refused peer receives the reason. */
+  /** Authenticates an inbound connection. A refused peer receives the reason. */
   Optional<TlsSession> accept(Socket socket) throws IOException {
-    var plain = new PlainWire(socket, WITHIN);
+    var plain = new PlainWire(socket, TIMEOUT);
     Wire wire = plain;
     try {
       checkEncryption(plain.peek());
@@ -68,40 +63,40 @@ final class MemberHandshake {
       checkNode(engine);
       proof.accept(tls);
       return Optional.of(tls.session());
-    } catch (Refusal e) {
-      tell(wire, e);
+    } catch (PeerRefusedException e) {
+      sendReason(wire, e);
       finish(plain);
       throw e;
     }
   }
 
-  private void checkEncryption(byte first) throws Refusal {
+  private void checkEncryption(byte first) throws PeerRefusedException {
     boolean tls = TlsWire.isTls(first);
     if (tls && certificates.isEmpty()) {
-      throw Refusal.of("expected no TLS, because this node has no certificates");
+      throw PeerRefusedException.of("expected no TLS, because this node has no certificates");
     }
     if (!tls && certificates.isPresent()) {
-      throw Refusal.of(
+      throw PeerRefusedException.of(
           first == SecretProof.GREETING
               ? "expected TLS, got: a node without certificates"
               : "expected TLS, got: another protocol");
     }
   }
 
-  private static void checkNode(SSLEngine engine) throws Refusal {
+  private static void checkNode(SSLEngine engine) throws PeerRefusedException {
     if (!Certificates.isNode(engine.getSession())) {
-      throw Refusal.of("expected the certificate of a node, got: one of a client");
+      throw PeerRefusedException.of("expected the certificate of a node, got: one of a client");
     }
   }
 
-  private static void tell(Wire wire, Refusal refusal) {
-    if (refusal.isByPeer()) {
+  private static void sendReason(Wire wire, PeerRefusedException refusal) {
+    if (refusal.isByPeer) {
       return;
     }
     try {
       SecretProof.refuse(wire, refusal.reason());
     } catch (IOException e) {
-      // After a TLS alert, which says it as well, or the peer is gone.
+      // The peer is gone or has already received a TLS alert.
     }
   }
 
@@ -109,7 +104,7 @@ final class MemberHandshake {
     try {
       plain.finish();
     } catch (IOException e) {
-      // The peer has read the reason and closed, or does not want to.
+      // The peer has closed the connection or timed out.
     }
   }
 }

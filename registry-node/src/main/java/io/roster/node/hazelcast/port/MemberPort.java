@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts Hazelcast members that talk to authenticated members alone. Thread-safe.
+ * Starts Hazelcast members that accept only authenticated peers. Thread-safe.
  *
- * <p>Hazelcast's own protocol protects nothing: its community edition has no TLS, compares only the
- * name of the cluster, and allocates and deserialises what a stranger sends.
+ * <p>Hazelcast's community edition has no TLS, checks only the cluster name, and deserializes
+ * whatever it receives.
  */
 public final class MemberPort {
 
@@ -31,18 +31,17 @@ public final class MemberPort {
   private final Ticker ticker;
   private final RefusalLog refusals = new RefusalLog();
 
-  /** Sockets that have authenticated and that Hazelcast has yet to start. */
+  /** Authenticated sockets that Hazelcast has not initialized yet. */
   private final Map<Socket, Optional<TlsSession>> authenticated =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** The ports of the members that {@code self} starts one after another. */
   public MemberPort(NodeName self, MemberSecurity security, Ticker ticker) {
     this.self = self;
     this.handshake = new MemberHandshake(security);
     this.ticker = ticker;
   }
 
-  /** Starts a member whose configuration has an endpoint for members; blocks until it joined. */
+  /** Blocks until the member has joined. */
   public HazelcastInstance start(Config config) {
     config
         .getAdvancedNetworkConfig()
@@ -55,7 +54,7 @@ public final class MemberPort {
         config, config.getInstanceName(), new MemberContext(this));
   }
 
-  /** Logs refused connections that were counted since the last line. Call it now and then. */
+  /** Logs a summary of refused connections. Call it periodically. */
   public void logRefusals() {
     for (var line : refusals.due(ticker.nowNanos())) {
       LOG.warn("name store: no connection with {}", line);
@@ -66,34 +65,28 @@ public final class MemberPort {
     return self;
   }
 
-  void refused(String peer, Refusal refusal) {
+  void refused(String peer, PeerRefusedException refusal) {
     refusals.add(
         peer,
-        refusal.isByPeer() ? "it refused this node: " + refusal.reason() : refusal.reason(),
+        refusal.isByPeer ? "it refused this node: " + refusal.reason() : refusal.reason(),
         ticker.nowNanos());
     logRefusals();
   }
 
-  /** Authenticates a connection that Hazelcast has opened. */
   void dial(Socket socket) throws IOException {
     try {
       authenticated.put(socket, handshake.dial(socket));
-    } catch (Refusal e) {
+    } catch (PeerRefusedException e) {
       refused(socket.getInetAddress().getHostAddress(), e);
       throw e;
     }
   }
 
-  /** Authenticates an accepted connection. */
   void accept(Socket socket) throws IOException {
     authenticated.put(socket, handshake.accept(socket));
   }
 
-  /**
-   * How to encrypt a connection.
-   *
-   * @throws IllegalStateException if it has not authenticated
-   */
+  /** Throws {@link IllegalStateException} if the socket is not authenticated. */
   Optional<TlsSession> encryption(Socket socket) {
     var tls = authenticated.remove(socket);
     if (tls == null) {

@@ -8,20 +8,20 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The bytes of a socket, until a deadline that covers the whole handshake. Blocks. */
+/** Blocking socket I/O with one deadline for the whole handshake. */
 final class PlainWire implements Wire {
 
   private static final long FINISH_NANOS = Duration.ofMillis(500).toNanos();
 
   private final Socket socket;
   private final PushbackInputStream in;
-  private final Duration within;
+  private final Duration timeout;
   private long deadlineNanos;
 
-  PlainWire(Socket socket, Duration within) throws IOException {
+  PlainWire(Socket socket, Duration timeout) throws IOException {
     this.socket = socket;
-    this.within = within;
-    this.deadlineNanos = System.nanoTime() + within.toNanos();
+    this.timeout = timeout;
+    this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     this.in = new PushbackInputStream(socket.getInputStream());
   }
 
@@ -38,7 +38,7 @@ final class PlainWire implements Wire {
   int read(byte[] into, int offset, int length) throws IOException {
     long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
     if (left <= 0) {
-      throw late();
+      throw timedOut();
     }
     socket.setSoTimeout(Math.toIntExact(left));
     try {
@@ -48,11 +48,10 @@ final class PlainWire implements Wire {
       }
       return read;
     } catch (SocketTimeoutException e) {
-      throw late();
+      throw timedOut();
     }
   }
 
-  /** The next byte, which stays to be read. */
   byte peek() throws IOException {
     var next = read(1);
     in.unread(next);
@@ -64,10 +63,7 @@ final class PlainWire implements Wire {
     socket.getOutputStream().write(bytes);
   }
 
-  /**
-   * Ends the connection so that the peer can read what was last written: closing a socket with
-   * unread bytes would discard it.
-   */
+  /** Drains the input. Closing with unread bytes would discard the last output. */
   void finish() throws IOException {
     socket.shutdownOutput();
     deadlineNanos = System.nanoTime() + FINISH_NANOS;
@@ -77,7 +73,7 @@ final class PlainWire implements Wire {
     }
   }
 
-  private Refusal late() {
-    return Refusal.of("expected the handshake within " + within.toSeconds() + " s");
+  private PeerRefusedException timedOut() {
+    return PeerRefusedException.of("expected the handshake within " + timeout.toSeconds() + " s");
   }
 }

@@ -13,10 +13,9 @@ import java.util.Arrays;
  *   PROOF(HMAC("dialler", both nonces))      →
  *                                            ← PROOF(HMAC("acceptor", both nonces))
  *
- * Fresh nonces of both ends make a recorded handshake worthless, the roles keep a proof from being
- * sent back to its author. The dialler proves itself first, so a stranger gets no proof to guess
- * secrets with. Instead of any answer the acceptor may send REFUSED(reason). A message is its type,
- * its length in one byte, and at most 255 bytes, so a stranger cannot make anybody allocate more.
+ * The nonces prevent replay and the roles prevent reflection. The dialler sends its proof first,
+ * so an attacker gets no proof for offline guessing. The acceptor may reply REFUSED(reason) at any
+ * step. A message is a type byte, a length byte and at most 255 bytes of data.
  */
 /** Both ends of a new connection prove that they know the secret, without sending it. */
 final class SecretProof {
@@ -38,7 +37,6 @@ final class SecretProof {
     this.random = random;
   }
 
-  /** Returns when both ends have proved it. */
   void dial(Wire wire) throws IOException {
     var own = nonce();
     send(wire, GREETING, own);
@@ -49,7 +47,6 @@ final class SecretProof {
     }
   }
 
-  /** Returns when both ends have proved it. */
   void accept(Wire wire) throws IOException {
     var theirs = receive(wire, GREETING);
     var own = nonce();
@@ -60,21 +57,20 @@ final class SecretProof {
     send(wire, PROOF, secret.prove(ACCEPTOR, theirs, own));
   }
 
-  /** Tells the peer why it is refused. */
   static void refuse(Wire wire, String reason) throws IOException {
     var text = reason.getBytes(StandardCharsets.UTF_8);
     send(wire, REFUSED, Arrays.copyOf(text, Math.min(text.length, 255)));
   }
 
-  /** The body of the next message, which must be of this type. */
   static byte[] receive(Wire wire, byte type) throws IOException {
     var head = wire.read(2);
     int length = Byte.toUnsignedInt(head[1]);
     if (head[0] == REFUSED) {
-      throw Refusal.byPeer(new String(wire.read(length), StandardCharsets.UTF_8));
+      throw PeerRefusedException.byPeer(new String(wire.read(length), StandardCharsets.UTF_8));
     }
     if (head[0] != type || length != BYTES) {
-      throw Refusal.of("expected the handshake of a Roster node, got: another protocol");
+      throw PeerRefusedException.of(
+          "expected the handshake of a Roster node, got: another protocol");
     }
     return wire.read(length);
   }
@@ -93,7 +89,7 @@ final class SecretProof {
     return nonce;
   }
 
-  private static Refusal wrongSecret() {
-    return Refusal.of("expected the secret of this cluster, got: another one");
+  private static PeerRefusedException wrongSecret() {
+    return PeerRefusedException.of("expected the secret of this cluster, got: another one");
   }
 }

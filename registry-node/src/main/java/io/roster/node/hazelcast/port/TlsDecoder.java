@@ -8,16 +8,13 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/**
- * Decrypts what a connection receives, in front of Hazelcast's own handlers. Confined to the thread
- * that reads from the connection.
- */
+/** Decrypts inbound bytes before Hazelcast's handlers. Confined to the reading thread. */
 final class TlsDecoder extends InboundHandler<ByteBuffer, ByteBuffer> {
 
   private final SSLEngine engine;
   private final ByteBuffer early;
 
-  /** Ready to be read. It may hold more than the next handler takes at once. */
+  /** In read mode. It may hold more than the next handler accepts at once. */
   private final ByteBuffer decrypted;
 
   TlsDecoder(TlsSession session) {
@@ -57,7 +54,9 @@ final class TlsDecoder extends InboundHandler<ByteBuffer, ByteBuffer> {
     decrypted.position(decrypted.position() + count);
   }
 
-  /* Whether there was a whole record. */
+  /*
+   * Returns false if the next record is incomplete.
+   */
   private boolean decrypt() throws SSLException, EOFException {
     decrypted.clear();
     try {
@@ -78,7 +77,7 @@ final class TlsDecoder extends InboundHandler<ByteBuffer, ByteBuffer> {
       decrypted.flip();
     }
     if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-      // The peer has changed its key and asks for a new one of ours.
+      // The peer has requested a key update.
       var _ = channel.outboundPipeline().wakeup();
     }
     return true;

@@ -9,13 +9,10 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 
-/**
- * Encrypts what a connection sends, behind Hazelcast's own handlers. Used by one thread at a time,
- * as the connection sees to.
- */
+/** Encrypts outbound bytes after Hazelcast's handlers. Used by one thread at a time. */
 final class TlsEncoder extends OutboundHandler<ByteBuffer, ByteBuffer> {
 
-  /** Hazelcast's own buffers have 128 KiB; this holds what one of them becomes when encrypted. */
+  /** Holds one of Hazelcast's 128 KiB buffers after encryption. */
   static final int BUFFER_BYTES = 160 * 1024;
 
   private final SSLEngine engine;
@@ -40,7 +37,7 @@ final class TlsEncoder extends OutboundHandler<ByteBuffer, ByteBuffer> {
           return HandlerStatus.DIRTY;
         }
         if (result.bytesProduced() == 0) {
-          // Closed or failed: another attempt would give the same.
+          // The engine is closed; a retry would loop forever.
           throw new EOFException("the TLS connection is closed");
         }
       }

@@ -4,8 +4,6 @@ import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 
 /**
- * A TLS connection after its handshake.
- *
- * @param early encrypted bytes that were received right behind the handshake
+ * An established TLS connection. {@code early} holds encrypted bytes that followed the handshake.
  */
 record TlsSession(SSLEngine engine, ByteBuffer early) {}

@@ -8,7 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** A TLS connection during its handshake, over a socket. Blocks. */
+/** Blocking TLS I/O during the handshake. */
 final class TlsWire implements Wire {
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -16,10 +16,10 @@ final class TlsWire implements Wire {
   private final SSLEngine engine;
   private final PlainWire socket;
 
-  /** Encrypted bytes that were received, ready to be read. */
+  /** Encrypted bytes, in read mode. */
   private final ByteBuffer received;
 
-  /** Decrypted bytes, ready to be written to. */
+  /** In write mode. */
   private final ByteBuffer decrypted;
 
   private final ByteBuffer encrypted;
@@ -34,17 +34,11 @@ final class TlsWire implements Wire {
     this.decrypted = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
   }
 
-  /** Whether a connection that begins with this byte speaks TLS. */
   static boolean isTls(byte first) {
     // Alert and handshake, the only records that a connection can begin with.
     return first == 21 || first == 22;
   }
 
-  /**
-   * Performs the TLS handshake.
-   *
-   * @throws Refusal if the peer does not speak TLS, or one end does not trust the other
-   */
   void handshake() throws IOException {
     try {
       engine.beginHandshake();
@@ -64,14 +58,16 @@ final class TlsWire implements Wire {
       }
     } catch (SSLException e) {
       sendAlert();
-      throw Refusal.of("TLS: " + e.getMessage());
+      throw PeerRefusedException.of("TLS: " + e.getMessage());
     }
   }
 
-  /* The peer learns the reason from it. An engine that failed early has none to send. */
+  /*
+   * Sends the reason of a failure, if the engine has one.
+   */
   private void sendAlert() throws IOException {
     while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && wrap(NOTHING) > 0) {
-      // One record after the other.
+      // Each call sends one record.
     }
   }
 
@@ -95,25 +91,22 @@ final class TlsWire implements Wire {
     }
   }
 
-  /**
-   * The connection for the time after the handshake.
-   *
-   * @throws Refusal if the peer has sent more than belongs to the handshake, which no node does
-   */
-  TlsSession session() throws Refusal {
+  TlsSession session() throws PeerRefusedException {
     if (decrypted.position() > 0) {
-      throw Refusal.of("expected nothing after the handshake, got: more bytes");
+      throw PeerRefusedException.of("expected nothing after the handshake, got: more bytes");
     }
     return new TlsSession(engine, received);
   }
 
-  /* How many encrypted bytes were sent. */
+  /*
+   * Returns the number of bytes sent.
+   */
   private int wrap(ByteBuffer from) throws IOException {
     encrypted.clear();
     var _ = engine.wrap(from, encrypted);
     socket.write(Arrays.copyOf(encrypted.array(), encrypted.position()));
     if (encrypted.position() == 0 && from.hasRemaining()) {
-      // Closed or failed: another attempt would give the same.
+      // The engine is closed; a retry would loop forever.
       throw new EOFException("the TLS connection is closed");
     }
     return encrypted.position();
@@ -127,7 +120,7 @@ final class TlsWire implements Wire {
         }
         case BUFFER_UNDERFLOW -> receive();
         case BUFFER_OVERFLOW ->
-            throw Refusal.of("expected nothing after the handshake, got: more bytes");
+            throw PeerRefusedException.of("expected nothing after the handshake, got: more bytes");
         case CLOSED -> throw new EOFException("the peer closed the TLS connection");
       }
     }
@@ -141,7 +134,7 @@ final class TlsWire implements Wire {
     answered = true;
     received.compact();
     if (!received.hasRemaining()) {
-      throw Refusal.of("expected TLS records of the usual size, got: a longer one");
+      throw PeerRefusedException.of("expected TLS records of the usual size, got: a longer one");
     }
     int read = socket.read(received.array(), received.position(), received.remaining());
     received.position(received.position() + read).flip();

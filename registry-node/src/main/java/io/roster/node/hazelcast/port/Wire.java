@@ -5,7 +5,7 @@ import java.io.IOException;
 /** A connection during its handshake. Blocks. */
 interface Wire {
 
-  /** Exactly {@code count} bytes. */
+  /** Reads exactly {@code count} bytes. */
   byte[] read(int count) throws IOException;
 
   void write(byte[] bytes) throws IOException;

@@ -8,20 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A process's claim to a name. Immutable.
+ * A process's registration of a name.
  *
- * <p>A <em>tenure</em> begins with a registration and goes on when the name is handed to another
- * process ({@code transfer}, {@code reRegister}): the hybrid time stays, the epoch grows. Two
- * claims of one name are ordered by their own fields alone, so every node prefers the same one
- * whatever it hears of first.
+ * <p>A <em>tenure</em> starts when a free name is registered and continues across {@code transfer}
+ * and {@code reRegister}. Claims are ordered by their own fields only, so every node picks the same
+ * winner.
  *
- * @param name what is claimed
- * @param epoch how often the name has changed hands, as far as the claimant knew; a fencing token
- * @param since the hybrid time at which the tenure began
- * @param owner the process that claims the name
- * @param id this registration
- * @param replaces the registration that this one took over on purpose, if any
- * @param metadata what the owner says of itself, at most {@value #METADATA_CHARS_MAX} characters
+ * @param epoch a fencing token that increases when the owner changes
+ * @param since the hybrid time at which the tenure started
+ * @param replaces the registration that this one deliberately replaced
+ * @param metadata supplied by the owner; at most {@value #METADATA_CHARS_MAX} characters
  */
 public record Claim(
     ProcessName name,
@@ -32,28 +28,24 @@ public record Claim(
     Optional<RegistrationId> replaces,
     Map<String, String> metadata) {
 
-  /** The longest metadata, keys and values together. */
   public static final int METADATA_CHARS_MAX = 1024;
 
   /**
-   * The key under which a claim has its fence: a text that orders the claims of processes that
-   * replace each other, such as those of one worker. Between two claims with a fence the greater
-   * one stands, whatever resolver the cluster uses: a process that stood still while another took
-   * its place cannot take the name back.
+   * The metadata key of the fence: a string that orders the claims of processes that replace each
+   * other, such as those of one worker. The greater fence wins regardless of the resolver, so a
+   * paused process cannot take the name back from its replacement.
    */
   public static final String FENCE = "fence";
 
-  /** How the names begin that stand for locks. */
   public static final String LOCK_PREFIX = "$lock/";
 
-  /** The claim that stands comes first: the longer tenure, and within it the latest owner. */
+  /** Orders by longest tenure, then by latest owner. */
   public static final Comparator<Claim> OLDER_FIRST =
       Comparator.comparingLong(Claim::since)
           .thenComparing(Comparator.comparingLong(Claim::epoch).reversed())
           .thenComparing(Claim::owner)
           .thenComparing(Claim::id);
 
-  /** Checks epoch and metadata. */
   public Claim {
     if (epoch <= 0) {
       throw new IllegalArgumentException("expected an epoch greater than zero, got: " + epoch);
@@ -61,11 +53,7 @@ public record Claim(
     metadata = checkedMetadata(name, metadata);
   }
 
-  /**
-   * A copy of {@code metadata}.
-   *
-   * @throws IllegalArgumentException if it is too long for a claim to {@code name}
-   */
+  /** Copies {@code metadata}, or throws {@link IllegalArgumentException} if it is too long. */
   public static Map<String, String> checkedMetadata(
       ProcessName name, Map<String, String> metadata) {
     int chars = 0;
@@ -81,10 +69,10 @@ public record Claim(
               + ", got "
               + chars);
     }
-    return Map.copyOf(metadata); // last: many keys with one hash code would take long
+    return Map.copyOf(metadata); // after the check: copying many colliding keys is slow
   }
 
-  /** The first registration of a tenure that begins at {@code since}. */
+  /** The first claim of a tenure. */
   public static Claim first(
       ProcessName name, long since, Pid owner, RegistrationId id, Map<String, String> metadata) {
     // The epoch of a lock must grow even if the store has lost the last one, so it is at least the
@@ -93,24 +81,21 @@ public record Claim(
     return new Claim(name, epoch, since, owner, id, Optional.empty(), metadata);
   }
 
-  /** Whether {@code name} stands for a lock. */
   public static boolean isLock(ProcessName name) {
     return name.value().startsWith(LOCK_PREFIX);
   }
 
-  /** The same tenure in the hands of {@code owner}. */
+  /** Continues the tenure with a new owner. */
   public Claim handedTo(Pid owner, RegistrationId id, Map<String, String> metadata) {
     return new Claim(name, epoch + 1, since, owner, id, Optional.of(this.id), metadata);
   }
 
-  /** This claim under another epoch. */
   public Claim withEpoch(long epoch) {
     return epoch == this.epoch
         ? this
         : new Claim(name, epoch, since, owner, id, replaces, metadata);
   }
 
-  /** Whether it has a fence. */
   public boolean isFenced() {
     return metadata.containsKey(FENCE);
   }
@@ -121,12 +106,11 @@ public record Claim(
     return theirs != null && isFencing(theirs);
   }
 
-  /** Whether this claim has a fence greater than {@code fence}. */
   public boolean isFencing(String fence) {
     return metadata.getOrDefault(FENCE, "").compareTo(fence) > 0;
   }
 
-  /** Whether this claim took over from {@code other} on purpose, so that nobody lost a conflict. */
+  /** Whether this claim deliberately replaced {@code other}. That is not a conflict. */
   public boolean isSuccessorOf(Claim other) {
     return replaces.isPresent() && replaces.get().equals(other.id);
   }

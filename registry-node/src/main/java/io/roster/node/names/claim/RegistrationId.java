@@ -4,13 +4,8 @@ import io.roster.core.identity.NodeId;
 import java.util.Comparator;
 
 /**
- * One registration of one name. Immutable; never used again.
- *
- * <p>Every change of a name compares this, never the name alone: a late removal can then only
- * remove what it was meant for.
- *
- * @param node the start of the node that made the registration
- * @param number counts that node's registrations
+ * Identifies one registration and is never reused. Every change compares the id, so a late removal
+ * cannot affect a newer registration of the name.
  */
 public record RegistrationId(NodeId node, long number) implements Comparable<RegistrationId> {
 

@@ -1,4 +1,4 @@
-/** What a claim to a name is, and which of several claims stands. */
+/** Claims to names and the rules that resolve conflicts between them. */
 @NullMarked
 package io.roster.node.names.claim;
 

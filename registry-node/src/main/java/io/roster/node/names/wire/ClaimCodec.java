@@ -8,7 +8,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import java.util.Optional;
 
-/** Claims and what they are made of, to protobuf and back. Bad values throw what records throw. */
+/** Converts claims to and from protobuf. Invalid values cause {@link IllegalArgumentException}. */
 final class ClaimCodec {
 
   private ClaimCodec() {}

@@ -1,15 +1,14 @@
 package io.roster.node.names.wire;
 
-/** Bytes that are no message about names; the message says what was expected and what came. */
+/** Thrown for bytes that are not a valid name message or store record. */
 public final class MalformedNamesException extends Exception {
-
   private static final long serialVersionUID = 1L;
 
-  MalformedNamesException(String message) {
-    super(message);
+  MalformedNamesException(String expected, Exception cause) {
+    super("expected " + expected + ", got: " + cause.getMessage(), cause);
   }
 
-  MalformedNamesException(String message, Throwable cause) {
-    super(message, cause);
+  static IllegalArgumentException unknownKind() {
+    return new IllegalArgumentException("an unknown kind");
   }
 }

@@ -2,30 +2,27 @@ package io.roster.node.names.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
-import io.roster.node.names.protocol.Change;
-import io.roster.node.names.protocol.NamesMessage;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.NamesMessage.Change;
 import io.roster.proto.names.NamesFrame;
+import io.roster.proto.names.TransferAnswer;
 import java.util.Optional;
 
-/** Messages between nodes to bytes and back. Stateless. */
+/** Encodes and decodes the messages between name tables. */
 public final class NamesCodec {
+
+  /** The only scope. Older versions ignore frames without it. */
+  private static final String SCOPE = "default";
 
   private NamesCodec() {}
 
-  /**
-   * A message together with the table that it is about.
-   *
-   * @param scope the table
-   * @param message the message
-   */
-  public record Scoped(String scope, NamesMessage message) {}
-
-  /** The bytes of one frame. */
-  public static ByteString encode(String scope, NamesMessage message) {
-    var frame = NamesFrame.newBuilder().setScope(scope);
+  public static ByteString encode(NamesMessage message) {
+    var frame = NamesFrame.newBuilder().setScope(SCOPE);
     switch (message) {
       case NamesMessage.Digest(long sequence, long hash, boolean answer) ->
           frame.getDigestBuilder().setSequence(sequence).setHash(hash).setAnswer(answer);
@@ -55,12 +52,20 @@ public final class NamesCodec {
         var answer = frame.getVerdictsBuilder();
         verdicts.forEach(one -> answer.addVerdicts(encode(one)));
       }
-      case NamesMessage.RegisterRequest request ->
-          frame.setRegisterRequest(TransferCodec.encode(request));
-      case NamesMessage.TransferRequest request ->
-          frame.setTransferRequest(TransferCodec.encode(request));
-      case NamesMessage.TransferAnswer answer ->
-          frame.setTransferAnswer(TransferCodec.encode(answer));
+      case NamesMessage.RegisterRequest(
+              long request,
+              var name,
+              var pid,
+              var metadata,
+              var replace) -> {
+        var out = frame.getRegisterRequestBuilder().setRequest(request).setName(name.value());
+        out.setPid(ClaimCodec.encode(pid)).putAllMetadata(metadata).setReplace(replace);
+      }
+      case NamesMessage.TransferRequest(long request, var name, var from, var to) -> {
+        var out = frame.getTransferRequestBuilder().setRequest(request).setName(name.value());
+        out.setFrom(ClaimCodec.encode(from)).setTo(ClaimCodec.encode(to));
+      }
+      case NamesMessage.TransferAnswer answer -> frame.setTransferAnswer(encode(answer));
       case NamesMessage.UnregisterRequest(long request, ProcessName name, var pid) ->
           frame
               .getUnregisterRequestBuilder()
@@ -73,35 +78,29 @@ public final class NamesCodec {
     return frame.build().toByteString();
   }
 
-  /**
-   * The message in the bytes of one frame.
-   *
-   * @throws MalformedNamesException if there is none
-   */
-  public static Scoped decode(ByteString bytes) throws MalformedNamesException {
+  public static NamesMessage decode(ByteString bytes) throws MalformedNamesException {
     try {
       var frame = NamesFrame.parseFrom(bytes);
-      return new Scoped(frame.getScope(), decode(frame));
+      if (!frame.getScope().equals(SCOPE)) {
+        throw new IllegalArgumentException("another scope");
+      }
+      return decode(frame);
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException(
-          "expected a names frame, got " + bytes.size() + " bytes: " + e.getMessage(), e);
+      throw new MalformedNamesException("a message about names", e);
     }
   }
 
-  private static NamesMessage decode(NamesFrame frame) throws MalformedNamesException {
+  private static NamesMessage decode(NamesFrame frame) {
     return switch (frame.getMessageCase()) {
       case DIGEST -> {
         var digest = frame.getDigest();
         yield new NamesMessage.Digest(digest.getSequence(), digest.getHash(), digest.getAnswer());
       }
       case WANT -> new NamesMessage.Want(frame.getWant().getSequence());
-      case DELTA -> {
-        var changes = new java.util.ArrayList<Change>(frame.getDelta().getChangesCount());
-        for (var change : frame.getDelta().getChangesList()) {
-          changes.add(decode(change));
-        }
-        yield new NamesMessage.Delta(frame.getDelta().getAfter(), changes);
-      }
+      case DELTA ->
+          new NamesMessage.Delta(
+              frame.getDelta().getAfter(),
+              frame.getDelta().getChangesList().stream().map(NamesCodec::decode).toList());
       case SNAPSHOT -> {
         var snapshot = frame.getSnapshot();
         yield new NamesMessage.Snapshot(
@@ -125,9 +124,20 @@ public final class NamesCodec {
       case VERDICTS ->
           new NamesMessage.Verdicts(
               frame.getVerdicts().getVerdictsList().stream().map(NamesCodec::decode).toList());
-      case REGISTER_REQUEST -> TransferCodec.decode(frame.getRegisterRequest());
-      case TRANSFER_REQUEST -> TransferCodec.decode(frame.getTransferRequest());
-      case TRANSFER_ANSWER -> TransferCodec.decode(frame.getTransferAnswer());
+      case REGISTER_REQUEST -> {
+        var in = frame.getRegisterRequest();
+        var name = new ProcessName(in.getName());
+        var pid = ClaimCodec.decode(in.getPid());
+        yield new NamesMessage.RegisterRequest(
+            in.getRequest(), name, pid, in.getMetadataMap(), in.getReplace());
+      }
+      case TRANSFER_REQUEST -> {
+        var in = frame.getTransferRequest();
+        var name = new ProcessName(in.getName());
+        yield new NamesMessage.TransferRequest(
+            in.getRequest(), name, ClaimCodec.decode(in.getFrom()), ClaimCodec.decode(in.getTo()));
+      }
+      case TRANSFER_ANSWER -> decode(frame.getTransferAnswer());
       case UNREGISTER_REQUEST -> {
         var request = frame.getUnregisterRequest();
         yield new NamesMessage.UnregisterRequest(
@@ -138,8 +148,7 @@ public final class NamesCodec {
       case UNREGISTER_ANSWER ->
           new NamesMessage.UnregisterAnswer(
               frame.getUnregisterAnswer().getRequest(), frame.getUnregisterAnswer().getHeld());
-      case MESSAGE_NOT_SET ->
-          throw new MalformedNamesException("expected a message about names, got: an unknown one");
+      case MESSAGE_NOT_SET -> throw MalformedNamesException.unknownKind();
     };
   }
 
@@ -158,7 +167,7 @@ public final class NamesCodec {
     return builder.build();
   }
 
-  private static Change decode(io.roster.proto.names.Change change) throws MalformedNamesException {
+  private static Change decode(io.roster.proto.names.Change change) {
     return switch (change.getKindCase()) {
       case HOLD -> new Change.Hold(ClaimCodec.decode(change.getHold()));
       case DROP -> {
@@ -169,8 +178,7 @@ public final class NamesCodec {
           new Change.Lost(
               ClaimCodec.decode(change.getLost().getLost()),
               ClaimCodec.decode(change.getLost().getWinner()));
-      case KIND_NOT_SET ->
-          throw new MalformedNamesException("expected a change of names, got: an unknown one");
+      case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
     };
   }
 
@@ -216,5 +224,40 @@ public final class NamesCodec {
         verdict.hasWinner()
             ? Optional.of(ClaimCodec.decode(verdict.getWinner()))
             : Optional.empty());
+  }
+
+  private static TransferAnswer encode(NamesMessage.TransferAnswer answer) {
+    var builder = TransferAnswer.newBuilder().setRequest(answer.request());
+    switch (answer.registration()) {
+      case Registration.Registered(ProcessName name, Pid pid) ->
+          builder.setName(name.value()).setRegistered(ClaimCodec.encode(pid));
+      case Registration.AlreadyRegistered(ProcessName name, Pid pid) ->
+          builder.setName(name.value()).setAlreadyRegistered(ClaimCodec.encode(pid));
+      case Registration.NotAlive(ProcessName name, Pid pid) ->
+          builder.setName(name.value()).setNotAlive(ClaimCodec.encode(pid));
+      case Registration.Refused(ProcessName name, String detail) ->
+          builder.setName(name.value()).setRefused(detail);
+      case Registration.Unknown(ProcessName name, String detail) ->
+          builder.setName(name.value()).setUnknown(detail);
+    }
+    return builder.build();
+  }
+
+  private static NamesMessage decode(TransferAnswer answer) {
+    var name = new ProcessName(answer.getName());
+    Registration registration =
+        switch (answer.getOutcomeCase()) {
+          case REGISTERED ->
+              new Registration.Registered(name, ClaimCodec.decode(answer.getRegistered()));
+          case ALREADY_REGISTERED ->
+              new Registration.AlreadyRegistered(
+                  name, ClaimCodec.decode(answer.getAlreadyRegistered()));
+          case NOT_ALIVE ->
+              new Registration.NotAlive(name, ClaimCodec.decode(answer.getNotAlive()));
+          case REFUSED -> new Registration.Refused(name, answer.getRefused());
+          case UNKNOWN -> new Registration.Unknown(name, answer.getUnknown());
+          case OUTCOME_NOT_SET -> throw MalformedNamesException.unknownKind();
+        };
+    return new NamesMessage.TransferAnswer(answer.getRequest(), registration);
   }
 }

@@ -3,20 +3,19 @@ package io.roster.node.names.wire;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.RegistrationId;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
-import io.roster.node.names.store.StoredName;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
 import io.roster.proto.names.Freed;
 import io.roster.proto.names.Take;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The arbiter's records, operations and answers, to bytes and back. Stateless. */
+/** Encodes and decodes the records, operations and results of the name store. */
 public final class StoreCodec {
 
   private StoreCodec() {}
 
-  /** The bytes of a record. */
   public static byte[] encode(StoredName stored) {
     var builder = io.roster.proto.names.StoredName.newBuilder();
     switch (stored) {
@@ -31,11 +30,6 @@ public final class StoreCodec {
     return builder.build().toByteArray();
   }
 
-  /**
-   * The record in {@code bytes}.
-   *
-   * @throws MalformedNamesException if there is none
-   */
   public static StoredName decodeStored(byte[] bytes) throws MalformedNamesException {
     try {
       var stored = io.roster.proto.names.StoredName.parseFrom(bytes);
@@ -46,20 +40,19 @@ public final class StoreCodec {
                 new ProcessName(stored.getFreed().getName()),
                 stored.getFreed().getEpoch(),
                 ClaimCodec.decode(stored.getFreed().getId()));
-        case STATE_NOT_SET -> throw unknown("record");
+        case STATE_NOT_SET -> throw MalformedNamesException.unknownKind();
       };
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw malformed("record", e);
+      throw new MalformedNamesException("a name store record", e);
     }
   }
 
-  /** The bytes of an operation. */
   public static byte[] encode(StoreOperation operation) {
     var builder = io.roster.proto.names.StoreOperation.newBuilder();
     switch (operation) {
       case StoreOperation.Take(var claim, var over) ->
           builder.setTake(take(ClaimCodec.encode(claim), over));
-      case StoreOperation.Assert(var claim, var over) ->
+      case StoreOperation.WriteBack(var claim, var over) ->
           builder.setWriteBack(take(ClaimCodec.encode(claim), over));
       case StoreOperation.Release(var name, var id) ->
           builder.getReleaseBuilder().setName(name.value()).setId(ClaimCodec.encode(id));
@@ -68,11 +61,6 @@ public final class StoreCodec {
     return builder.build().toByteArray();
   }
 
-  /**
-   * The operation in {@code bytes}.
-   *
-   * @throws MalformedNamesException if there is none
-   */
   public static StoreOperation decodeOperation(byte[] bytes) throws MalformedNamesException {
     try {
       var operation = io.roster.proto.names.StoreOperation.parseFrom(bytes);
@@ -81,7 +69,7 @@ public final class StoreCodec {
             new StoreOperation.Take(
                 ClaimCodec.decode(operation.getTake().getClaim()), over(operation.getTake()));
         case WRITE_BACK ->
-            new StoreOperation.Assert(
+            new StoreOperation.WriteBack(
                 ClaimCodec.decode(operation.getWriteBack().getClaim()),
                 over(operation.getWriteBack()));
         case RELEASE ->
@@ -89,14 +77,14 @@ public final class StoreCodec {
                 new ProcessName(operation.getRelease().getName()),
                 ClaimCodec.decode(operation.getRelease().getId()));
         case FIND -> new StoreOperation.Find(new ProcessName(operation.getFind()));
-        case KIND_NOT_SET -> throw unknown("operation");
+        case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
       };
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw malformed("operation", e);
+      throw new MalformedNamesException("a name store operation", e);
     }
   }
 
-  /** The bytes of an answer that a record gave; failures of the store are no records' answers. */
+  /** Rejects store failures, which only {@link StoreFrame} can carry. */
   public static byte[] encode(StoreAnswer answer) {
     var builder = io.roster.proto.names.StoreAnswer.newBuilder();
     switch (answer) {
@@ -111,11 +99,6 @@ public final class StoreCodec {
     return builder.build().toByteArray();
   }
 
-  /**
-   * The answer in {@code bytes}.
-   *
-   * @throws MalformedNamesException if there is none
-   */
   public static StoreAnswer decodeAnswer(byte[] bytes) throws MalformedNamesException {
     try {
       var answer = io.roster.proto.names.StoreAnswer.parseFrom(bytes);
@@ -126,10 +109,10 @@ public final class StoreCodec {
             new StoreAnswer.Ended(
                 ClaimCodec.decode(answer.getEnded().getId()), answer.getEnded().getEpoch());
         case RELEASED -> new StoreAnswer.Released();
-        case KIND_NOT_SET -> throw unknown("answer");
+        case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
       };
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw malformed("answer", e);
+      throw new MalformedNamesException("a name store answer", e);
     }
   }
 
@@ -143,15 +126,5 @@ public final class StoreCodec {
     return take.getOverList().stream()
         .map(ClaimCodec::decode)
         .collect(Collectors.toUnmodifiableSet());
-  }
-
-  static MalformedNamesException unknown(String what) {
-    return new MalformedNamesException(
-        "expected a " + what + " of the name store, got: an unknown one");
-  }
-
-  static MalformedNamesException malformed(String what, Exception cause) {
-    return new MalformedNamesException(
-        "expected a " + what + " of the name store, got: " + cause.getMessage(), cause);
   }
 }

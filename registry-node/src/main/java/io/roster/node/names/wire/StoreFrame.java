@@ -2,19 +2,16 @@ package io.roster.node.names.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
 
-/** An operation that a peer is to submit to its name store, or the answer. */
+/** A store operation that is forwarded to a peer, or its result. */
 public sealed interface StoreFrame {
 
-  /** The operation. */
   record Submit(long request, StoreOperation operation) implements StoreFrame {}
 
-  /** Its answer. */
   record Answer(long request, StoreAnswer answer) implements StoreFrame {}
 
-  /** This frame as bytes. */
   default ByteString encode() {
     var frame = io.roster.proto.names.StoreFrame.newBuilder();
     switch (this) {
@@ -30,7 +27,6 @@ public sealed interface StoreFrame {
     return frame.build().toByteString();
   }
 
-  /** The frame in {@code bytes}. */
   static StoreFrame decode(ByteString bytes) throws MalformedNamesException {
     try {
       var frame = io.roster.proto.names.StoreFrame.parseFrom(bytes);
@@ -44,10 +40,10 @@ public sealed interface StoreFrame {
             new Answer(request, new StoreAnswer.Unavailable(frame.getUnavailable()));
         case INDETERMINATE ->
             new Answer(request, new StoreAnswer.Indeterminate(frame.getIndeterminate()));
-        case KIND_NOT_SET -> throw StoreCodec.unknown("frame");
+        case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
       };
-    } catch (InvalidProtocolBufferException e) {
-      throw StoreCodec.malformed("frame", e);
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      throw new MalformedNamesException("a name store frame", e);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Names as bytes: frames between nodes and records of the arbiter. */
+/** The wire format of name messages and store records. */
 @NullMarked
 package io.roster.node.names.wire;
 

@@ -11,7 +11,6 @@ import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
-import io.roster.core.time.HybridClock;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
@@ -30,14 +29,12 @@ import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.LocalProcesses;
 import io.roster.node.names.NamesOptions;
-import io.roster.node.names.NamesPorts;
-import io.roster.node.names.store.InMemoryNameStore;
-import io.roster.node.names.store.NameStore;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
-import io.roster.node.names.store.StoredName;
+import io.roster.node.names.internal.InMemoryNameStore;
+import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -237,14 +234,7 @@ final class FleetCluster implements AutoCloseable {
       var membership = new Gossip();
       names =
           GlobalNames.start(
-              new NamesPorts(
-                  LocalProcesses.of(processes),
-                  transport,
-                  membership,
-                  new SharedStore(this),
-                  new NamesPorts.Time(
-                      processes.ticker(), processes.timers(), HybridClock.system())),
-              NamesOptions.DEFAULT);
+              processes, transport, membership, new SharedStore(this), NamesOptions.DEFAULT);
       fleet =
           FleetNode.start(
               new FleetPorts(

@@ -44,7 +44,6 @@ class MemberHandshakeIT {
     port.close();
   }
 
-  /** One end accepts with this security. */
   private void accept(MemberSecurity security) {
     Thread.ofVirtual()
         .start(
@@ -96,9 +95,11 @@ class MemberHandshakeIT {
     accept(Protection.CERTIFICATES.security());
 
     assertThat(dialRefused(Protection.with(Issued.FOREIGN_NODE)))
-        .isInstanceOf(Refusal.class)
+        .isInstanceOf(PeerRefusedException.class)
         .hasMessageStartingWith("TLS: ");
-    assertThat(acceptRefused()).isInstanceOf(Refusal.class).hasMessageStartingWith("TLS: ");
+    assertThat(acceptRefused())
+        .isInstanceOf(PeerRefusedException.class)
+        .hasMessageStartingWith("TLS: ");
   }
 
   @Test
@@ -124,13 +125,13 @@ class MemberHandshakeIT {
   void a_node_without_certificates_learns_that_it_needs_them() {
     accept(Protection.CERTIFICATES.security());
 
-    assertThat(dialRefused(Protection.SECRET_ALONE.security()))
+    assertThat(dialRefused(Protection.SECRET_ONLY.security()))
         .hasMessage("expected TLS, got: a node without certificates");
   }
 
   @Test
   void a_node_with_certificates_learns_that_the_other_has_none() {
-    accept(Protection.SECRET_ALONE.security());
+    accept(Protection.SECRET_ONLY.security());
 
     assertThat(dialRefused(Protection.CERTIFICATES.security()))
         .hasMessage("expected no TLS, because this node has no certificates");
@@ -140,7 +141,7 @@ class MemberHandshakeIT {
   void a_tls_handshake_that_stops_halfway_ends() throws IOException {
     accept(Protection.CERTIFICATES.security());
 
-    // The head of a record that promises 256 bytes.
+    // A record header that announces 256 bytes.
     peer.socket().getOutputStream().write(new byte[] {22, 3, 3, 1, 0});
 
     assertThat(acceptRefused()).hasMessage("expected the handshake within 5 s");

@@ -12,24 +12,22 @@ import java.util.Optional;
 
 /** How the members of a test protect their connections. */
 public enum Protection {
-  SECRET_ALONE,
+  SECRET_ONLY,
   CERTIFICATES;
 
-  /** What all nodes of the cluster have. */
   public MemberSecurity security() {
     return new MemberSecurity(
         Cookie.of("the secret of the tests"),
         this == CERTIFICATES ? Optional.of(Issued.NODE) : Optional.empty());
   }
 
-  /** The same with another secret. */
   MemberSecurity withWrongSecret() {
     return new MemberSecurity(Cookie.of("another secret"), security().certificates());
   }
 
   /** The secret of the cluster with these certificates. */
   static MemberSecurity with(Certificates certificates) {
-    return new MemberSecurity(SECRET_ALONE.security().secret(), Optional.of(certificates));
+    return new MemberSecurity(SECRET_ONLY.security().secret(), Optional.of(certificates));
   }
 
   /** Issued once for all tests, because that takes a second. */

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What strangers send to Hazelcast's port, damaged in every way. */
+/** Fuzzes the accepting side of the handshake. */
 class SecretProofFuzzTest {
 
   @Test

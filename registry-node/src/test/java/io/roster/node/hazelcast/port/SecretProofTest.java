@@ -16,7 +16,7 @@ class SecretProofTest {
 
   private static final Cookie SECRET = Cookie.of("secret");
 
-  /** Gives what was recorded, and records what is written. */
+  /** Replays recorded input and records the output. */
   record Tape(ByteArrayInputStream in, ByteArrayOutputStream written) implements Wire {
 
     static Tape of(byte[] recorded) {
@@ -38,22 +38,22 @@ class SecretProofTest {
     }
   }
 
-  static SecretProof proof(int chance) {
+  static SecretProof proof(int nonceByte) {
     return new SecretProof(
         SECRET,
         new SecureRandom() {
           @Override
           public void nextBytes(byte[] bytes) {
-            java.util.Arrays.fill(bytes, (byte) chance);
+            java.util.Arrays.fill(bytes, (byte) nonceByte);
           }
         });
   }
 
-  /** What a dialler sends that met an acceptor whose nonce was made of {@code chance}. */
-  static byte[] recordedDialler(int chance) throws IOException {
+  /** The bytes that a dialler sends if the acceptor's nonce repeats {@code nonceByte}. */
+  static byte[] recordedDialler(int nonceByte) throws IOException {
     var acceptor = new ByteArrayOutputStream();
     var nonce = new byte[32];
-    java.util.Arrays.fill(nonce, (byte) chance);
+    java.util.Arrays.fill(nonce, (byte) nonceByte);
     acceptor.writeBytes(new byte[] {SecretProof.CHALLENGE, 32});
     acceptor.writeBytes(nonce);
     var tape = Tape.of(acceptor.toByteArray());

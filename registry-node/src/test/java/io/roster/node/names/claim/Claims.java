@@ -4,12 +4,12 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.names.store.StoredName;
+import io.roster.node.names.internal.StoredName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Claims for tests: few values for each field, so that random ones often have fields in common. */
+/** Test claims. Each field has few values, so random claims often share fields. */
 public final class Claims {
 
   public static final ProcessName NAME = new ProcessName("orders");

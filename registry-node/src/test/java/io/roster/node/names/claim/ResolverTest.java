@@ -71,7 +71,7 @@ class ResolverTest {
   }
 
   @Test
-  void within_a_tenure_the_latest_owner_stands() {
+  void within_a_tenure_the_latest_owner_wins() {
     var first = Claims.claim("a", 1, 10);
     var second =
         first.handedTo(
@@ -100,7 +100,7 @@ class ResolverTest {
   }
 
   @Test
-  void nonsense_for_a_priority_counts_as_zero() {
+  void an_invalid_priority_counts_as_zero() {
     var plain = Claims.claim("a", 1, 10);
     var nonsense =
         Claim.first(Claims.NAME, 20, plain.owner(), plain.id(), Map.of("priority", "high"));

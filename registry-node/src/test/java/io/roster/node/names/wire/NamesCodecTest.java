@@ -8,11 +8,11 @@ import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Claims;
 import io.roster.node.names.claim.RegistrationId;
-import io.roster.node.names.protocol.Change;
-import io.roster.node.names.protocol.NamesMessage;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
-import io.roster.node.names.store.StoredName;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.NamesMessage.Change;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,16 +77,16 @@ class NamesCodecTest {
   @ParameterizedTest
   @MethodSource("messages")
   void a_message_arrives_as_it_was_sent(NamesMessage message) throws Exception {
-    var decoded = NamesCodec.decode(NamesCodec.encode("default", message));
+    var decoded = NamesCodec.decode(NamesCodec.encode(message));
 
-    assertThat(decoded).isEqualTo(new NamesCodec.Scoped("default", message));
+    assertThat(decoded).isEqualTo(message);
   }
 
   static Stream<StoreOperation> operations() {
     return Stream.of(
         new StoreOperation.Take(SUCCESSOR, Set.of(CLAIM.id())),
         new StoreOperation.Take(CLAIM, Set.of()),
-        new StoreOperation.Assert(CLAIM, Set.of(SUCCESSOR.id())),
+        new StoreOperation.WriteBack(CLAIM, Set.of(SUCCESSOR.id())),
         new StoreOperation.Release(Claims.NAME, CLAIM.id()),
         new StoreOperation.Find(Claims.NAME));
   }
@@ -114,7 +114,7 @@ class NamesCodecTest {
   }
 
   @Test
-  void a_failure_of_the_store_is_no_answer_of_a_record() {
+  void a_store_failure_cannot_be_encoded_as_a_result() {
     assertThatThrownBy(() -> StoreCodec.encode(new StoreAnswer.Unavailable("x")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("expected an answer of a record");

@@ -3,23 +3,21 @@ package io.roster.node.names.wire;
 import com.google.protobuf.ByteString;
 import io.roster.fuzz.Fuzz;
 import io.roster.node.names.claim.Claims;
-import io.roster.node.names.store.StoreAnswer;
-import io.roster.node.names.store.StoreOperation;
-import io.roster.node.names.store.StoredName;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Messages about names and records of the name store, damaged in every way. */
+/** Fuzzes the decoders of name messages and store records. */
 class NamesFuzzTest {
 
   @Test
   void messages_between_nodes() {
     Fuzz.codec(
-        NamesCodecTest.messages()
-            .map(message -> NamesCodec.encode("default", message).toByteArray())
-            .toList(),
+        NamesCodecTest.messages().map(message -> NamesCodec.encode(message).toByteArray()).toList(),
         bytes -> NamesCodec.decode(ByteString.copyFrom(bytes)),
-        scoped -> NamesCodec.encode(scoped.scope(), scoped.message()).toByteArray(),
+        message -> NamesCodec.encode(message).toByteArray(),
         MalformedNamesException.class);
   }
 

@@ -1,0 +1,356 @@
+package io.roster.node.names;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Host;
+import io.roster.core.machine.Part;
+import io.roster.core.naming.Registration;
+import io.roster.core.process.ExitHook;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.time.HybridClock;
+import io.roster.net.membership.MemberEvent;
+import io.roster.net.membership.Membership;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.NamesMessage.RegisterRequest;
+import io.roster.node.names.internal.NamesMessage.TransferAnswer;
+import io.roster.node.names.internal.NamesMessage.TransferRequest;
+import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
+import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
+import io.roster.node.names.wire.MalformedNamesException;
+import io.roster.node.names.wire.NamesCodec;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link NameTable} and connects it to processes, links, gossip and the store. */
+final class NamesPart {
+  private static final Logger LOG = LoggerFactory.getLogger(NamesPart.class);
+  private static final Duration MOVE_DELAY = Duration.ofMillis(500);
+  private static final int CONFLICTS_MAX = 10_000;
+
+  /** Further frames are dropped. The table detects the gap and requests them again. */
+  private static final int QUEUED_FRAMES_MAX = 50_000;
+
+  final Replica replica = new Replica();
+  final Watches watches = new Watches();
+  final ProcessSystem system;
+  final NamesOptions options;
+  private final Transport transport;
+  private final Membership membership;
+  private final NameStore store;
+  private final NodeId self;
+  private final Part part;
+  private final Host<NamesInput, NamesEffect> host;
+  private final HybridClock clock = HybridClock.system();
+  private final ExitHook exitHook = this::processExited;
+  private final Semaphore frameSlots = new Semaphore(QUEUED_FRAMES_MAX);
+  private final Pending<Registration> registrations = new Pending<>();
+  private final Pending<Boolean> removals = new Pending<>();
+
+  /** Indexed by the losing registration. Guarded by this. */
+  private final SequencedMap<RegistrationId, Conflict> conflicts = new LinkedHashMap<>();
+
+  private volatile boolean closed;
+
+  NamesPart(
+      ProcessSystem system,
+      Transport transport,
+      Membership membership,
+      NameStore store,
+      NamesOptions options) {
+    this.system = system;
+    this.transport = transport;
+    this.membership = membership;
+    this.store = store;
+    this.options = options;
+    self = transport.self();
+    part = Part.start(system, "names");
+    host =
+        new Host<>(new NameTable(self, options.resolver(), part.nowNanos()), part, this::perform);
+  }
+
+  void start() {
+    Consumer<NodeId> linkUp = peer -> host.send(new NamesInput.LinkUp(peer));
+    transport.onFrames(Feature.NAMES, this::receive);
+    transport.onLinks(
+        Transport.LinkListener.of(linkUp, peer -> host.send(new NamesInput.LinkDown(peer))));
+    transport.peers().forEach(linkUp);
+    membership.subscribe(this::memberEvent);
+    store.onRepair(affected -> host.send(new NamesInput.StoreRepaired(affected)));
+    system.whenExited(Part.supervisor(system), _ -> close());
+  }
+
+  void close() {
+    closed = true;
+    part.close();
+    registrations.failAll();
+    removals.failAll();
+  }
+
+  CompletableFuture<Registration> register(
+      ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    // Invalid arguments must fail on the caller's thread.
+    Objects.requireNonNull(name, "name");
+    var checked = Claim.checkedMetadata(name, metadata);
+    if (closed) {
+      return completedFuture(
+          new Registration.Refused(name, "node " + self.name() + " is stopping"));
+    }
+    if (!pid.node().equals(self)) {
+      return registerRemotely(name, pid, checked, mode);
+    }
+    replica.attach(pid);
+    if (!system.onExit(pid, exitHook)) {
+      replica.processExited(pid);
+      return completedFuture(new Registration.NotAlive(name, pid));
+    }
+    var call = registrations.add(self, new Registration.Unknown(name, "the node is stopping"));
+    long deadline = part.nowNanos() + options.registerTimeout().toNanos();
+    host.send(new NamesInput.Register(call.id, name, pid, checked, mode, clock.next(), deadline));
+    if (!replica.isAttached(pid)) {
+      // The exit may have been queued before the registration.
+      host.send(new NamesInput.Exited(pid));
+    }
+    return call.result;
+  }
+
+  private CompletableFuture<Registration> registerRemotely(
+      ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    var node = pid.node();
+    var call =
+        registrations.add(node, new Registration.Unknown(name, "no reply from node " + node));
+    NamesMessage request =
+        mode instanceof Mode.Transfer(Pid from)
+            ? new TransferRequest(call.id, name, from, pid)
+            : new RegisterRequest(call.id, name, pid, metadata, mode instanceof Mode.Replace);
+    sendIfUp(node, request)
+        .ifPresent(error -> registrations.complete(call.id, new Registration.Refused(name, error)));
+    return call.result;
+  }
+
+  CompletableFuture<Boolean> unregister(ProcessName name, Pid pid) {
+    Objects.requireNonNull(name, "name");
+    var call = removals.add(pid.node(), false);
+    if (pid.node().equals(self)) {
+      host.send(new NamesInput.Unregister(call.id, name, pid));
+    } else if (sendIfUp(pid.node(), new UnregisterRequest(call.id, name, pid)).isPresent()) {
+      removals.complete(call.id, false);
+    }
+    return call.result;
+  }
+
+  /**
+   * A moved process keeps its names briefly, so that other nodes learn of its successor first. Its
+   * messages are forwarded meanwhile.
+   */
+  private void processExited(Pid pid, ExitReason reason) {
+    if (reason instanceof ExitReason.Moved && !closed) {
+      var _ = system.timers().after(MOVE_DELAY, () -> release(pid));
+    } else {
+      release(pid);
+    }
+  }
+
+  private void release(Pid pid) {
+    replica.processExited(pid);
+    host.send(new NamesInput.Exited(pid));
+  }
+
+  private void memberEvent(MemberEvent event) {
+    var node = event.member().id();
+    if (node.equals(self)) {
+      return;
+    }
+    if (event instanceof MemberEvent.Up) {
+      replica.nodeUp(node);
+      host.send(new NamesInput.MemberUp(node));
+    } else if (event instanceof MemberEvent.Down) {
+      // Queued before lookups change, so a caller that finds a name free can register it.
+      host.send(new NamesInput.MemberDown(node));
+      replica.nodeDown(node);
+      registrations.nodeDown(node);
+      removals.nodeDown(node);
+    }
+  }
+
+  private void receive(NodeId from, Frame frame) {
+    try {
+      dispatch(from, NamesCodec.decode(frame.payload()));
+    } catch (MalformedNamesException e) {
+      LOG.warn("node {}: {}", from, e.getMessage());
+    }
+  }
+
+  private void dispatch(NodeId from, NamesMessage message) {
+    switch (message) {
+      case RegisterRequest(long id, var name, var pid, var metadata, boolean replace) -> {
+        Mode mode = replace ? new Mode.Replace() : new Mode.Unique();
+        serve(from, pid, () -> register(name, pid, metadata, mode), r -> new TransferAnswer(id, r));
+      }
+      case TransferRequest(long id, var name, var owner, var pid) -> {
+        var mode = new Mode.Transfer(owner);
+        serve(from, pid, () -> register(name, pid, Map.of(), mode), r -> new TransferAnswer(id, r));
+      }
+      case UnregisterRequest(long id, var name, var pid) ->
+          serve(from, pid, () -> unregister(name, pid), held -> new UnregisterAnswer(id, held));
+      // Replies queue behind the change that they report.
+      case TransferAnswer(long id, var result) ->
+          part.execute(() -> registrations.complete(id, result));
+      case UnregisterAnswer(long id, boolean held) ->
+          part.execute(() -> removals.complete(id, held));
+      default -> {
+        if (frameSlots.tryAcquire()) {
+          part.execute(
+              () -> {
+                frameSlots.release();
+                host.handle(new NamesInput.Received(from, message));
+              });
+        }
+      }
+    }
+  }
+
+  private <T> void serve(
+      NodeId from, Pid pid, Supplier<CompletableFuture<T>> call, Function<T, NamesMessage> reply) {
+    if (pid.node().equals(self)) {
+      var _ = call.get().thenAccept(result -> sendIfUp(from, reply.apply(result)));
+    }
+  }
+
+  /** Sends to exactly this incarnation, and returns the error if that fails. */
+  private Optional<String> sendIfUp(NodeId to, NamesMessage message) {
+    // The link to a dead node stays open for a moment.
+    boolean gone =
+        membership
+            .member(to.name())
+            .filter(known -> known.id().equals(to) ? !known.isUp() : known.id().compareTo(to) > 0)
+            .isPresent();
+    Sent sent =
+        gone || !transport.peers().contains(to)
+            ? new Sent.NotConnected()
+            : transport.send(to.name(), Lane.control(), frame(message));
+    return switch (sent) {
+      case Sent.Queued _ -> Optional.empty();
+      case Sent.NotConnected _ -> Optional.of("no link to node " + to);
+      case Sent.Overloaded _ -> Optional.of("the link to node " + to + " is overloaded");
+      case Sent.TooLarge _ -> Optional.of("not sent to node " + to + ": " + sent);
+    };
+  }
+
+  private static Frame frame(NamesMessage message) {
+    return new Frame(Feature.NAMES, NamesCodec.encode(message));
+  }
+
+  private void perform(NamesEffect effect) {
+    switch (effect) {
+      case NamesEffect.Send(var peers, var message) -> {
+        var frame = frame(message);
+        for (var peer : peers) {
+          var _ = transport.send(peer.name(), Lane.control(), frame);
+        }
+      }
+      case NamesEffect.Publish(var name, var before, var now) -> {
+        now.ifPresent(claim -> clock.observe(claim.since()));
+        replica.publish(name, now, self);
+        watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
+      }
+      case NamesEffect.Submit(long ticket, var operation) ->
+          store.submit(operation, answer -> host.send(new NamesInput.Stored(ticket, answer)));
+      case NamesEffect.Scan() -> store.scan(held -> host.send(new NamesInput.Scanned(held)));
+      case NamesEffect.Reply(long id, var result) -> registrations.complete(id, result);
+      case NamesEffect.Unregistered(long id, boolean held) -> removals.complete(id, held);
+      case NamesEffect.StopLoser(var lost, var winner) -> stopLoser(lost, winner);
+      case NamesEffect.Resolved(var lost, var winner) ->
+          record(new Conflict(lost.name(), lost, winner, HybridClock.millis(clock.next())));
+    }
+  }
+
+  private void stopLoser(Claim lost, Claim winner) {
+    var pid = lost.owner();
+    LOG.info("name {}: {} lost the conflict with {}", lost.name(), pid, winner.owner());
+    if (!lost.isFenced()) {
+      system.exit(pid, new ExitReason.NameConflict(lost.name(), winner.owner()));
+      var _ =
+          system.timers().after(options.loserGrace(), () -> system.exit(pid, ExitReason.killed()));
+    }
+  }
+
+  private synchronized void record(Conflict conflict) {
+    conflicts.putIfAbsent(conflict.loser().id(), conflict);
+    if (conflicts.size() > CONFLICTS_MAX) {
+      conflicts.pollFirstEntry();
+    }
+  }
+
+  synchronized List<Conflict> conflicts() {
+    return List.copyOf(conflicts.values());
+  }
+
+  private record Call<T>(long id, NodeId node, T failure, CompletableFuture<T> result) {}
+
+  /** Calls that wait for the local table or for another node. */
+  private final class Pending<T> {
+    private final AtomicLong ids = new AtomicLong();
+    private final Map<Long, Call<T>> calls = new ConcurrentHashMap<>();
+
+    /** Must precede the membership check of the send, so that {@link #nodeDown} finds the call. */
+    Call<T> add(NodeId node, T failure) {
+      long id = ids.incrementAndGet();
+      var call = new Call<>(id, node, failure, new CompletableFuture<T>());
+      calls.put(id, call);
+      if (!node.equals(self)) {
+        var _ = part.after(options.registerTimeout(), () -> complete(id, failure));
+      }
+      return call;
+    }
+
+    void complete(long id, T result) {
+      var call = calls.remove(id);
+      if (call != null) {
+        call.result.complete(result);
+      }
+    }
+
+    /** Completes on the names thread, because dependent stages must not delay gossip. */
+    void nodeDown(NodeId node) {
+      for (var call : calls.values()) {
+        if (call.node.equals(node)) {
+          part.execute(() -> complete(call.id, call.failure));
+        }
+      }
+    }
+
+    void failAll() {
+      calls.forEach((id, call) -> complete(id, call.failure));
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.NamesMessage.Dispute;
+import io.roster.node.names.internal.NamesMessage.Verdict;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/**
+ * Resolves conflicts between local and remote claims.
+ *
+ * <p>A conflict may be real or caused by a stale replica, so the losing node first asks the winning
+ * node to confirm its claim. The winner raises its epoch above the loser's and writes it to the
+ * store. The loser drops its claim, then notifies its peers, then its process.
+ *
+ * <p>If the resolvers of the two nodes disagree, the older claim wins after a timeout.
+ */
+final class Disputes {
+
+  private static final long RETRY_NANOS = 500_000_000L;
+  private static final long RETIRE_NANOS = 500_000_000L;
+  private static final int LOSSES_MAX = 10_000;
+
+  /** Much longer than a large heal or the reply of a slow node takes. */
+  private static final long TIMEOUT_NANOS = 10_000_000_000L;
+
+  private final TableState state;
+  private final StoreSync store;
+
+  /** When each losing local claim was last contested. */
+  private final Map<ProcessName, Long> contested = new HashMap<>();
+
+  private final Map<ProcessName, Long> retiringNanos = new HashMap<>();
+
+  /** When each local name got a rival claim, oldest first. */
+  private final Map<ProcessName, Long> conflictSinceNanos = new LinkedHashMap<>();
+
+  private final SequencedMap<RegistrationId, Claim> losses = new LinkedHashMap<>();
+
+  Disputes(TableState state, StoreSync store) {
+    this.state = state;
+    this.store = store;
+  }
+
+  boolean isIdle() {
+    return contested.isEmpty() && retiringNanos.isEmpty();
+  }
+
+  /** Checks the local claim for a conflict after the claims to {@code name} have changed. */
+  void review(ProcessName name) {
+    var mine = state.own.claim(name);
+    var claims = state.index.of(name);
+    if (mine.isPresent() && isReplaced(mine.get(), claims)) {
+      // Wait, so that other nodes receive the successor before this claim is dropped.
+      retiringNanos.putIfAbsent(name, state.nowNanos + RETIRE_NANOS);
+      return;
+    }
+    if (mine.isEmpty() || claims.size() < 2) {
+      contested.remove(name);
+      retiringNanos.remove(name);
+      conflictSinceNanos.remove(name);
+      return;
+    }
+    conflictSinceNanos.putIfAbsent(name, state.nowNanos);
+    var winner = winner(name, claims);
+    if (winner.isPresent() && winner.get().equals(mine.get())) {
+      contested.remove(name);
+      return;
+    }
+    var rival = winner.orElseGet(() -> rivalOf(mine.get(), claims));
+    var last = contested.get(name);
+    if (last == null && rival.since() == mine.get().since()) {
+      // Same tenure: this claim was probably replaced, and its successor has not arrived yet.
+      contested.put(name, state.nowNanos);
+    } else if (last == null || state.nowNanos - last >= RETRY_NANOS) {
+      contested.put(name, state.nowNanos);
+      state.outbox.contest(rival.owner().node(), new Dispute(mine.get(), rival.id()));
+    }
+  }
+
+  /** Repeats the requests to a peer that may have ignored them so far. */
+  void reconnected(NodeId peer) {
+    for (var name : List.copyOf(conflictSinceNanos.keySet())) {
+      if (state.index.of(name).stream().anyMatch(c -> c.owner().node().equals(peer))) {
+        contested.remove(name);
+        conflictSinceNanos.remove(name);
+        review(name);
+      }
+    }
+  }
+
+  void tick() {
+    for (var name : conflictSinceNanos.keySet().stream().takeWhile(this::hasTimedOut).toList()) {
+      if (state.index.of(name).stream().anyMatch(this::isReachable)) {
+        review(name);
+      } else {
+        restartTimeout(name);
+      }
+    }
+    List.copyOf(contested.keySet()).forEach(name -> review(name));
+    for (var entry : List.copyOf(retiringNanos.entrySet())) {
+      if (state.nowNanos - entry.getValue() >= 0) {
+        retiringNanos.remove(entry.getKey());
+        state.own.claim(entry.getKey()).ifPresent(this::retire);
+      }
+    }
+  }
+
+  /** Handles a peer's request to confirm a local claim. */
+  void contested(NodeId from, Dispute dispute) {
+    var theirs = dispute.claim();
+    var mine = state.own.claim(theirs.name());
+    if (mine.isEmpty() || !mine.get().id().equals(dispute.rival())) {
+      decide(from, dispute, lostWithoutWinner(dispute.rival(), theirs));
+      return;
+    }
+    if (isReplaced(theirs, List.of(mine.get()))) {
+      // Not a conflict: the peer drops its claim when it receives the successor.
+      return;
+    }
+    if (bothLose(mine.get(), theirs)) {
+      decide(from, dispute, mine);
+      lose(mine.get(), theirs);
+    } else if (winner(theirs.name(), List.of(mine.get(), theirs)).equals(mine)) {
+      if (!hasTimedOut(theirs.name())) {
+        // The peer is about to lose, so the timeout must not make this node lose too.
+        restartTimeout(theirs.name());
+      }
+      decide(from, dispute, Optional.of(win(mine.get(), theirs)));
+    }
+    // Otherwise the peer wins. This node sends a Contest when it receives that claim.
+  }
+
+  void decided(PeerStream from, Verdict verdict) {
+    contested.remove(verdict.name());
+    var mine = state.own.claim(verdict.name());
+    boolean stillMine = mine.isPresent() && mine.get().id().equals(verdict.contested());
+    if (verdict.winner().isPresent()) {
+      if (stillMine) {
+        lose(mine.get(), verdict.winner().get());
+      }
+    } else {
+      from.retract(verdict.name(), verdict.rival());
+      review(verdict.name());
+    }
+  }
+
+  void peerLost(Claim lost, Claim winner) {
+    state.outbox.effect(new NamesEffect.Resolved(lost, winner));
+    var mine = state.own.claim(lost.name());
+    if (mine.isPresent() && bothLose(mine.get(), lost)) {
+      lose(mine.get(), lost);
+    }
+  }
+
+  private Optional<Claim> winner(ProcessName name, List<Claim> claims) {
+    return hasTimedOut(name) ? state.index.defaultWinner(claims) : state.index.winner(claims);
+  }
+
+  private boolean bothLose(Claim mine, Claim theirs) {
+    return !hasTimedOut(mine.name()) && state.index.bothLose(mine, theirs);
+  }
+
+  private boolean hasTimedOut(ProcessName name) {
+    var since = conflictSinceNanos.get(name);
+    return since != null && state.nowNanos - since >= TIMEOUT_NANOS;
+  }
+
+  private boolean isReachable(Claim claim) {
+    return state.peers.isReachable(claim.owner().node());
+  }
+
+  private void restartTimeout(ProcessName name) {
+    conflictSinceNanos.remove(name);
+    conflictSinceNanos.put(name, state.nowNanos);
+  }
+
+  /*
+   * Finds a lost local claim if the resolver rejects both claims: the peer must then lose too.
+   */
+  private Optional<Claim> lostWithoutWinner(RegistrationId id, Claim theirs) {
+    return Optional.ofNullable(losses.get(id)).filter(lost -> state.index.bothLose(lost, theirs));
+  }
+
+  private Claim win(Claim mine, Claim theirs) {
+    var raised = mine.withEpoch(Math.max(mine.epoch(), theirs.epoch() + 1));
+    state.hold(raised);
+    store.writeBack(raised.name(), Set.of(theirs.id()));
+    state.outbox.effect(new NamesEffect.Resolved(theirs, raised));
+    return raised;
+  }
+
+  private void lose(Claim lost, Claim winner) {
+    contested.remove(lost.name());
+    losses.put(lost.id(), lost);
+    if (losses.size() > LOSSES_MAX) {
+      losses.pollFirstEntry();
+    }
+    state.lose(lost, winner);
+    store.release(lost.name(), lost.id());
+  }
+
+  private void retire(Claim claim) {
+    if (isReplaced(claim, state.index.of(claim.name()))) {
+      state.drop(claim);
+    }
+  }
+
+  private boolean isReplaced(Claim mine, List<Claim> claims) {
+    return state.index.isReplaced(mine)
+        || claims.stream().anyMatch(rival -> rival.isSuccessorOf(mine));
+  }
+
+  private void decide(NodeId to, Dispute dispute, Optional<Claim> winner) {
+    state.outbox.decide(
+        to, new Verdict(dispute.claim().name(), dispute.claim().id(), dispute.rival(), winner));
+  }
+
+  private static Claim rivalOf(Claim mine, List<Claim> claims) {
+    return claims.stream().filter(claim -> !claim.id().equals(mine.id())).findFirst().orElseThrow();
+  }
+}

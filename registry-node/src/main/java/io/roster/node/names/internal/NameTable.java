@@ -1,0 +1,221 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Machine;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.NamesMessage.Registered;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The name protocol of one node.
+ *
+ * <ol>
+ *   <li>Each node is the only writer of its processes' claims ({@link OwnStream}). Peers replicate
+ *       them ({@link PeerStream}), so a released name cannot come back.
+ *   <li>Every node picks the same winner from the claims' own fields ({@link ClaimIndex}). Only the
+ *       loser's node acts ({@link Disputes}).
+ *   <li>The store decides between concurrent {@link Registrations}. Owners restore what it loses
+ *       ({@link StoreSync}), and lookups never use it.
+ * </ol>
+ *
+ * <p>Messages and replies wait for the next tick, so a burst of changes shares one frame.
+ */
+public final class NameTable implements Machine<NamesInput, NamesEffect> {
+  private static final long TICK_NANOS = 100_000_000L;
+  private static final long REPAIR_NANOS = 200_000_000L;
+  private static final long DIGEST_NANOS = 1_000_000_000L;
+  private static final long WRITE_BACK_NANOS = 60_000_000_000L;
+  private static final int BATCH_INPUTS_MAX = 2_000;
+
+  private final TableState state;
+  private final StoreSync store;
+  private final Registrations registrations;
+  private final Disputes disputes;
+
+  /** Filters for claims that the store may have lost, to write back at {@link #repairNanos}. */
+  private final List<Predicate<ProcessName>> repairs = new ArrayList<>();
+
+  private long repairNanos;
+  private long lastTickNanos;
+  private long lastDigestNanos;
+  private long lastWriteBackNanos;
+  private int batchInputs;
+
+  public NameTable(NodeId self, Resolver resolver, long nowNanos) {
+    state = new TableState(self, resolver);
+    store = new StoreSync(state);
+    registrations = new Registrations(state, store);
+    disputes = new Disputes(state, store);
+    lastTickNanos = nowNanos;
+    lastDigestNanos = nowNanos;
+    lastWriteBackNanos = nowNanos;
+  }
+
+  @Override
+  public List<NamesEffect> handle(NamesInput input, long nowNanos) {
+    state.nowNanos = nowNanos;
+    apply(input);
+    // A snapshot must be sent before any later change.
+    boolean isWant = input instanceof NamesInput.Received(_, NamesMessage.Want _);
+    return effects(isWant || ++batchInputs >= BATCH_INPUTS_MAX);
+  }
+
+  @Override
+  public List<NamesEffect> tick(long nowNanos) {
+    state.nowNanos = nowNanos;
+    if (nowNanos - lastTickNanos >= TICK_NANOS) {
+      lastTickNanos = nowNanos;
+      runTimers(nowNanos);
+    }
+    return effects(true);
+  }
+
+  @Override
+  public long wakeNanos() {
+    if (state.own.hasUnsent() || state.outbox.needsFlush()) {
+      return state.nowNanos;
+    }
+    long next = lastTickNanos + TICK_NANOS;
+    return isIdle() ? Math.max(next, lastDigestNanos + DIGEST_NANOS) : next;
+  }
+
+  /** All known claims to {@code name}, including those that lose. */
+  public List<Claim> claims(ProcessName name) {
+    return state.index.of(name);
+  }
+
+  /** Whether no registration, conflict or write-back is pending. */
+  public boolean isIdle() {
+    return repairs.isEmpty() && registrations.isIdle() && disputes.isIdle() && store.isIdle();
+  }
+
+  private List<NamesEffect> effects(boolean flush) {
+    while (!state.changed.isEmpty()) {
+      disputes.review(state.changed.removeFirst());
+    }
+    store.proceed();
+    if (flush) {
+      batchInputs = 0;
+      state.outbox.flush(state.own.takeUnsent(), state.peers.reachable());
+    }
+    return state.outbox.take();
+  }
+
+  private void apply(NamesInput input) {
+    switch (input) {
+      case NamesInput.Register register -> registrations.begin(register);
+      case NamesInput.Unregister(long request, var name, var pid) -> {
+        var claim = state.own.claim(name).filter(c -> c.owner().equals(pid));
+        claim.ifPresent(this::release);
+        state.outbox.afterwards(new NamesEffect.Unregistered(request, claim.isPresent()));
+      }
+      case NamesInput.Exited(var pid) -> {
+        registrations.exited(pid);
+        state.own.namesOf(pid).forEach(name -> state.own.claim(name).ifPresent(this::release));
+      }
+      // Non-members are ignored. They get a digest when they join.
+      case NamesInput.Received(var from, var message) ->
+          state.peers.stream(from).ifPresent(stream -> received(from, stream, message));
+      case NamesInput.LinkUp(var peer) -> {
+        state.peers.linked(peer);
+        startSync(peer);
+      }
+      case NamesInput.LinkDown(var peer) -> state.peers.unlinked(peer);
+      case NamesInput.MemberUp(var node) -> {
+        state.peers.up(node, new PeerStream(node, state, disputes::peerLost));
+        state.forgetReplaced(node);
+        registrations.memberUp(node);
+        startSync(node);
+      }
+      case NamesInput.MemberDown(var node) ->
+          state.peers.down(node).ifPresent(stream -> memberDown(node, stream));
+      case NamesInput.Stored(long ticket, var answer) -> store.completed(ticket, answer);
+      case NamesInput.StoreRepaired(var affected) -> {
+        repairNanos = repairs.isEmpty() ? state.nowNanos + REPAIR_NANOS : repairNanos;
+        repairs.add(affected);
+      }
+      case NamesInput.Scanned(var held) -> store.scanned(held);
+    }
+  }
+
+  private void release(Claim claim) {
+    state.drop(claim);
+    store.release(claim.name(), claim.id());
+  }
+
+  private void memberDown(NodeId node, PeerStream stream) {
+    var share = state.peers.cleanupShare();
+    for (var claim : stream.clear()) {
+      if (share.test(claim.name())) {
+        store.release(claim.name(), claim.id());
+      }
+    }
+    registrations.memberDown(node);
+  }
+
+  private void startSync(NodeId peer) {
+    if (state.peers.isReachable(peer)) {
+      state.peers.stream(peer).ifPresent(PeerStream::reconnected);
+      state.outbox.send(peer, state.own.digest(true));
+    }
+  }
+
+  private void received(NodeId from, PeerStream stream, NamesMessage message) {
+    switch (message) {
+      case NamesMessage.Digest digest -> {
+        stream.compare(digest);
+        if (digest.answer()) {
+          state.outbox.send(from, state.own.digest(false));
+          disputes.reconnected(from);
+        }
+      }
+      case NamesMessage.Want(long sequence) -> stream.sendSince(sequence);
+      case NamesMessage.Delta delta -> stream.delta(delta);
+      case NamesMessage.Snapshot snapshot -> stream.snapshot(snapshot);
+      case NamesMessage.Verify(var all) -> {
+        var valid = all.stream().map(store::isValid).toList();
+        state.outbox.send(from, new NamesMessage.Verified(all, valid));
+      }
+      case NamesMessage.Verified(var all, var valid) -> verified(stream, all, valid);
+      case NamesMessage.Contest(var all) -> all.forEach(one -> disputes.contested(from, one));
+      case NamesMessage.Verdicts(var all) -> all.forEach(one -> disputes.decided(stream, one));
+      default -> throw new IllegalArgumentException("expected a table message, got: " + message);
+    }
+  }
+
+  private void verified(PeerStream stream, List<Registered> registered, List<Boolean> valid) {
+    for (int i = 0; i < Math.min(registered.size(), valid.size()); i++) {
+      var one = registered.get(i);
+      if (!valid.get(i)) {
+        stream.retract(one.name(), one.id());
+      }
+      store.verified(one, valid.get(i));
+      registrations.verified(one, valid.get(i));
+    }
+  }
+
+  private void runTimers(long nowNanos) {
+    state.forgetReplaced();
+    registrations.tick();
+    disputes.tick();
+    if (nowNanos - lastDigestNanos >= DIGEST_NANOS) {
+      lastDigestNanos = nowNanos;
+      store.expireVerifications();
+      var digest = state.own.digest(false);
+      state.outbox.send(state.peers.reachable(), digest);
+    }
+    if (nowNanos - lastWriteBackNanos >= WRITE_BACK_NANOS) {
+      lastWriteBackNanos = nowNanos;
+      store.writeBackAll(_ -> true);
+      state.outbox.effect(new NamesEffect.Scan());
+    }
+    if (!repairs.isEmpty() && nowNanos - repairNanos >= 0) {
+      repairs.forEach(store::writeBackAll);
+      repairs.clear();
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Claim;
+import java.util.List;
+import java.util.Optional;
+
+/** An effect of a {@link NameTable}. */
+public sealed interface NamesEffect {
+  /** Sends a message on the control lane. It is dropped if a link is down or full. */
+  record Send(List<NodeId> to, NamesMessage message) implements NamesEffect {}
+
+  /** Changes the result of lookups. */
+  record Publish(ProcessName name, Optional<Claim> before, Optional<Claim> now)
+      implements NamesEffect {}
+
+  record Submit(long ticket, StoreOperation operation) implements NamesEffect {}
+
+  /** Scans the store and reports the records as {@link NamesInput.Scanned}. */
+  record Scan() implements NamesEffect {}
+
+  record Reply(long request, Registration registration) implements NamesEffect {}
+
+  record Unregistered(long request, boolean held) implements NamesEffect {}
+
+  /** Notifies a local process that lost its name, and kills it after the grace period. */
+  record StopLoser(Claim lost, Claim winner) implements NamesEffect {}
+
+  /** Records a resolved conflict. May be repeated. */
+  record Resolved(Claim lost, Claim winner) implements NamesEffect {}
+}

@@ -1,0 +1,82 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A message between the name tables of two nodes. Messages arrive in order but may be lost. */
+public sealed interface NamesMessage {
+
+  /**
+   * The position of the sender's stream and a hash of its claims. If {@code answer} is set, the
+   * receiver replies with its own digest.
+   */
+  record Digest(long sequence, long hash, boolean answer) implements NamesMessage {}
+
+  /**
+   * Requests the changes after {@code sequence}, or a snapshot if it is negative. During a snapshot
+   * it requests the next parts.
+   */
+  record Want(long sequence) implements NamesMessage {}
+
+  /** The changes that follow sequence number {@code after}. */
+  record Delta(long after, List<Change> changes) implements NamesMessage {}
+
+  /** One part, counted from zero, of all the sender's claims at {@code sequence}. */
+  record Snapshot(long sequence, int part, int parts, List<Claim> claims) implements NamesMessage {}
+
+  /** Asks whether registrations of the receiver are still valid. */
+  record Verify(List<Registered> registrations) implements NamesMessage {}
+
+  record Verified(List<Registered> registrations, List<Boolean> valid) implements NamesMessage {}
+
+  /** Reports claims of the sender that lose if the receiver confirms its own. */
+  record Contest(List<Dispute> disputes) implements NamesMessage {}
+
+  /** The reply to {@link Contest}. */
+  record Verdicts(List<Verdict> verdicts) implements NamesMessage {}
+
+  record TransferRequest(long request, ProcessName name, Pid from, Pid to)
+      implements NamesMessage {}
+
+  record RegisterRequest(
+      long request, ProcessName name, Pid pid, Map<String, String> metadata, boolean replace)
+      implements NamesMessage {
+
+    public RegisterRequest {
+      metadata = Claim.checkedMetadata(name, metadata);
+    }
+  }
+
+  /** The reply to a transfer or register request. Sent after the change itself. */
+  record TransferAnswer(long request, Registration registration) implements NamesMessage {}
+
+  record UnregisterRequest(long request, ProcessName name, Pid pid) implements NamesMessage {}
+
+  record UnregisterAnswer(long request, boolean held) implements NamesMessage {}
+
+  record Registered(ProcessName name, RegistrationId id) {}
+
+  record Dispute(Claim claim, RegistrationId rival) {}
+
+  /** The result of a dispute. {@code winner} is empty if the rival is no longer valid. */
+  record Verdict(
+      ProcessName name, RegistrationId contested, RegistrationId rival, Optional<Claim> winner) {}
+
+  /** One change to the claims of the sender. */
+  sealed interface Change {
+
+    /** Adds a claim, replacing the sender's previous claim to that name. */
+    record Hold(Claim claim) implements Change {}
+
+    record Drop(ProcessName name, RegistrationId id) implements Change {}
+
+    /** Removes a claim that lost a conflict. Sent before the process is notified. */
+    record Lost(Claim lost, Claim winner) implements Change {}
+  }
+}

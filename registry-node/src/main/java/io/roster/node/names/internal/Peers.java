@@ -1,0 +1,94 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** The membership, links and replicated streams of the other nodes. */
+final class Peers {
+
+  private static final int GONE_MAX = 4_096;
+
+  private final NodeId self;
+  private final TreeMap<NodeId, PeerStream> up = new TreeMap<>();
+  private final TreeSet<NodeId> linked = new TreeSet<>();
+  private final SequencedSet<NodeId> gone = new LinkedHashSet<>();
+
+  Peers(NodeId self) {
+    this.self = self;
+  }
+
+  enum Status {
+    SELF,
+    REACHABLE,
+    /** A member without a link. */
+    UP,
+    /** Failed, left or restarted. */
+    GONE,
+    /** Never reported by gossip. */
+    UNKNOWN
+  }
+
+  Status status(NodeId node) {
+    if (node.equals(self)) {
+      return Status.SELF;
+    }
+    if (up.containsKey(node)) {
+      return linked.contains(node) ? Status.REACHABLE : Status.UP;
+    }
+    boolean replaced =
+        node.name().equals(self.name())
+            || up.keySet().stream()
+                .anyMatch(
+                    other ->
+                        other.name().equals(node.name())
+                            && other.incarnation() > node.incarnation());
+    return replaced || gone.contains(node) ? Status.GONE : Status.UNKNOWN;
+  }
+
+  void up(NodeId node, PeerStream stream) {
+    gone.remove(node);
+    up.putIfAbsent(node, stream);
+  }
+
+  Optional<PeerStream> down(NodeId node) {
+    gone.add(node);
+    if (gone.size() > GONE_MAX) {
+      gone.removeFirst();
+    }
+    return Optional.ofNullable(up.remove(node));
+  }
+
+  void linked(NodeId node) {
+    linked.add(node);
+  }
+
+  void unlinked(NodeId node) {
+    linked.remove(node);
+  }
+
+  Optional<PeerStream> stream(NodeId node) {
+    return Optional.ofNullable(up.get(node));
+  }
+
+  boolean isReachable(NodeId node) {
+    return up.containsKey(node) && linked.contains(node);
+  }
+
+  List<NodeId> reachable() {
+    return linked.stream().filter(up::containsKey).toList();
+  }
+
+  /** Selects the names of a dead node that this node releases. Each member takes a share. */
+  Predicate<ProcessName> cleanupShare() {
+    int rank = up.headMap(self).size();
+    int members = up.size() + 1;
+    return name -> Math.floorMod(name.hashCode(), members) == rank;
+  }
+}

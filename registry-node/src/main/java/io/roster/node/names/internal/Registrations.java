@@ -1,0 +1,409 @@
+package io.roster.node.names.internal;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.NamesMessage.Registered;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Runs the registrations of local processes, one at a time per name.
+ *
+ * <p>A registration is a compare-and-set in the store. If the replica or the store shows another
+ * owner, that owner's node is asked first. A name that was just released is therefore not refused,
+ * and a name that is held is not taken.
+ */
+final class Registrations {
+
+  private static final long VERIFY_TIMEOUT_NANOS = 1_000_000_000L;
+  private static final long PAUSE_NANOS = 100_000_000L;
+  private static final int UNKNOWN_NODE_RETRIES_MAX = 20;
+  private static final int WAITING_MAX = 200_000;
+
+  private final TableState state;
+
+  private final StoreSync store;
+  private final SetMultimap<Pid, Attempt> byPid = LinkedHashMultimap.create();
+  private final Map<ProcessName, ArrayDeque<Attempt>> waiting = new HashMap<>();
+
+  /** Names whose next attempt can start. The queue avoids deep recursion. */
+  private final ArrayDeque<ProcessName> ready = new ArrayDeque<>();
+
+  Registrations(TableState state, StoreSync store) {
+    this.state = state;
+
+    this.store = store;
+  }
+
+  boolean isIdle() {
+    return waiting.isEmpty();
+  }
+
+  void begin(NamesInput.Register request) {
+    if (byPid.size() >= WAITING_MAX) {
+      answer(request, new Registration.Refused(request.name(), "too many pending registrations"));
+      return;
+    }
+    var attempt = new Attempt(request, state.nextId());
+    byPid.put(request.pid(), attempt);
+    var queue = waiting.computeIfAbsent(request.name(), _ -> new ArrayDeque<>());
+    queue.addLast(attempt);
+    if (queue.size() == 1) {
+      ready.add(request.name());
+      advance();
+    }
+  }
+
+  void exited(Pid pid) {
+    for (var attempt : List.copyOf(byPid.get(pid))) {
+      finish(attempt, new Registration.NotAlive(attempt.name, pid));
+    }
+    advance();
+  }
+
+  void verified(Registered registered, boolean valid) {
+    var attempt = head(registered.name());
+    if (attempt.isEmpty() || attempt.get().phase != Phase.VERIFYING) {
+      return;
+    }
+    var holder = attempt.get().verifying.orElseThrow();
+    if (!holder.id().equals(registered.id())) {
+      return;
+    }
+    if (valid) {
+      confirmed(attempt.get(), holder);
+    } else {
+      retryWithout(attempt.get(), holder);
+    }
+    advance();
+  }
+
+  /** Continues the registrations that wait for a reply from {@code node}. */
+  void memberDown(NodeId node) {
+    for (var queue : List.copyOf(waiting.values())) {
+      var first = queue.getFirst();
+      if (first.phase == Phase.VERIFYING
+          && first.verifying.filter(holder -> holder.owner().node().equals(node)).isPresent()) {
+        retryWithout(first, first.verifying.get());
+      }
+    }
+    advance();
+  }
+
+  /** The registrations of a node that has rejoined may be valid again. */
+  void memberUp(NodeId node) {
+    for (var queue : waiting.values()) {
+      queue.forEach(attempt -> attempt.ended.removeIf(id -> id.node().equals(node)));
+    }
+  }
+
+  void tick() {
+    for (var queue : List.copyOf(waiting.values())) {
+      Optional<Registration> forAll = Optional.empty();
+      for (var attempt : List.copyOf(queue)) {
+        if (forAll.isPresent() && attempt.isQueuedToRegister()) {
+          finish(attempt, forAll.get());
+        } else if (state.nowNanos - attempt.request.deadlineNanos() >= 0) {
+          timedOut(attempt);
+        } else if (attempt.phase == Phase.PAUSING && state.nowNanos - attempt.untilNanos >= 0) {
+          decide(attempt);
+        } else if (attempt.phase == Phase.VERIFYING && state.nowNanos - attempt.untilNanos >= 0) {
+          // The queued attempts would each wait as long for the same result.
+          var holder = attempt.verifying.orElseThrow();
+          confirmed(attempt, holder);
+          forAll = Optional.of(attempt.taken(holder)).filter(_ -> attempt.phase == Phase.DONE);
+        }
+      }
+    }
+    advance();
+  }
+
+  private void advance() {
+    for (var name = ready.poll(); name != null; name = ready.poll()) {
+      head(name).filter(next -> next.phase == Phase.QUEUED).ifPresent(next -> decide(next));
+    }
+  }
+
+  private void timedOut(Attempt attempt) {
+    var holder = attempt.verifying;
+    boolean held = attempt.phase == Phase.VERIFYING && holder.isPresent();
+    finish(attempt, held ? attempt.taken(holder.get()) : attempt.timedOut());
+  }
+
+  /** Starts or retries an attempt. */
+  private void decide(Attempt attempt) {
+    var own = state.own.claim(attempt.name);
+    var holder = own.isPresent() ? own : state.index.winner(attempt.name);
+    if (holder.isPresent() && attempt.ended.contains(holder.get().id())) {
+      holder = Optional.empty();
+    }
+    if (holder.isEmpty()) {
+      switch (attempt.request.mode()) {
+        case Mode.Transfer _ -> find(attempt);
+        default -> take(attempt, first(attempt));
+      }
+      return;
+    }
+    if (holder.get().owner().equals(attempt.request.pid()) && !supersedes(attempt, holder.get())) {
+      finish(attempt, attempt.registered());
+      return;
+    }
+    held(attempt, holder.get());
+  }
+
+  private void held(Attempt attempt, Claim holder) {
+    switch (attempt.request.mode()) {
+      case Mode.Replace() -> replace(attempt, holder);
+      case Mode.Supersede() when supersedes(attempt, holder) -> replace(attempt, holder);
+      default -> verify(attempt, holder);
+    }
+  }
+
+  private boolean supersedes(Attempt attempt, Claim holder) {
+    return attempt.request.mode() instanceof Mode.Supersede && first(attempt).isFencing(holder);
+  }
+
+  /** The owner's node has confirmed its claim, or has not replied in time. */
+  private void confirmed(Attempt attempt, Claim holder) {
+    if (attempt.request.mode() instanceof Mode.Transfer(Pid from) && holder.owner().equals(from)) {
+      replace(attempt, holder);
+    } else {
+      finish(attempt, attempt.taken(holder));
+    }
+  }
+
+  /*
+   * Asks the store for the owner, because the replica may lag.
+   */
+  private void find(Attempt attempt) {
+    attempt.phase = Phase.FINDING;
+    attempt.waitsFor = "the name store";
+    store.submit(
+        new StoreOperation.Find(attempt.name),
+        answer -> {
+          if (attempt.phase == Phase.FINDING) {
+            found(attempt, answer);
+            advance();
+          }
+        });
+  }
+
+  private void found(Attempt attempt, StoreAnswer answer) {
+    switch (answer) {
+      // The store granted an earlier try, but its reply was lost.
+      case StoreAnswer.Taken(Claim holder) when holder.id().equals(attempt.id) ->
+          take(attempt, holder);
+      case StoreAnswer.Taken(Claim holder) when !attempt.ended.contains(holder.id()) ->
+          verify(attempt, holder);
+      case StoreAnswer.Taken _, StoreAnswer.Released _ ->
+          finish(attempt, new Registration.Refused(attempt.name, "nobody holds it"));
+      case StoreAnswer.Unavailable(String detail) -> pause(attempt, detail);
+      case StoreAnswer.Indeterminate(String detail) -> pause(attempt, detail);
+      case StoreAnswer.Granted _, StoreAnswer.Ended _ ->
+          throw new IllegalStateException("invariant: unexpected result of Find: " + answer);
+    }
+  }
+
+  private void verify(Attempt attempt, Claim holder) {
+    NodeId node = holder.owner().node();
+    switch (state.peers.status(node)) {
+      case SELF -> {
+        if (state.own.holds(holder.name(), holder.id())) {
+          confirmed(attempt, holder);
+        } else {
+          retryWithout(attempt, holder);
+        }
+      }
+      // Without a link, either the link recovers or gossip soon declares the node dead.
+      case REACHABLE, UP -> {
+        attempt.phase = Phase.VERIFYING;
+        attempt.verifying = Optional.of(holder);
+        attempt.untilNanos = state.nowNanos + VERIFY_TIMEOUT_NANOS;
+        attempt.waitsFor = "node " + node.name();
+        state.outbox.verify(node, new Registered(holder.name(), holder.id()));
+      }
+      case GONE -> retryWithout(attempt, holder);
+      case UNKNOWN -> {
+        // A node that has just joined does not know all members yet.
+        if (attempt.unknownNodeRetries++ < UNKNOWN_NODE_RETRIES_MAX) {
+          pause(attempt, "gossip about node " + node);
+        } else {
+          retryWithout(attempt, holder);
+        }
+      }
+    }
+  }
+
+  private void retryWithout(Attempt attempt, Claim holder) {
+    attempt.ended.add(holder.id());
+    decide(attempt);
+  }
+
+  private void replace(Attempt attempt, Claim holder) {
+    var metadata =
+        attempt.request.mode() instanceof Mode.Transfer
+            ? holder.metadata()
+            : attempt.request.metadata();
+    take(attempt, holder.handedTo(attempt.request.pid(), attempt.id, metadata));
+  }
+
+  private Claim first(Attempt attempt) {
+    var request = attempt.request;
+    return Claim.first(
+        request.name(), request.hybridTime(), request.pid(), attempt.id, request.metadata());
+  }
+
+  private void take(Attempt attempt, Claim candidate) {
+    attempt.phase = Phase.TAKING;
+    attempt.waitsFor = "the name store";
+    // A copy: if this operation fails, the claim to be replaced is still valid.
+    var ended = new HashSet<>(attempt.ended);
+    candidate.replaces().ifPresent(ended::add);
+    store.taking.add(attempt.id);
+    store.submit(new StoreOperation.Take(candidate, ended), answer -> answered(attempt, answer));
+  }
+
+  private void answered(Attempt attempt, StoreAnswer answer) {
+    if (attempt.phase == Phase.DONE) {
+      // Safe for any reply: releasing a claim that was not granted has no effect.
+      store.taking.remove(attempt.id);
+      store.rollBack(attempt.name, attempt.id);
+      return;
+    }
+    react(attempt, answer);
+    advance();
+  }
+
+  private void react(Attempt attempt, StoreAnswer answer) {
+    switch (answer) {
+      case StoreAnswer.Granted(Claim claim) -> {
+        state.hold(claim);
+        finish(attempt, attempt.registered());
+      }
+      case StoreAnswer.Taken(Claim holder) -> {
+        attempt.phase = Phase.QUEUED;
+        held(attempt, holder);
+      }
+      case StoreAnswer.Unavailable(String detail) -> pause(attempt, detail);
+      case StoreAnswer.Indeterminate(String detail) -> {
+        attempt.uncertain = true;
+        pause(attempt, detail);
+      }
+      case StoreAnswer.Ended _, StoreAnswer.Released() ->
+          throw new IllegalStateException("invariant: unexpected result of Take: " + answer);
+    }
+  }
+
+  private void pause(Attempt attempt, String waitsFor) {
+    attempt.phase = Phase.PAUSING;
+    attempt.waitsFor = waitsFor;
+    attempt.untilNanos = state.nowNanos + PAUSE_NANOS;
+  }
+
+  private void finish(Attempt attempt, Registration registration) {
+    boolean asking = attempt.phase == Phase.TAKING;
+    boolean held = state.own.holds(attempt.name, attempt.id);
+    attempt.phase = Phase.DONE;
+    if (!asking || held) {
+      store.taking.remove(attempt.id);
+    }
+    if (attempt.uncertain && !held) {
+      store.rollBack(attempt.name, attempt.id);
+    }
+    byPid.remove(attempt.request.pid(), attempt);
+    answer(attempt.request, registration);
+    var queue = waiting.get(attempt.name);
+    if (queue == null) {
+      return;
+    }
+    boolean wasHead = queue.peekFirst() == attempt;
+    queue.remove(attempt);
+    if (queue.isEmpty()) {
+      waiting.remove(attempt.name);
+    } else if (wasHead) {
+      ready.add(attempt.name);
+    }
+  }
+
+  private void answer(NamesInput.Register request, Registration registration) {
+    state.outbox.afterwards(new NamesEffect.Reply(request.request(), registration));
+  }
+
+  private Optional<Attempt> head(ProcessName name) {
+    var queue = waiting.get(name);
+    return queue == null ? Optional.empty() : Optional.ofNullable(queue.peekFirst());
+  }
+
+  /** A pending registration. */
+  private static final class Attempt {
+
+    final NamesInput.Register request;
+    final ProcessName name;
+    final RegistrationId id;
+
+    /** Registrations of the name that are known to have ended. */
+    final Set<RegistrationId> ended = new HashSet<>();
+
+    Phase phase = Phase.QUEUED;
+
+    /** When the current phase times out. */
+    long untilNanos;
+
+    /** The claim being verified. Present in phase {@code VERIFYING}. */
+    Optional<Claim> verifying = Optional.empty();
+
+    /** Whether the store may have granted the claim in a reply that was lost. */
+    boolean uncertain;
+
+    int unknownNodeRetries;
+
+    String waitsFor = "an earlier registration";
+
+    Attempt(NamesInput.Register request, RegistrationId id) {
+      this.request = request;
+      this.name = request.name();
+      this.id = id;
+    }
+
+    boolean isQueuedToRegister() {
+      return phase == Phase.QUEUED && request.mode() instanceof Mode.Unique;
+    }
+
+    Registration taken(Claim holder) {
+      return new Registration.AlreadyRegistered(request.name(), holder.owner());
+    }
+
+    Registration registered() {
+      return new Registration.Registered(request.name(), request.pid());
+    }
+
+    Registration timedOut() {
+      return uncertain || phase == Phase.TAKING
+          ? new Registration.Unknown(request.name(), "waited for " + waitsFor)
+          : new Registration.Refused(request.name(), "waited for " + waitsFor);
+    }
+  }
+
+  private enum Phase {
+    QUEUED,
+    VERIFYING,
+    TAKING,
+    /** Reading the owner from the store. */
+    FINDING,
+    PAUSING,
+    /** The caller has its result. A late grant is rolled back. */
+    DONE
+  }
+}
