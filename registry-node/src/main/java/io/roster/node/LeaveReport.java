@@ -3,21 +3,16 @@ package io.roster.node;
 import java.time.Duration;
 
 /**
- * How a node left. Immutable.
+ * The result of {@link RosterNode#leave}.
  *
- * @param workersMoved workers that other nodes took over with their state
- * @param workersStopped workers that were not moved in time and start elsewhere without it
- * @param took how long it took
+ * @param workersMoved workers that moved to other nodes
+ * @param workersStopped workers that did not move in time; other nodes restart them
  */
 public record LeaveReport(int workersMoved, int workersStopped, Duration took) {
 
   @Override
   public String toString() {
-    return workersMoved
-        + " workers moved, "
-        + workersStopped
-        + " stopped, in "
-        + took.toMillis()
-        + " ms";
+    return "%s workers moved, %s stopped, in %s ms"
+        .formatted(workersMoved, workersStopped, took.toMillis());
   }
 }

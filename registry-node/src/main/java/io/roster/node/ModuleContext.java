@@ -7,40 +7,32 @@ import io.roster.node.admin.AdminRoutes;
 import io.roster.node.fleet.WorkerContext;
 import io.roster.node.fleet.WorkerType;
 
-/** What a {@link RosterModule} may do while a node starts. Confined to the starting thread. */
+/** Receives the registrations of a {@link RosterModule}. Use it only during {@code install}. */
 public interface ModuleContext {
 
   /**
-   * Registers a type of message, so that it can be sent to other nodes and clients. The types of
-   * its answers, {@code Total} for a {@code ReplyTo<Total>}, are registered along with it.
+   * Registers a message type, so that it can be sent to other nodes and clients. Also registers its
+   * reply types, such as {@code Total} for a {@code ReplyTo<Total>}.
    *
    * @param alias its name on the wire, the same on every node
    * @param type a record, a sealed interface of records, an enum or a generated protobuf message
-   * @return this
-   * @throws IllegalArgumentException if the alias or the type is taken, or has no form on the wire
+   * @throws IllegalArgumentException if the alias or type is taken, or the type cannot be encoded
    */
   ModuleContext message(String alias, Class<?> type);
 
   /**
-   * Registers a type of worker, and the messages of its servers under the same alias unless {@link
-   * #message} registers them under another.
-   *
-   * @return this
+   * Registers a worker type. Its message type gets the same alias, unless {@link #message}
+   * registers another.
    */
   ModuleContext worker(WorkerType<?, ?, ?> type);
 
-  /**
-   * Registers a function that all nodes can run here through {@link RosterNode#rpc}.
-   *
-   * @return this
-   */
+  /** Registers a function that all nodes can run here through {@link RosterNode#rpc}. */
   <A, R> ModuleContext function(RemoteFunction<A, R> function, RemoteFunction.Body<A, R> body);
 
   /**
-   * Registers a type of process that all nodes can start here through {@link RosterNode#rpc}.
+   * Registers a process type that all nodes can start here through {@link RosterNode#rpc}.
    *
-   * @param factory makes a server, a supervisor or a {@code PlainProcess} from the argument
-   * @return this
+   * @param factory creates a server, a supervisor or a {@code PlainProcess} from the argument
    */
   <A> ModuleContext process(ProcessType<A> type, RemoteFunction.Body<A, Startable<?>> factory);
 
@@ -53,18 +45,16 @@ public interface ModuleContext {
    */
   <T> ModuleContext provide(Class<T> type, T object);
 
-  /** Where the module puts paths of its own on the admin port. */
+  /** Lets the module add HTTP routes to the admin port. */
   AdminRoutes routes();
 
   /**
-   * Runs {@code action} when every part of the node runs, before it is ready. It may start
-   * processes and claim names; what it throws ends the start of the node.
-   *
-   * @return this
+   * Runs {@code action} after all parts have started and before the node is ready. It may start
+   * processes and register names. If it throws, the node does not start.
    */
   ModuleContext onStart(StartAction action);
 
-  /** Does something with a node that has just started. */
+  /** See {@link #onStart}. */
   @FunctionalInterface
   interface StartAction {
 

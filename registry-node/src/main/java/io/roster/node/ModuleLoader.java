@@ -10,22 +10,16 @@ import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 
-/** Finds modules on the class path and in jars. Stateless. */
+/** Finds modules on the class path and in jars. */
 final class ModuleLoader {
 
   private ModuleLoader() {}
 
-  /** The modules of the class path. */
   static List<RosterModule> fromClassPath() {
     return load(RosterModule.class.getClassLoader());
   }
 
-  /**
-   * The modules of {@code jars}. The class loader stays open while the JVM lives, because their
-   * code runs until then.
-   *
-   * @throws BadOption if a jar has no module or one that cannot be made
-   */
+  /** The class loaders are never closed, because module code may run until the JVM exits. */
   static List<RosterModule> fromJars(List<Path> jars) {
     var modules = new ArrayList<RosterModule>();
     for (var jar : jars) {
@@ -51,8 +45,7 @@ final class ModuleLoader {
           .map(ServiceLoader.Provider::get)
           .toList();
     } catch (ServiceConfigurationError e) {
-      throw new IllegalArgumentException(
-          "expected modules that can be made, got: " + e.getMessage(), e);
+      throw new IllegalArgumentException("cannot load a module: " + e.getMessage(), e);
     }
   }
 

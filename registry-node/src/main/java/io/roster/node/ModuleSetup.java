@@ -6,7 +6,6 @@ import io.roster.net.rpc.Exports;
 import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.Rpc;
-import io.roster.node.admin.AdminRoutes;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.fleet.WorkerType;
 import java.util.ArrayList;
@@ -15,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Gathers what the modules of one node bring. Confined to the starting thread. */
+/** Collects the registrations of a node's modules. Confined to the starting thread. */
 final class ModuleSetup implements ModuleContext {
 
   private final RouteTable routes = new RouteTable();
@@ -26,7 +25,6 @@ final class ModuleSetup implements ModuleContext {
   private final Map<Class<?>, Object> provided = new HashMap<>();
   private final List<StartAction> actions = new ArrayList<>();
 
-  /** Lets each of {@code modules} register what it has. */
   static ModuleSetup of(List<RosterModule> modules) {
     var setup = new ModuleSetup();
     for (var module : modules) {
@@ -34,14 +32,14 @@ final class ModuleSetup implements ModuleContext {
         module.install(setup);
       } catch (RuntimeException e) {
         throw new IllegalArgumentException(
-            "module " + module.name() + ": expected to be installed, got: " + e.getMessage(), e);
+            "module " + module.name() + " failed to install: " + e.getMessage(), e);
       }
     }
     setup.registerWorkerMessages();
     return setup;
   }
 
-  /** Comes last, because a module may choose another alias for the messages of its workers. */
+  /** Runs last, because a module may choose another alias for the messages of its workers. */
   private void registerWorkerMessages() {
     var missing = new LinkedHashMap<Class<?>, List<String>>();
     for (var worker : workers) {
@@ -96,7 +94,7 @@ final class ModuleSetup implements ModuleContext {
   }
 
   @Override
-  public AdminRoutes routes() {
+  public RouteTable routes() {
     return routes;
   }
 
@@ -110,16 +108,12 @@ final class ModuleSetup implements ModuleContext {
     return exports;
   }
 
-  RouteTable routeTable() {
-    return routes;
-  }
-
   MessageTypes messageTypes() {
     return types.build();
   }
 
-  JsonMessages jsonMessages() {
-    return new JsonMessages(classes);
+  Map<String, Class<?>> messageClasses() {
+    return classes;
   }
 
   Map<Class<?>, Object> provided() {

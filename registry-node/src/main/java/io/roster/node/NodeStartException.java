@@ -1,6 +1,6 @@
 package io.roster.node;
 
-/** A node could not start. The message says what was expected and what came, for its operator. */
+/** A node could not start. The message is written for the operator. */
 public final class NodeStartException extends Exception {
 
   private static final long serialVersionUID = 1L;

@@ -1,12 +1,12 @@
 package io.roster.node;
 
 /**
- * User code that enters a node: it registers what the node can run and understand, and may start
- * processes of its own.
+ * Application code for a node: registers message types, worker types and functions, and may start
+ * processes.
  *
- * <p>A module is found by {@link java.util.ServiceLoader} on the class path and in the jars of
- * {@code roster node --module}, or given to {@link RosterNode.Builder#module}. Code never crosses
- * the wire: every node that is to run a worker type must have the module.
+ * <p>Pass it to {@link RosterNode.Builder#module}, or let {@link java.util.ServiceLoader} find it
+ * on the class path or in a jar given to {@code roster node --module}. Roster does not send code
+ * between nodes: every node that runs a worker type needs its module.
  *
  * {@snippet :
  * public final class ShopModule implements RosterModule {
@@ -22,12 +22,9 @@ package io.roster.node;
  */
 public interface RosterModule {
 
-  /** What the module is called, in logs. */
+  /** The name for logs and error messages. */
   String name();
 
-  /**
-   * Registers everything. Called once for each node before any of its parts runs; a failure ends
-   * the start of the node.
-   */
+  /** Called once per node, before its parts start. If it throws, the node does not start. */
   void install(ModuleContext context);
 }

@@ -1,82 +1,85 @@
 package io.roster.node;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.time.Ticker;
+import io.roster.core.signal.ExitReason;
 import io.roster.net.membership.Membership;
-import io.roster.net.membership.NodeMetadata;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.transport.Transport;
-import io.roster.node.admin.AdminServer;
-import io.roster.node.admin.NodeMetrics;
+import io.roster.node.admin.Admin;
 import io.roster.node.admin.NodeView;
-import io.roster.node.admin.StandardRoutes;
+import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.internal.KeptStates;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
+import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.NodeStopper;
+import io.roster.node.internal.StopStack;
+import io.roster.node.links.Admission;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
-import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node of a cluster: gossip, links, processes, names, workers and the admin port. Thread-safe;
- * many fit in one JVM.
+ * One node of a cluster. Thread-safe. A JVM can run many nodes.
  *
  * {@snippet :
- * try (var node = RosterNode.builder(NodeOptions.loopback("a")).start()) {
+ * try (var node = RosterNode.loopback("a").start()) {
  *   node.awaitReady(Duration.ofSeconds(10));
  * }
  * }
  */
 public final class RosterNode implements AutoCloseable {
-
   private static final Logger LOG = LoggerFactory.getLogger(RosterNode.class);
-  private static final Duration GOODBYE = Duration.ofSeconds(2);
   private static final Duration READY_POLL = Duration.ofMillis(10);
 
   private final NodeOptions options;
   private final NodeParts parts;
-  private final NodeView view;
-  private final AdminServer admin;
-  private final StopStack stops;
-  private final AtomicBoolean stopped = new AtomicBoolean();
-  private final CompletableFuture<LeaveReport> ended = new CompletableFuture<>();
+  private final Admin admin;
+  private final NodeStopper stopper;
+  private final AtomicBoolean stopping = new AtomicBoolean();
+  private final CompletableFuture<LeaveReport> stopped = new CompletableFuture<>();
   private final CompletableFuture<NodeId> replaced = new CompletableFuture<>();
   private final CompletableFuture<String> refused = new CompletableFuture<>();
+  private final CompletableFuture<ExitReason> failed = new CompletableFuture<>();
 
-  private RosterNode(
-      NodeOptions options, NodeParts parts, NodeView view, AdminServer admin, StopStack stops) {
+  RosterNode(NodeOptions options, NodeParts parts, Admin admin, StopStack stops) {
     this.options = options;
     this.parts = parts;
-    this.view = view;
     this.admin = admin;
-    this.stops = stops;
+    this.stopper = new NodeStopper(options, parts, stops);
   }
 
-  /** Begins a node. */
+  /**
+   * Builds a node for development and tests: on loopback, with free ports and no secret.
+   *
+   * @param seeds the {@link #gossipAddress} of nodes to join; none starts a new cluster
+   */
+  public static Builder loopback(String name, InetSocketAddress... seeds) {
+    return builder(
+        NodeOptions.loopback(name).withSeeds(Stream.of(seeds).map(HostPort::of).toList()));
+  }
+
   public static Builder builder(NodeOptions options) {
     return new Builder(options);
   }
 
-  /** Gathers what a node is made of. Confined to one thread. */
+  /** Collects the modules of a node and starts it. Not thread-safe. */
   public static final class Builder {
-
     private final NodeOptions options;
     private final List<RosterModule> modules = new ArrayList<>();
     private boolean leavesOnShutdown = true;
@@ -85,24 +88,21 @@ public final class RosterNode implements AutoCloseable {
       this.options = options;
     }
 
-    /** Adds a module. */
     public Builder module(RosterModule module) {
       modules.add(module);
       return this;
     }
 
-    /** Adds the modules of the class path and those of the jars that the options name. */
+    /** Adds the modules on the class path and in the jars of {@link NodeOptions#modules}. */
     public Builder withModulesFound() {
       modules.addAll(ModuleLoader.fromClassPath());
-      modules.addAll(ModuleLoader.fromJars(options.local().modules()));
+      modules.addAll(ModuleLoader.fromJars(options.modules()));
       return this;
     }
 
     /**
-     * Leaves the node's end to the application. By default a JVM shutdown hook calls {@link
-     * RosterNode#leave}, so that workers keep their state at SIGTERM, Ctrl-C and {@link
-     * System#exit}. Shutdown hooks run concurrently: an application that must stop other things
-     * before the node, or after it, calls {@code leave} from its own hook.
+     * Disables the JVM shutdown hook that calls {@link RosterNode#leave}. Hooks run concurrently,
+     * so an application that needs a shutdown order calls {@code leave} itself.
      */
     public Builder withoutShutdownHook() {
       leavesOnShutdown = false;
@@ -110,100 +110,53 @@ public final class RosterNode implements AutoCloseable {
     }
 
     /**
-     * Starts every part. Returns when all run; the node is ready a moment later, see {@link
-     * RosterNode#awaitReady}.
+     * Starts all parts. The node becomes ready later: see {@link RosterNode#awaitReady}.
      *
-     * @throws NodeStartException if a port is taken, say; nothing is left running
+     * @throws NodeStartException for example if a port is in use; nothing is left running
      */
     public RosterNode start() throws NodeStartException {
       var stops = new StopStack();
-      ModuleSetup setup;
-      RosterNode node;
+      RosterNode node = null;
       try {
-        setup = ModuleSetup.of(modules);
-        node = startParts(setup, stops);
-      } catch (Exception e) {
-        stops.stopAll();
-        throw cannotStart(e);
-      }
-      begin(node, setup.startActions());
-      return node;
-    }
-
-    /** A start action may take long: the node has to leave if the JVM shuts down meanwhile. */
-    private void begin(RosterNode node, List<ModuleContext.StartAction> actions)
-        throws NodeStartException {
-      try {
+        var setup = ModuleSetup.of(modules);
+        node = new NodeStarter(options, setup, stops).start();
+        // Before the start actions, because the JVM may shut down while they run.
         if (leavesOnShutdown) {
-          ShutdownHook.add(node, node.ended);
+          node.addShutdownHook();
         }
-        node.begin(actions);
+        for (var action : setup.startActions()) {
+          action.run(node);
+        }
+        node.publishLinkAddress();
+        node.stopOnFatalEvents();
+        return node;
       } catch (Exception e) {
-        node.crash();
-        // If the shutdown hook has begun to end the node, that goes on.
-        node.ended.join();
-        throw cannotStart(e);
+        if (node == null) {
+          stops.stopAll();
+        } else {
+          node.crash();
+          node.stopped.join(); // the shutdown hook may already be stopping the node
+        }
+        throw new NodeStartException(
+            "node " + options.name() + " cannot start: " + e.getMessage(), e);
       }
     }
-
-    private NodeStartException cannotStart(Exception cause) {
-      return new NodeStartException(
-          "node " + options.name() + " cannot start: " + cause.getMessage(), cause);
-    }
-
-    private RosterNode startParts(ModuleSetup setup, StopStack stops) throws Exception {
-      var parts = new NodeStarter(options, setup, stops).start();
-      var expiry =
-          new CertificateExpiry(
-              options.name(), options.cluster().security().certificates(), Clock.systemUTC());
-      expiry.watch(parts.system().timers());
-      var readiness = new NodeReadiness(parts, options.cluster().hasSeeds());
-      var view = new LiveView(parts, readiness, expiry);
-      return new RosterNode(options, parts, view, admin(setup, parts, view, stops), stops);
-    }
-
-    private AdminServer admin(ModuleSetup setup, NodeParts parts, NodeView view, StopStack stops)
-        throws IOException {
-      var name = options.name().value();
-      var metrics = stops.push("metrics", new NodeMetrics(name));
-      var routes = setup.routeTable();
-      StandardRoutes.install(routes, view);
-      metrics.install(routes, view);
-      metrics.install(parts.system()::stats);
-      GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
-      new OperatorRoutes(parts, setup.jsonMessages()).install(routes, view);
-      new ToolboxRoutes(parts, setup.jsonMessages()).install(routes);
-      new KeyRoutes(parts.membership().keyRotation()).install(routes);
-      return stops.push("admin", AdminServer.start(options, routes));
-    }
   }
 
-  private void begin(List<ModuleContext.StartAction> actions) throws Exception {
-    for (var action : actions) {
-      action.run(this);
-    }
-    parts.membership().updateMetadata(metadata -> NodeStarter.withLink(metadata, linkAddress()));
-    parts.replacement().onHeard("replaced@" + options.name(), this::endReplaced);
-    var _ =
-        Thread.ofPlatform().daemon().name("admission@" + options.name()).start(this::endIfRefused);
-  }
-
-  /** Name and incarnation. */
   public NodeId id() {
     return parts.system().node();
   }
 
-  /** What it was started with. */
   public NodeOptions options() {
     return options;
   }
 
-  /** Its processes. */
+  /** The processes of this node. */
   public ProcessSystem system() {
     return parts.system();
   }
 
-  /** The names of the cluster. */
+  /** The cluster-wide names. */
   public GlobalNames names() {
     return parts.names();
   }
@@ -213,187 +166,193 @@ public final class RosterNode implements AutoCloseable {
     return parts.fleet();
   }
 
-  /** The nodes that it is connected to. */
+  /** The connected nodes. */
   public Nodes nodes() {
     return parts.toolbox().nodes();
   }
 
-  /** Functions and processes on a given node. */
+  /** Runs functions and starts processes on other nodes. */
   public Rpc rpc() {
     return parts.toolbox().rpc();
   }
 
-  /** The process groups of the cluster. */
   public Groups groups() {
     return parts.toolbox().groups();
   }
 
-  /** Publish and subscribe. */
   public Topics topics() {
     return parts.toolbox().topics();
   }
 
-  /** The locks of the cluster. */
   public Locks locks() {
     return parts.toolbox().locks();
   }
 
-  /** States of workers that could not be merged after a split. */
+  /** Worker states that could not be merged after a split. */
   public KeptStates keptStates() {
-    return parts.served().keptStates();
+    return parts.keptStates();
   }
 
-  /** Who is in the cluster. */
   public Membership membership() {
     return parts.membership();
   }
 
-  /** Its links to other nodes. */
   public Transport transport() {
     return parts.transport();
   }
 
-  /** What operators see. */
+  /** The state that the admin port shows. */
   public NodeView view() {
-    return view;
+    return admin.view();
   }
 
-  /** Where it gossips, as others are told. */
+  /** The address that other nodes use as a seed. */
   public InetSocketAddress gossipAddress() {
     return parts.membership().self().gossipAddress();
   }
 
-  /** Where it takes links from nodes and clients, as others are told. */
+  /** The address that nodes and clients connect to. */
   public InetSocketAddress linkAddress() {
-    return new InetSocketAddress(
-        options.network().listen().advertise(), parts.transport().localAddress().getPort());
+    return new InetSocketAddress(options.advertise(), parts.transport().localAddress().getPort());
   }
 
-  /** Where its Hazelcast member listens for other members. */
+  /** The address of the embedded Hazelcast member. */
   public InetSocketAddress arbiterAddress() {
     return parts.arbiter().address();
   }
 
+  public InetSocketAddress adminAddress() {
+    return admin.address();
+  }
+
   /**
-   * Whether everything that the cluster stores has its copies, so that the crash of any one node
-   * loses nothing. Asks the other nodes, and waits for them.
+   * Whether all stored data is replicated, so that any one node may crash. Waits for other nodes.
    */
   public boolean hasAllCopies() {
     return parts.arbiter().hasAllCopies();
   }
 
-  /** Where operators ask. */
-  public InetSocketAddress adminAddress() {
-    return new InetSocketAddress(options.network().admin().bind(), admin.port());
-  }
-
   /**
-   * Waits until every check of readiness holds.
-   *
-   * @return whether they did within {@code patience}; false at once if the node has ended
+   * Waits until all readiness checks pass. Returns false on timeout, or if the node has stopped.
    */
-  public boolean awaitReady(Duration patience) throws InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
-    while (!view.readiness().ready()) {
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      if (ended.isDone() || System.nanoTime() - deadline > 0) {
+  public boolean awaitReady(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!view().readiness().ready()) {
+      if (stopped.isDone() || System.nanoTime() - deadline > 0) {
         return false;
       }
-      LockSupport.parkNanos(READY_POLL.toNanos());
+      Thread.sleep(READY_POLL);
     }
     return true;
   }
 
   /**
-   * Leaves gracefully: tells the others, hands its workers to them, says goodbye and stops every
-   * part. Takes at most as long as {@link NodeOptions} allow. Blocks. Further calls wait for the
-   * first one and return the same report.
+   * Moves the workers to other nodes, leaves the cluster and stops. Blocks for at most the drain
+   * and stop timeouts of {@link NodeOptions}. Later calls wait for the first and return the same
+   * report.
    */
   public LeaveReport leave() {
-    end(
-        () -> {
-          try {
-            drain();
-          } finally {
-            stop(this::sayGoodbye);
-          }
-        });
-    return ended.join();
+    stopOnce(stopper::drainAndLeave);
+    return stopped.join();
   }
 
-  /**
-   * Completes when another start of this node's name has taken its place in the cluster, and this
-   * node has ended for it; with that start. The node needs no {@link #close} then. It never
-   * completes if the node ends otherwise.
-   */
-  public CompletableFuture<NodeId> replaced() {
-    return replaced.copy();
-  }
-
-  /**
-   * Completes when the other nodes have refused this one before it was ready, because of its
-   * certificate for instance, and it has left for that; with the reason. The node needs no {@link
-   * #close} then. It never completes if the node ends otherwise.
-   */
-  public CompletableFuture<String> refused() {
-    return refused.copy();
-  }
-
-  /** As {@link #leave}. */
+  /** Same as {@link #leave}. */
   @Override
   public void close() {
     leave();
   }
 
-  /**
-   * Stops at once, as a crash would: nobody is told, and the others have to find out. For tests and
-   * drills.
-   */
+  /** Stops at once without notifying other nodes. For tests. */
   public void crash() {
-    end(stops::stopAll);
+    stopOnce(stopper.stops()::stopAll);
   }
 
-  /*
-   * Nobody is told, and no worker is handed over: the others take what this node says for the past
-   * of the start that has its name now.
+  /** Completes only if this node has stopped because a newer node has its name. */
+  public CompletableFuture<NodeId> replaced() {
+    return replaced.copy();
+  }
+
+  /**
+   * Completes only if this node has stopped because the others refused its links at startup, for
+   * example because of its certificate.
    */
-  private void endReplaced(NodeId by) {
-    Runnable steps =
+  public CompletableFuture<String> refused() {
+    return refused.copy();
+  }
+
+  /** Completes only if this node has stopped because the supervisor of its parts exited. */
+  public CompletableFuture<ExitReason> failed() {
+    return failed.copy();
+  }
+
+  private void addShutdownHook() {
+    Runnable leave =
         () -> {
-          LOG.error("{}: stopping because {} has taken its place; rename one of them", id(), by);
-          stop(() -> {});
+          LOG.info("{}: leaving because the JVM is shutting down", id());
+          leave();
         };
-    if (end(steps)) {
+    var hook = new Thread(leave, "leave@" + options.name());
+    Runtime.getRuntime().addShutdownHook(hook);
+    // The removal fails harmlessly if the JVM is already shutting down.
+    var _ = stopped.thenRun(() -> Runtime.getRuntime().removeShutdownHook(hook));
+  }
+
+  /** Peers dial this node from now on. A host name might resolve differently for them. */
+  private void publishLinkAddress() {
+    var literal = InetAddress.ofLiteral(options.advertise().getHostAddress());
+    var address = new InetSocketAddress(literal, linkAddress().getPort());
+    parts.membership().updateMetadata(metadata -> metadata.withLink(address));
+  }
+
+  /**
+   * Each handler gets a new thread, because stopping waits for the thread that reports the event.
+   */
+  private void stopOnFatalEvents() {
+    Executor thread =
+        task -> Thread.ofPlatform().daemon().name("watch@" + options.name()).start(task);
+    var _ = parts.replacedBy().thenAcceptAsync(this::onReplaced, thread);
+    system().whenExited(Part.supervisor(system()), why -> thread.execute(() -> onFailed(why)));
+    thread.execute(this::stopIfRefused);
+  }
+
+  /** The other nodes now ignore this one, so it can neither move workers nor leave. */
+  private void onReplaced(NodeId by) {
+    if (stopBecause(by + " has replaced this node; rename one of them", stopper::stopSilently)) {
       replaced.complete(by);
     }
   }
 
-  /* No worker is handed over: there is no link for it. */
-  private void endIfRefused() {
+  private void onFailed(ExitReason reason) {
+    if (stopBecause("the supervisor of its parts exited: " + reason, stopper::stopSilently)) {
+      failed.complete(reason);
+    }
+  }
+
+  private void stopIfRefused() {
     try {
-      Admission.awaitRefusal(parts.network(), () -> stopped.get() || view.readiness().ready())
-          .ifPresent(this::endRefused);
+      var refusal =
+          Admission.awaitRefusal(
+              parts.transport(), membership(), () -> stopping.get() || view().readiness().ready());
+      if (refusal.isPresent()
+          && stopBecause("the other nodes refuse this one: " + refusal.get(), stopper::leave)) {
+        refused.complete(refusal.get());
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void endRefused(String reason) {
-    Runnable steps =
+  private boolean stopBecause(String reason, Runnable steps) {
+    return stopOnce(
         () -> {
-          LOG.error("{}: stopping because the other nodes refuse this one: {}", id(), reason);
-          stop(this::sayGoodbye);
-        };
-    if (end(steps)) {
-      refused.complete(reason);
-    }
+          LOG.error("{}: stopping because {}", id(), reason);
+          steps.run();
+        });
   }
 
-  /** Ends the node by {@code steps}. Returns false at once if something else has begun to. */
-  private boolean end(Runnable steps) {
-    if (!stopped.compareAndSet(false, true)) {
+  /** Returns false at once if the node is already stopping. */
+  private boolean stopOnce(Runnable steps) {
+    if (!stopping.compareAndSet(false, true)) {
       return false;
     }
     long started = System.nanoTime();
@@ -402,71 +361,8 @@ public final class RosterNode implements AutoCloseable {
     } finally {
       var took = Duration.ofNanos(System.nanoTime() - started);
       var drained = parts.fleet().drainProgress();
-      ended.complete(new LeaveReport(drained.moved(), drained.ended(), took));
+      stopped.complete(new LeaveReport(drained.moved(), drained.ended(), took));
     }
     return true;
-  }
-
-  /* Others are told first, so that nobody moves workers here while they go. */
-  private void drain() {
-    parts.membership().updateMetadata(NodeMetadata::asLeaving);
-    parts.served().clients().leave();
-    var drained = parts.fleet().drain();
-    if (!isDone(drained, options.local().stop().drain())) {
-      // The fleet says which workers are left, and why. They still have to store their states.
-      parts.fleet().endDrain();
-      var _ = isDone(drained, options.local().stop().rest().dividedBy(4));
-    }
-  }
-
-  private boolean isDone(CompletableFuture<?> drained, Duration patience) {
-    try {
-      var _ = drained.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (TimeoutException e) {
-      return false;
-    } catch (ExecutionException e) {
-      LOG.warn("{}: workers could not be handed over", id(), e.getCause());
-    }
-    return true;
-  }
-
-  /* Processes get half of the time, so that the parts beneath them have some left. */
-  private void stop(Runnable betweenProcessesAndParts) {
-    var patience = options.local().stop().rest();
-    long deadline = System.nanoTime() + patience.toNanos();
-    try {
-      OrderlyStop.stopRoots(parts.system(), patience.dividedBy(2), locks().holders());
-      betweenProcessesAndParts.run();
-    } finally {
-      stopParts(Duration.ofNanos(deadline - System.nanoTime()));
-    }
-  }
-
-  /* On a thread of its own, so that a part that hangs does not keep the caller; it ends with the JVM. */
-  private void stopParts(Duration patience) {
-    var stopping =
-        Thread.ofPlatform().daemon().name("stop@" + options.name()).start(stops::stopAll);
-    try {
-      if (!stopping.join(patience)) {
-        LOG.warn("{}: some parts have not stopped in time", id());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void sayGoodbye() {
-    parts.arbiter().leave();
-    // The others end their links now; dialling them again would look like a return.
-    parts.transport().makeNoLinks();
-    try {
-      if (!parts.membership().leave(GOODBYE)) {
-        LOG.warn("{}: the others may not have heard that it leaves", id());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

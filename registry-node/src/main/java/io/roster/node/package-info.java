@@ -1,9 +1,4 @@
-/**
- * One node: every part put together, started in order and stopped in reverse.
- *
- * <p>Begin with {@link io.roster.node.RosterNode}. User code enters by {@link
- * io.roster.node.RosterModule}.
- */
+/** Starts and stops a node ({@link io.roster.node.RosterNode}) with the application's modules. */
 @NullMarked
 package io.roster.node;
 

@@ -23,12 +23,9 @@ import io.roster.net.transport.netty.Cookie;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyTransport;
 import io.roster.node.admin.NodeView;
-import io.roster.node.config.ClusterOptions;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.HostPort;
-import io.roster.node.config.ListenOptions;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.Preset;
 import io.roster.node.config.Secret;
 import io.roster.node.fleet.WorkerStart;
 import java.net.InetSocketAddress;
@@ -247,15 +244,9 @@ class ClusterIT {
   @Test
   void a_port_in_use_ends_the_start_and_is_named() throws Exception {
     var first = start("a");
-    var ports =
-        new ListenOptions.Ports(first.gossipAddress().getPort(), first.linkAddress().getPort(), 0);
-    var loopback = first.options().network().listen().bind();
     var options =
         NodeOptions.loopback("b")
-            .withNetwork(
-                new NodeOptions.Network(
-                    new ListenOptions(loopback, loopback, ports),
-                    first.options().network().admin()));
+            .withPorts(first.gossipAddress().getPort(), first.linkAddress().getPort(), 0);
 
     assertThatThrownBy(() -> RosterNode.builder(options).start())
         .isInstanceOf(NodeStartException.class)
@@ -272,19 +263,9 @@ class ClusterIT {
 
     var wrongSecret =
         RosterNode.builder(
-            NodeOptions.loopback("b")
-                .withCluster(
-                    new ClusterOptions(
-                        "roster",
-                        List.of(seed),
-                        ClusterSecurity.of(new Secret("another secret")),
-                        Preset.LOOPBACK)));
-    var wrongCluster =
-        RosterNode.builder(
-            NodeOptions.loopback("c")
-                .withCluster(
-                    new ClusterOptions(
-                        "another", List.of(seed), ClusterSecurity.DEVELOPMENT, Preset.LOOPBACK)));
+            NodeOptions.loopback("b", seed)
+                .withSecurity(ClusterSecurity.of(new Secret("another secret"))));
+    var wrongCluster = RosterNode.builder(NodeOptions.loopback("c", seed).withCluster("another"));
 
     assertThatThrownBy(wrongSecret::start)
         .isInstanceOf(NodeStartException.class)

@@ -84,8 +84,7 @@ class RefusedNodeIT {
   private RosterNode start(String name, ClusterSecurity security, HostPort... seeds)
       throws NodeStartException {
     var options = NodeOptions.loopback(name, seeds);
-    var node =
-        RosterNode.builder(options.withCluster(options.cluster().withSecurity(security))).start();
+    var node = RosterNode.builder(options.withSecurity(security)).start();
     nodes.add(node);
     return node;
   }

@@ -50,7 +50,7 @@ class ReplacedNodeIT {
     assertThat(first.replaced().get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(second.id());
     assertThat(server.said().join())
         .isEqualTo(
-            "NodeLeaving[node=a], replaced: by " + second.id() + ", another start of this name");
+            "NodeLeaving[node=a], replaced: by " + second.id() + ", a newer node with this name");
     assertThat(first.view().readiness().ready()).isFalse();
     for (var address : ports) {
       assertThatThrownBy(() -> new Socket(address.getAddress(), address.getPort()).close())

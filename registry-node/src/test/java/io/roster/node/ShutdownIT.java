@@ -15,9 +15,7 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.config.HostPort;
-import io.roster.node.config.LocalOptions;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.StopOptions;
 import io.roster.node.fleet.WorkerView;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,18 +65,8 @@ class ShutdownIT {
     var starts = new Semaphore(1);
     var blockable = new CounterModule(starts);
     try (var a = RosterNode.builder(NodeOptions.loopback("a")).module(blockable).start()) {
-      var own = LocalOptions.DEFAULT;
-      var noTime = new StopOptions(Duration.ZERO, StopOptions.DEFAULT.rest());
       var options =
-          NodeOptions.loopback("b", HostPort.of(a.gossipAddress()))
-              .withLocal(
-                  new LocalOptions(
-                      own.dataDirectory(),
-                      own.modules(),
-                      own.placement(),
-                      noTime,
-                      own.arbiter(),
-                      own.limits()));
+          NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withDrainTimeout(Duration.ZERO);
       var b = RosterNode.builder(options).module(new CounterModule()).start();
       startWorkers(a);
       await()

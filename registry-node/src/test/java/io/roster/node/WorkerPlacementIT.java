@@ -14,7 +14,6 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
 import io.roster.node.config.HostPort;
-import io.roster.node.config.LocalOptions;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerType;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,17 +92,8 @@ class WorkerPlacementIT {
 
   private RosterNode start(String name, Set<String> roles, RosterModule module, HostPort... seeds)
       throws Exception {
-    var local = LocalOptions.DEFAULT;
-    var options =
-        NodeOptions.loopback(name, seeds)
-            .withLocal(
-                new LocalOptions(
-                    folder,
-                    List.of(),
-                    new LocalOptions.Placement(1, new TreeSet<>(roles)),
-                    local.stop(),
-                    local.arbiter(),
-                    local.limits()));
+
+    var options = NodeOptions.loopback(name, seeds).withDataDirectory(folder).withRoles(roles);
     var node = RosterNode.builder(options).module(module).start();
     nodes.add(node);
     return node;

@@ -18,11 +18,8 @@ final class BenchNode {
   static RosterNode start(String name, Path certificates, HostPort... seeds) throws Exception {
     var options = NodeOptions.loopback(name, seeds);
     if (!certificates.toString().isEmpty()) {
-      var cluster = options.cluster();
       options =
-          options.withCluster(
-              cluster.withSecurity(
-                  cluster.security().withCertificates(Certificates.in(certificates))));
+          options.withSecurity(options.security().withCertificates(Certificates.in(certificates)));
     }
     return RosterNode.builder(options).module(new EchoModule()).start();
   }

@@ -8,8 +8,7 @@ import io.roster.core.server.ServerRef;
 import io.roster.node.ModuleContext;
 import io.roster.node.RosterModule;
 import io.roster.node.RosterNode;
-import io.roster.node.config.HostPort;
-import io.roster.node.config.NodeOptions;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +39,7 @@ class ReadmeIT {
     var name = new ProcessName("visits");
     var patience = Duration.ofSeconds(20);
     try (var a = start("a");
-        var b = start("b", HostPort.of(a.gossipAddress()))) {
+        var b = start("b", a.gossipAddress())) {
       ServerRef<Visits.Message> server = a.system().start(new Visits());
       a.awaitReady(patience);
       a.names().register(name, server.pid().orElseThrow());
@@ -53,8 +52,8 @@ class ReadmeIT {
     }
   }
 
-  static RosterNode start(String name, HostPort... seeds) throws Exception {
-    return RosterNode.builder(NodeOptions.loopback(name, seeds)).module(new VisitsModule()).start();
+  static RosterNode start(String name, InetSocketAddress... seeds) throws Exception {
+    return RosterNode.loopback(name, seeds).module(new VisitsModule()).start();
   }
   // @end
 }

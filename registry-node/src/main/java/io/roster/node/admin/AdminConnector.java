@@ -20,12 +20,10 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 /** The socket of the admin port: HTTP, and HTTPS on the same port if there are certificates. */
 final class AdminConnector {
 
-  /** With more, the eldest are closed, so that connections of strangers block nobody. */
+  /** Above this limit the oldest connections are closed, so idle ones cannot block new ones. */
   static final int CONNECTIONS_MAX = 256;
 
-  /**
-   * Connections that wait to be accepted; where it is full, a client tries again after a second.
-   */
+  /** When the accept queue is full, clients retry only after a second. */
   private static final int ACCEPT_QUEUE = 1024;
 
   private AdminConnector() {}
@@ -50,14 +48,14 @@ final class AdminConnector {
   }
 
   private static ConnectionFactory detector(Certificates certificates, HttpConfiguration http) {
-    // Certificates of a cluster need not name its hosts.
+    // Cluster certificates need not contain host names.
     http.addCustomizer(new SecureRequestCustomizer(false));
     var tls = new SslConnectionFactory(new Engines(certificates), "http/1.1");
     tls.setEnsureSecureRequestCustomizer(false);
     return new DetectorConnectionFactory(tls);
   }
 
-  /** Makes the engine of each connection of the certificates of that moment. */
+  /** Uses the current certificates for each new connection. */
   private static final class Engines extends SslContextFactory.Server {
 
     private final Certificates certificates;
@@ -84,7 +82,7 @@ final class AdminConnector {
 
     @Override
     public void onOpened(Connection connection) {
-      // Those that were closed a moment ago are still listed.
+      // Jetty still lists connections that have just been closed.
       var open =
           connector.getConnectedEndPoints().stream()
               .filter(EndPoint::isOpen)

@@ -2,51 +2,42 @@ package io.roster.node.admin;
 
 import java.util.Map;
 
-/**
- * Where a module puts paths of its own on the admin port. Paths are taken until the port opens.
- * Confined to the thread that starts the node.
- */
+/** Registers HTTP routes on the admin port. Use it only while the module is being installed. */
 public interface AdminRoutes {
 
   /**
-   * Answers GET requests.
+   * Adds a GET route.
    *
-   * @param path begins with a slash; {@code {name}} stands for one segment
+   * @param path starts with a slash; {@code {name}} matches one segment
    * @throws IllegalArgumentException if the path is taken or malformed
    */
   void get(String path, Handler handler);
 
-  /** Answers POST requests; otherwise as {@link #get}. */
+  /** Adds a POST route; see {@link #get}. */
   void post(String path, Handler handler);
 
-  /** Answers DELETE requests; otherwise as {@link #get}. */
+  /** Adds a DELETE route; see {@link #get}. */
   void delete(String path, Handler handler);
 
-  /** Answers one kind of request; runs on a virtual thread of its own and may block. */
+  /** Handles a request on its own virtual thread. May block. */
   @FunctionalInterface
   interface Handler {
 
     /**
-     * Answers.
+     * Returns a record, list, map or value to send as JSON, or an {@link Answer} or {@link Text}.
      *
-     * @return a record, list, map or plain value to be shown as JSON; an {@link Answer} to choose
-     *     the status too
-     * @throws IllegalArgumentException if the request makes no sense: status 400 with its message
-     * @throws Exception if anything else goes wrong: status 500
+     * @throws IllegalArgumentException for status 400 with the exception's message
+     * @throws Exception for status 500
      */
     Object answer(Request request) throws Exception;
   }
 
   /**
-   * A request. Immutable.
-   *
-   * @param segments what stood in the path's places, decoded
-   * @param query the query parameters, the first of each name
-   * @param body the body as text
+   * A request: its decoded path parameters, the first value of each query parameter, and the body.
    */
   record Request(Map<String, String> segments, Map<String, String> query, String body) {
 
-    /** What stands in the path at {@code place}. */
+    /** Returns a path parameter. */
     public String segment(String place) {
       var value = segments.get(place);
       if (value == null) {
@@ -55,7 +46,7 @@ public interface AdminRoutes {
       return value;
     }
 
-    /** A query parameter that must be there. */
+    /** Returns a query parameter that must be present. */
     public String required(String name) {
       var value = query.get(name);
       if (value == null || value.isEmpty()) {
@@ -65,12 +56,12 @@ public interface AdminRoutes {
       return value;
     }
 
-    /** A query parameter, or what stands for it. */
+    /** Returns a query parameter, or the default. */
     public String optional(String name, String otherwise) {
       return query.getOrDefault(name, otherwise);
     }
 
-    /** A whole number among the query parameters, or what stands for it. */
+    /** Returns an integer query parameter, or the default. */
     public long number(String name, long otherwise) {
       var value = query.get(name);
       if (value == null) {
@@ -85,35 +76,22 @@ public interface AdminRoutes {
     }
   }
 
-  /**
-   * A body with a status other than 200. Immutable.
-   *
-   * @param status the HTTP status
-   * @param body as in {@link Handler#answer}
-   */
+  /** A response with an explicit HTTP status. */
   record Answer(int status, Object body) {
 
-    /** Status 404 with a message. */
     public static Answer notFound(String message) {
       return new Answer(404, Map.of("error", message));
     }
 
-    /** Status 409 with a message: the state of things does not allow it. */
     public static Answer conflict(String message) {
       return new Answer(409, Map.of("error", message));
     }
 
-    /** Status 503 with a message: not now. */
     public static Answer unavailable(String message) {
       return new Answer(503, Map.of("error", message));
     }
   }
 
-  /**
-   * A body that is not JSON. Immutable.
-   *
-   * @param contentType its media type
-   * @param text the body
-   */
+  /** A response body that is not JSON. */
   record Text(String contentType, String text) {}
 }

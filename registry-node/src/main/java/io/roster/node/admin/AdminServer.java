@@ -1,5 +1,7 @@
 package io.roster.node.admin;
 
+import com.google.common.base.Throwables;
+import com.google.common.io.Resources;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
@@ -7,11 +9,8 @@ import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
-import io.roster.node.config.AdminOptions;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.Secret;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -20,21 +19,22 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The admin port of one node. Thread-safe.
- *
- * <p>Every request runs on a virtual thread. What makes no sense is answered with a 4xx and {@code
- * {"error": …}}; garbage that is no HTTP at all is Jetty's to refuse. Nothing that comes in here
- * can block or end anything else of the node.
+ * The HTTP server of the admin port. Each request runs on a virtual thread. An invalid request gets
+ * a 4xx status and {@code {"error": …}}. Thread-safe.
  */
 public final class AdminServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
   private static final int TOKEN_BYTES = 32;
+  private static final int THREADS_MAX = 16;
+  private static final int THREADS_MIN = 2;
 
   private final Javalin javalin;
   private final Optional<TokenFile> tokenFile;
@@ -45,28 +45,24 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Opens the port.
+   * Opens the port. If the cluster has a secret or the node a token, requests need a token: the
+   * configured one, or one that is generated here for the {@link TokenFile}.
    *
-   * <p>If the cluster has a secret or the node a token, every request needs a token. Beside the one
-   * in {@code options}, the node draws another at each start, for commands of its own user on this
-   * machine; see {@link TokenFile}. Other machines use TLS if there are certificates.
-   *
-   * @param routes what it answers
-   * @throws BindException if the port is in use or the address is not this machine's
+   * @throws BindException if the port is in use or the address is not local
    */
   public static AdminServer start(NodeOptions options, RouteTable routes) throws BindException {
-    var admin = options.network().admin();
-    var security = options.cluster().security();
-    var bind = new InetSocketAddress(admin.bind(), admin.port());
-    var tls = security.certificates().filter(_ -> !admin.bind().isLoopbackAddress());
-    var drawn = draw(admin, security.secret());
+    var security = options.security();
+    var bind = options.admin();
+    var tls = security.certificates().filter(_ -> !bind.getAddress().isLoopbackAddress());
+    var generated = generateToken(options);
     var tokens =
-        Stream.concat(Stream.of(admin.token()).filter(token -> !token.isEmpty()), drawn.stream());
+        Stream.concat(
+            Stream.of(options.adminToken()).filter(token -> !token.isEmpty()), generated.stream());
     var guard = new RequestGuard(tokens.toList(), tls.isPresent());
     var javalin =
         Javalin.create(
             config -> {
-              config.jetty.threadPool = AdminThreads.pool(options.name().value());
+              config.jetty.threadPool = threadPool(options.name().value());
               config.jetty.addConnector(
                   (server, http) -> AdminConnector.create(server, http, bind, tls));
               configure(config, guard, routes);
@@ -74,10 +70,10 @@ public final class AdminServer implements AutoCloseable {
     open(javalin, bind);
     return new AdminServer(
         javalin,
-        drawn.flatMap(token -> write(new InetSocketAddress(admin.bind(), javalin.port()), token)));
+        generated.flatMap(
+            token -> write(new InetSocketAddress(bind.getAddress(), javalin.port()), token)));
   }
 
-  /** The port, chosen by the system where the options left it open. */
   public int port() {
     return javalin.port();
   }
@@ -88,8 +84,8 @@ public final class AdminServer implements AutoCloseable {
     tokenFile.ifPresent(TokenFile::close);
   }
 
-  private static Optional<String> draw(AdminOptions admin, Secret secret) {
-    if (admin.token().isEmpty() && secret.isDevelopment()) {
+  private static Optional<String> generateToken(NodeOptions options) {
+    if (options.adminToken().isEmpty() && options.security().secret().isDevelopment()) {
       return Optional.empty();
     }
     var bytes = new byte[TOKEN_BYTES];
@@ -102,7 +98,7 @@ public final class AdminServer implements AutoCloseable {
       return Optional.of(TokenFile.write(address, token));
     } catch (IOException e) {
       LOG.warn(
-          "admin port: cannot write a token for commands of this user, who needs --token-file: {}",
+          "admin port: cannot write the token file, so commands need --token-file: {}",
           e.getMessage());
       return Optional.empty();
     }
@@ -115,12 +111,11 @@ public final class AdminServer implements AutoCloseable {
       javalin.stop();
       var problem =
           new BindException(
-              "expected a free port for administration at "
-                  + bind.getAddress().getHostAddress()
-                  + ":"
-                  + bind.getPort()
-                  + ", got: "
-                  + rootMessage(e));
+              "expected a free port for administration at %s:%s, got: %s"
+                  .formatted(
+                      bind.getAddress().getHostAddress(),
+                      bind.getPort(),
+                      Throwables.getRootCause(e).getMessage()));
       problem.initCause(e);
       throw problem;
     }
@@ -136,35 +131,26 @@ public final class AdminServer implements AutoCloseable {
     config.routes.before(guard::check);
     config.routes.exception(
         HttpResponseException.class,
-        (refusal, context) -> show(context, refusal.getStatus(), error(refusal)));
+        (refusal, context) -> respond(context, refusal.getStatus(), error(refusal)));
     config.routes.exception(
         IOException.class,
-        (_, context) ->
-            show(context, 400, Map.of("error", "expected a whole request, got: a part of one")));
+        (_, context) -> respond(context, 400, Map.of("error", "incomplete request")));
     config.routes.exception(
         EndpointNotFound.class,
-        (_, context) -> show(context, 404, Map.of("error", "no such path: " + context.path())));
+        (_, context) -> respond(context, 404, Map.of("error", "no such path: " + context.path())));
     config.routes.get("/", AdminServer::page);
-    routes
-        .entries()
-        .forEach(
-            entry ->
-                config.routes.addEndpoint(
-                    new Endpoint(
-                        HandlerType.findOrCreate(entry.method()),
-                        entry.path(),
-                        context -> answer(context, entry.handler()))));
+    for (var route : routes.entries()) {
+      var method = HandlerType.findOrCreate(route.method());
+      config.routes.addEndpoint(
+          new Endpoint(method, route.path(), context -> answer(context, route.handler())));
+    }
   }
 
   private static void page(Context context) throws IOException {
-    try (InputStream page = AdminServer.class.getResourceAsStream("page.html")) {
-      if (page == null) {
-        throw new IllegalStateException("invariant: page.html is packed beside this class");
-      }
-      context.header(
-          "Content-Security-Policy", "default-src 'self' 'unsafe-inline'; frame-ancestors 'none'");
-      context.contentType("text/html; charset=utf-8").result(page.readAllBytes());
-    }
+    var page = Resources.toByteArray(Resources.getResource(AdminServer.class, "page.html"));
+    context.header(
+        "Content-Security-Policy", "default-src 'self' 'unsafe-inline'; frame-ancestors 'none'");
+    context.contentType("text/html; charset=utf-8").result(page);
   }
 
   private static void answer(Context context, AdminRoutes.Handler handler) {
@@ -172,14 +158,14 @@ public final class AdminServer implements AutoCloseable {
     try {
       var answer = handler.answer(request);
       switch (answer) {
-        case AdminRoutes.Answer(int status, Object body) -> show(context, status, body);
-        default -> show(context, 200, answer);
+        case AdminRoutes.Answer(int status, Object body) -> respond(context, status, body);
+        default -> respond(context, 200, answer);
       }
     } catch (IllegalArgumentException e) {
-      show(context, 400, error(e));
+      respond(context, 400, error(e));
     } catch (Exception e) {
       LOG.warn("admin request {} {} failed", context.method(), context.path(), e);
-      show(context, 500, Map.of("error", "the request failed, the node's log says why"));
+      respond(context, 500, Map.of("error", "the request failed; see the node's log"));
     }
   }
 
@@ -192,12 +178,12 @@ public final class AdminServer implements AutoCloseable {
     context
         .queryParamMap()
         .forEach((name, values) -> query.put(name, values.isEmpty() ? "" : values.getFirst()));
-    // Strangers may ask for health, and must not fill the heap with bodies that nobody needs.
+    // Health checks need no token, so reading GET bodies would let anyone fill the heap.
     var body = context.method().equals(HandlerType.GET) ? "" : context.body();
     return new AdminRoutes.Request(context.pathParamMap(), query, body);
   }
 
-  private static void show(Context context, int status, Object body) {
+  private static void respond(Context context, int status, Object body) {
     context.status(status);
     switch (body) {
       case AdminRoutes.Text(String type, String text) -> context.contentType(type).result(text);
@@ -208,11 +194,14 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private static String rootMessage(Throwable problem) {
-    var root = problem;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
-    return String.valueOf(root.getMessage());
+  /** A few threads for the sockets, and a virtual thread for each request. */
+  private static QueuedThreadPool threadPool(String nodeName) {
+    var pool = new QueuedThreadPool(THREADS_MAX, THREADS_MIN);
+    pool.setName("admin@" + nodeName);
+    pool.setDaemon(true);
+    pool.setVirtualThreadsExecutor(
+        Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("admin-request@" + nodeName).factory()));
+    return pool;
   }
 }

@@ -13,12 +13,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Proves the integrity of what nodes say, from their own words. Pure.
- *
- * <p>Of one node: no name whose owner is on a node that is gone (a ghost), no wished worker that
- * nobody runs (an orphan), gossip and Hazelcast agree, members that are up can speak with each
- * other, its certificate does not expire soon, every check of readiness holds. Of several nodes:
- * their replicas name the same owner for each name.
+ * The consistency checks of {@code roster doctor}. A ghost is a name whose owner's node is down. An
+ * orphan is a worker that should run but does not.
  */
 public final class Doctor {
 
@@ -28,15 +24,7 @@ public final class Doctor {
 
   private Doctor() {}
 
-  /**
-   * What one node says at one moment.
-   *
-   * @param members all members
-   * @param names its replica
-   * @param workers the wishes that it knows
-   * @param certificate whether its certificate is valid for a while yet
-   * @param readiness its own checks
-   */
+  /** The state of one node at one time. */
   public record Answers(
       NodeView.Members members,
       List<NameRow> names,
@@ -44,14 +32,12 @@ public final class Doctor {
       Check certificate,
       NodeView.Readiness readiness) {
 
-    /** Asks {@code view}. */
     public static Answers of(NodeView view) {
       return new Answers(
           view.members(), view.names(), view.workers(), view.certificate(), view.readiness());
     }
   }
 
-  /** The checks of one node. */
   public static List<Check> examine(Answers node) {
     var checks = new ArrayList<Check>();
     var up =
@@ -82,7 +68,7 @@ public final class Doctor {
     return List.copyOf(checks);
   }
 
-  /** Whether the replicas of several nodes, by the nodes' names, are equal. */
+  /** Checks that the name replicas of several nodes, keyed by node name, are equal. */
   public static Check compare(Map<String, List<NameRow>> replicas) {
     var owners = new TreeMap<String, TreeSet<String>>();
     replicas.forEach(
@@ -105,7 +91,9 @@ public final class Doctor {
         "replicas equal", differing, "names that not all of " + replicas.keySet() + " see alike");
   }
 
-  /* What all speak is told too: during a rolling upgrade it shows how far that is. */
+  /*
+   * Also lists the versions in use, which shows the progress of a rolling upgrade.
+   */
   private static Check protocols(List<MemberRow> up) {
     var spoken =
         up.stream()

@@ -5,7 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.Strictness;
 
-/** Records, lists, maps and plain values as JSON and back. Stateless. */
+/** The JSON format of the admin port and the command line. */
 public final class Json {
 
   private static final Gson COMPACT =
@@ -18,21 +18,15 @@ public final class Json {
 
   private Json() {}
 
-  /** {@code value} on one line. */
   public static String line(Object value) {
     return COMPACT.toJson(value);
   }
 
-  /** {@code value} indented, for people. */
   public static String pretty(Object value) {
     return PRETTY.toJson(value);
   }
 
-  /**
-   * A record from its JSON; what the record does not know is skipped.
-   *
-   * @throws com.google.gson.JsonParseException if it does not fit
-   */
+  /** Ignores unknown keys. */
   public static <T> T read(JsonElement json, Class<T> type) {
     return COMPACT.fromJson(json, type);
   }

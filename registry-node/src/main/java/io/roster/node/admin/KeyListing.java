@@ -6,18 +6,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which gossip keys every member has; the components are the keys of the JSON. Ids alone: no secret
- * is ever in here. Immutable.
+ * The gossip keys of all members, as ids only. The components are JSON keys.
  *
- * @param key the key that something was done with, or empty
- * @param agreed whether every member that is up answered, did what it was told and has the same
- *     keys
- * @param nodes each member that is up
- * @param away members that are down and may come back with the keys of before
+ * @param key the key that the request changed, or empty
+ * @param agreed whether all members that are up applied the request and have the same keys
+ * @param away members that are down and may return with old keys
  */
 public record KeyListing(String key, boolean agreed, List<NodeKeys> nodes, List<String> away) {
 
-  /** Every key that some member has, sorted. */
   public SortedSet<String> ids() {
     return nodes.stream()
         .flatMap(node -> node.keys().stream())
@@ -27,14 +23,12 @@ public record KeyListing(String key, boolean agreed, List<NodeKeys> nodes, List<
   /**
    * The keys of one member.
    *
-   * @param node its name and incarnation
-   * @param keys ids; the first one seals
-   * @param kept whether they survive its restart, with the same one sealing
-   * @param problem why it did not answer, or did not do what it was told; empty if all is well
+   * @param keys the first one encrypts
+   * @param kept whether the member would have the same keys after a restart
+   * @param problem why the request failed on this member, or empty
    */
   public record NodeKeys(String node, List<String> keys, boolean kept, String problem) {
 
-    /** Whether it said which keys it has. */
     public boolean answered() {
       return !keys.isEmpty();
     }

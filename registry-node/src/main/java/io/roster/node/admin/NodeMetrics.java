@@ -14,10 +14,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/**
- * The numbers of one node for Prometheus, at {@code /metrics}. Most are read from the {@link
- * NodeView} when somebody asks. Other parts add theirs to {@link #registry}. Thread-safe.
- */
+/** The Prometheus metrics at {@code /metrics}. Values are read at each scrape. Thread-safe. */
 public final class NodeMetrics implements AutoCloseable {
 
   private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -26,7 +23,6 @@ public final class NodeMetrics implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics garbage = new JvmGcMetrics();
 
-  /** Numbers of the node called {@code nodeName}. */
   public NodeMetrics(String nodeName) {
     registry.config().commonTags("node", nodeName);
     new JvmMemoryMetrics().bindTo(registry);
@@ -35,12 +31,10 @@ public final class NodeMetrics implements AutoCloseable {
     garbage.bindTo(registry);
   }
 
-  /** Where other parts add theirs. */
   public MeterRegistry registry() {
     return registry;
   }
 
-  /** Adds what {@code view} knows, and the path. */
   public void install(AdminRoutes routes, NodeView view) {
     gauge(
         view,
@@ -84,7 +78,6 @@ public final class NodeMetrics implements AutoCloseable {
     routes.get("/metrics", _ -> new AdminRoutes.Text(CONTENT_TYPE, registry.scrape()));
   }
 
-  /** Adds how many messages and calls the node's processes have not taken. */
   public void install(Supplier<SystemStats> processes) {
     counter(
         "roster.messages.refused",
@@ -97,7 +90,7 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   private void counter(String name, String description, LongSupplier value) {
-    // The registry stands for the source: a meter holds what it reads from weakly.
+    // A meter references its source weakly, so pass the registry as the source.
     FunctionCounter.builder(name, registry, _ -> value.getAsLong())
         .description(description)
         .register(registry);

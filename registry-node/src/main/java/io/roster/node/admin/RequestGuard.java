@@ -13,12 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may ask. Requests of web pages of other origins are refused. If the node has tokens,
- * a request needs one of them, except for liveness, readiness and the page without data. If it has
- * none, a request must name this machine as its host, which stops DNS rebinding.
+ * Authorizes requests and refuses cross-origin ones. If the node has tokens, all paths except the
+ * health checks and the empty page need one. Otherwise the Host header must name this machine,
+ * which stops DNS rebinding.
  *
- * @param tokens what {@code Authorization: Bearer} may carry; empty on loopback in development
- * @param tls whether requests that do not come over loopback must be encrypted
+ * @param tls whether requests from other machines must be encrypted
  */
 record RequestGuard(List<String> tokens, boolean tls) {
 
@@ -36,7 +35,7 @@ record RequestGuard(List<String> tokens, boolean tls) {
       refuse(403, "expected localhost as the host of a request without token, got: " + host);
     }
     var origin = context.header("Origin");
-    // A proxy in front may have taken the encryption off, so the scheme is not compared.
+    // A proxy may have terminated TLS, so the scheme is not compared.
     if (origin != null && !origin.replaceFirst("^https?://", "").equals(host)) {
       refuse(403, "expected no request from another origin, got: " + origin);
     }
@@ -48,7 +47,6 @@ record RequestGuard(List<String> tokens, boolean tls) {
     }
   }
 
-  /** Whether a request from the address {@code from} is refused because it is not encrypted. */
   boolean needsTls(boolean encrypted, String from) {
     return tls && !encrypted && !isLoopback(from);
   }

@@ -3,12 +3,11 @@ package io.roster.node.admin;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects paths before the admin port opens. Confined to one thread. */
+/** Collects routes before the admin port opens. Not thread-safe. */
 public final class RouteTable implements AdminRoutes {
 
   private final List<Entry> entries = new ArrayList<>();
 
-  /** What answers one kind of request. */
   record Entry(String method, String path, Handler handler) {}
 
   @Override

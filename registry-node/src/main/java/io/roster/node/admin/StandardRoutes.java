@@ -2,14 +2,13 @@ package io.roster.node.admin;
 
 import java.util.Map;
 
-/** The paths that every node answers. Stateless. */
+/** Read-only HTTP routes for a {@link NodeView}. */
 public final class StandardRoutes {
 
   private static final int PROCESSES_DEFAULT = 1_000;
 
   private StandardRoutes() {}
 
-  /** Puts the paths into {@code routes}; {@code view} answers them. */
   public static void install(AdminRoutes routes, NodeView view) {
     routes.get("/health/live", _ -> Map.of("live", true));
     routes.get("/health/ready", _ -> ready(view));

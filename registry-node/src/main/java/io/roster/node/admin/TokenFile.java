@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A file with the token of a running node, which only the node's user can read. Commands of the
- * same user on the same machine find it by the node's admin address.
+ * A file with the token of a running node, readable only by the node's user. That user's commands
+ * find it by the admin address.
  *
- * <p>Another user may have prepared the folder or the file. Neither is used if it is a link or
- * belongs to somebody else.
+ * <p>An attacker may have created the folder or file, so symbolic links and other owners are
+ * refused.
  */
 public final class TokenFile implements AutoCloseable {
 
@@ -36,11 +36,7 @@ public final class TokenFile implements AutoCloseable {
     this.token = token;
   }
 
-  /**
-   * Writes {@code token} for the node at {@code admin}, in place of what an earlier node left.
-   *
-   * @throws IOException if no folder can be used
-   */
+  /** Writes to the first usable folder, and replaces the file of an earlier node. */
   static TokenFile write(InetSocketAddress admin, String token) throws IOException {
     return write(folders(), admin, token);
   }
@@ -59,7 +55,6 @@ public final class TokenFile implements AutoCloseable {
     throw new IOException(String.join("; ", failures));
   }
 
-  /** The token of the node of this user that listens at {@code admin} on this machine. */
   public static Optional<String> find(InetSocketAddress admin) {
     return find(folders(), admin);
   }
@@ -68,19 +63,21 @@ public final class TokenFile implements AutoCloseable {
     return folders.stream().flatMap(folder -> read(folder, name(admin)).stream()).findFirst();
   }
 
-  /** Deletes the file, unless it is another node's by now. */
+  /** Deletes the file, unless another node has replaced it. */
   @Override
   public void close() {
     if (read(folder, name).filter(token::equals).isPresent()) {
       try {
         Files.deleteIfExists(folder.resolve(name));
       } catch (IOException e) {
-        // The token is worth nothing any more, and the next node replaces the file.
+        // The token is no longer valid, and the next node replaces the file.
       }
     }
   }
 
-  /* A service may have no home directory, and a container one that it cannot write to. */
+  /*
+   * A service or container may have no writable home directory.
+   */
   private static List<Path> folders() {
     return Stream.of(
             Path.of(System.getProperty("user.home"), ".roster"),
@@ -90,7 +87,9 @@ public final class TokenFile implements AutoCloseable {
         .toList();
   }
 
-  /* Commands on the machine reach a node that listens everywhere by loopback. */
+  /*
+   * Local commands use loopback to reach a node that listens on all interfaces.
+   */
   private static String name(InetSocketAddress admin) {
     var address = admin.getAddress();
     var host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
@@ -101,9 +100,9 @@ public final class TokenFile implements AutoCloseable {
     try {
       Files.createDirectory(folder);
     } catch (FileAlreadyExistsException e) {
-      // Whose it is shows below.
+      // The owner is checked below.
     }
-    // Readable by its owner alone from the beginning.
+    // A temporary file is created with owner-only permissions.
     var fresh = Files.createTempFile(folder, name, ".new");
     try {
       if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
@@ -138,7 +137,9 @@ public final class TokenFile implements AutoCloseable {
     }
   }
 
-  /* Who can read a file that is for its owner alone is the owner, or root. */
+  /*
+   * If we can read an owner-only file, we are its owner or root.
+   */
   private static boolean isPrivate(Path folder, Path file) throws IOException {
     return Files.getOwner(folder).equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))
         && (!isPosix(file)

@@ -55,7 +55,7 @@ public final class NodeCommand implements RosterCommand {
   @Override
   public Integer call() throws InterruptedException {
     var options = OptionsReader.layered(flags.config(), System.getenv(), flags.values()).node();
-    if (options.cluster().security().secret().isDevelopment()) {
+    if (options.security().secret().isDevelopment()) {
       spec.commandLine()
           .getErr()
           .println(
@@ -79,6 +79,8 @@ public final class NodeCommand implements RosterCommand {
     var _ = replaced.thenRun(stopAsked::countDown);
     var refused = node.refused();
     var _ = refused.thenRun(stopAsked::countDown);
+    var failed = node.failed();
+    var _ = failed.thenRun(stopAsked::countDown);
     if (!awaitReady(node, stopAsked)) {
       var readiness = node.view().readiness();
       node.leave();
@@ -105,6 +107,9 @@ public final class NodeCommand implements RosterCommand {
     if (refused.isDone()) {
       throw CommandFailure.failed(
           "expected the other nodes to accept this one, got: " + refused.join());
+    }
+    if (failed.isDone()) {
+      throw CommandFailure.failed("the supervisor of the node's parts exited: " + failed.join());
     }
     say("node " + node.id().name() + " is leaving (Ctrl-C again to end it at once)");
     var report = node.leave();
@@ -176,7 +181,7 @@ public final class NodeCommand implements RosterCommand {
   private static String page(RosterNode node) {
     var bind = node.adminAddress().getAddress();
     boolean isThisMachine = bind.isLoopbackAddress() || bind.isAnyLocalAddress();
-    boolean tls = node.options().cluster().security().certificates().isPresent() && !isThisMachine;
+    boolean tls = node.options().security().certificates().isPresent() && !isThisMachine;
     return (tls ? "https://" : "http://") + text(node.adminAddress()) + "/";
   }
 

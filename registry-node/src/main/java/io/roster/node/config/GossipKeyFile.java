@@ -5,18 +5,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file of gossip keys that an operator wrote. Stateless. */
+/** Reads the file of {@code --gossip-key-file}: one key per line, and the first one encrypts. */
 public final class GossipKeyFile {
 
   private static final String KEY = "roster.cluster.gossip-key-file";
 
   private GossipKeyFile() {}
 
-  /**
-   * The keys in {@code file}, one in each line; the first one seals.
-   *
-   * @throws BadOption if it has none or cannot be read; the message shows no key
-   */
   public static Keyring read(Path file) {
     try {
       return Keyring.parse(Files.readAllLines(file));

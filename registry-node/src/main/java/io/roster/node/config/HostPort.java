@@ -5,15 +5,10 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * A host and a port as people write them: {@code 10.0.0.7:7001}, {@code db-1:7001}, {@code
- * [::1]:7001}. Immutable.
- *
- * @param host a name or an address, without brackets and white space
- * @param port 1 to 65535
+ * An unresolved address, such as {@code 10.0.0.7:7001}, {@code db-1:7001} or {@code [::1]:7001}.
  */
 public record HostPort(String host, int port) {
 
-  /** Checks both. */
   public HostPort {
     if (host.isEmpty() || host.chars().anyMatch(character -> character <= ' ')) {
       throw new IllegalArgumentException("expected a host before the colon, got: \"" + host + "\"");
@@ -23,11 +18,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /**
-   * Reads {@code host:port}.
-   *
-   * @throws IllegalArgumentException if it is not of that form
-   */
+  /** Parses {@code host:port}, or throws {@link IllegalArgumentException}. */
   public static HostPort parse(String text) {
     var trimmed = text.trim();
     int colon = trimmed.lastIndexOf(':');
@@ -44,12 +35,13 @@ public record HostPort(String host, int port) {
     return new HostPort(host, Integer.parseInt(trimmed.substring(colon + 1)));
   }
 
-  /** The host and port of a resolved address. */
   public static HostPort of(InetSocketAddress address) {
-    return new HostPort(address.getAddress().getHostAddress(), address.getPort());
+    var host =
+        address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
+    return new HostPort(host, address.getPort());
   }
 
-  /** Looks the host up; may block on the resolver. */
+  /** May block on DNS. */
   public InetSocketAddress resolve() throws UnknownHostException {
     return new InetSocketAddress(InetAddress.getByName(host), port);
   }

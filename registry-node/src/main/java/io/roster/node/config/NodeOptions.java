@@ -1,86 +1,319 @@
 package io.roster.node.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Range;
 import io.roster.core.identity.NodeName;
+import io.roster.core.process.Limits;
+import io.roster.net.membership.discovery.SeedName;
 import io.roster.node.names.NamesOptions;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /**
- * Everything one node is told at its start. Immutable.
- *
- * @param name unique among the nodes of the cluster
- * @param cluster which cluster
- * @param network where it listens and where operators ask
- * @param local what concerns this node alone
- * @param names how global names behave, including which owner keeps a name after a split; the same
- *     on all nodes of a cluster
+ * The options of a node. Each {@code with} method returns a changed copy, or throws {@link
+ * IllegalArgumentException} for an invalid value. {@code reference.conf} describes the options in
+ * detail.
  */
-public record NodeOptions(
-    NodeName name,
-    ClusterOptions cluster,
-    Network network,
-    LocalOptions local,
-    NamesOptions names) {
+public final class NodeOptions {
+  private final NodeName name;
+  private final Values values;
 
-  /** A node whose global names behave as by default. */
-  public NodeOptions(NodeName name, ClusterOptions cluster, Network network, LocalOptions local) {
-    this(name, cluster, network, local, NamesOptions.DEFAULT);
-  }
+  /** Never changed after it is passed to the constructor. */
+  private static final class Values implements Cloneable {
+    String cluster = "roster";
+    List<HostPort> seeds = List.of();
+    List<String> srvNames = List.of();
+    Optional<HostPort> dnsServer = Optional.empty();
+    ClusterSecurity security = ClusterSecurity.DEVELOPMENT;
+    Preset preset = Preset.LOOPBACK;
+    Duration forgetAfter = Duration.ofDays(1);
+    InetAddress bind = InetAddress.getLoopbackAddress();
+    InetAddress advertise = bind;
+    int gossipPort;
+    int linkPort;
+    int arbiterPort;
+    InetSocketAddress admin = new InetSocketAddress(bind, 0);
+    String adminToken = "";
+    Optional<Path> dataDirectory = Optional.empty();
+    List<Path> modules = List.of();
+    int weight = 1;
+    SortedSet<String> roles = ImmutableSortedSet.of();
+    Duration drainTimeout = Duration.ofSeconds(20);
+    Duration stopTimeout = Duration.ofSeconds(10);
+    Duration rebuildAfter = Duration.ofSeconds(30);
+    Limits limits = Limits.DEFAULT;
+    NamesOptions names = NamesOptions.DEFAULT;
 
-  /** Refuses what other machines could attack. */
-  public NodeOptions {
-    if (!network.listen().isLoopback() || !network.admin().bind().isLoopbackAddress()) {
-      cluster.security().requireFitOutsideLoopback();
+    Values copy() {
+      try {
+        return (Values) clone();
+      } catch (CloneNotSupportedException e) {
+        throw new AssertionError(e);
+      }
     }
   }
 
-  /**
-   * Both sides of the network.
-   *
-   * @param listen for the cluster
-   * @param admin for operators
-   */
-  public record Network(ListenOptions listen, AdminOptions admin) {}
+  private NodeOptions(NodeName name, Values values) {
+    if (!values.bind.isLoopbackAddress() || !values.admin.getAddress().isLoopbackAddress()) {
+      values.security.requireFitOutsideLoopback();
+    }
+    this.name = name;
+    this.values = values;
+  }
 
   /**
-   * A node on loopback with ports of the system's choice and the secret for development: for tests
-   * and first steps.
+   * The defaults: loopback, any free ports and the development secret.
+   *
+   * @param name unique in the cluster
+   * @param seeds gossip addresses of nodes to join; none starts a new cluster
    */
   public static NodeOptions loopback(String name, HostPort... seeds) {
-    var loopback = InetAddress.getLoopbackAddress();
-    return new NodeOptions(
-        new NodeName(name),
-        new ClusterOptions("roster", List.of(seeds), ClusterSecurity.DEVELOPMENT, Preset.LOOPBACK),
-        new Network(
-            new ListenOptions(loopback, loopback, ListenOptions.Ports.ANY),
-            AdminOptions.loopback(0)),
-        LocalOptions.DEFAULT);
+    return new NodeOptions(new NodeName(name), new Values()).withSeeds(List.of(seeds));
   }
 
-  /** The same with another cluster. */
-  public NodeOptions withCluster(ClusterOptions cluster) {
-    return new NodeOptions(name, cluster, network, local, names);
+  /** Sets the cluster name. Nodes of other clusters are refused. */
+  public NodeOptions withCluster(String cluster) {
+    checkArgument(
+        cluster.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}"),
+        "expected a cluster name of 1 to 63 letters, digits, '.', '_' or '-' that begins with a"
+            + " letter or digit, got: \"%s\"",
+        cluster);
+    return with(next -> next.cluster = cluster);
   }
 
-  /** The same at other addresses. */
-  public NodeOptions withNetwork(Network network) {
-    return new NodeOptions(name, cluster, network, local, names);
+  public NodeOptions withSeeds(List<HostPort> seeds) {
+    return with(next -> next.seeds = List.copyOf(seeds));
   }
 
-  /**
-   * The same with other global names. Which owner keeps a name that both sides of a split
-   * registered is chosen with {@link NamesOptions#withResolver}:
-   *
-   * <pre>{@code
-   * options.withNames(NamesOptions.DEFAULT.withResolver(Resolver.KEEP_NEWER))
-   * }</pre>
-   */
+  /** Sets DNS names whose SRV records list more seeds. */
+  public NodeOptions withSrvNames(List<String> names) {
+    names.forEach(SeedName.Srv::new); // validates
+    return with(next -> next.srvNames = List.copyOf(names));
+  }
+
+  /** Sets the DNS server for seed names, instead of the system resolver. */
+  public NodeOptions withDnsServer(HostPort server) {
+    return with(next -> next.dnsServer = Optional.of(server));
+  }
+
+  /** Call this before you set an address outside loopback. */
+  public NodeOptions withSecurity(ClusterSecurity security) {
+    return with(next -> next.security = security);
+  }
+
+  /** Sets the timing of gossip. Change the default if nodes run on several machines. */
+  public NodeOptions withPreset(Preset preset) {
+    return with(next -> next.preset = preset);
+  }
+
+  /** Sets how long failed members are retried and departed members are remembered. */
+  public NodeOptions withForgetAfter(Duration time) {
+    checkArgument(
+        Range.closed(Duration.ofMinutes(1), Duration.ofDays(365)).contains(time),
+        "expected to forget failed members after 1m to 365d, got: %sms",
+        time.toMillis());
+    return with(next -> next.forgetAfter = time);
+  }
+
+  /** Sets the interface for gossip, links and Hazelcast, and the address that peers connect to. */
+  public NodeOptions withAddress(InetAddress bind, InetAddress advertise) {
+    checkArgument(
+        !advertise.isAnyLocalAddress(),
+        "expected an address that others can dial, got: %s",
+        advertise.getHostAddress());
+    return with(
+        next -> {
+          next.bind = bind;
+          next.advertise = advertise;
+        });
+  }
+
+  /** Zero selects any free port. The arbiter port is Hazelcast's. */
+  public NodeOptions withPorts(int gossip, int link, int arbiter) {
+    return with(
+        next -> {
+          next.gossipPort = checkPort(gossip);
+          next.linkPort = checkPort(link);
+          next.arbiterPort = checkPort(arbiter);
+        });
+  }
+
+  /** Sets the address of the HTTP server. Zero selects any free port. */
+  public NodeOptions withAdmin(InetAddress bind, int port) {
+    return with(next -> next.admin = new InetSocketAddress(bind, checkPort(port)));
+  }
+
+  /** Sets a fixed bearer token for the admin port. Empty means none. */
+  public NodeOptions withAdminToken(String token) {
+    return with(next -> next.adminToken = token);
+  }
+
+  /** Stores the incarnation, known addresses, gossip keys and the list of workers on disk. */
+  public NodeOptions withDataDirectory(Path directory) {
+    return with(next -> next.dataDirectory = Optional.of(directory));
+  }
+
+  /** Sets jars that contain a {@code RosterModule}. */
+  public NodeOptions withModules(List<Path> jars) {
+    return with(next -> next.modules = List.copyOf(jars));
+  }
+
+  /** Sets the node's share of the workers: 1 is normal, 2 twice as many, 0 none. */
+  public NodeOptions withWeight(int weight) {
+    checkArgument(weight >= 0 && weight <= 100, "expected a weight from 0 to 100, got: %s", weight);
+    return with(next -> next.weight = weight);
+  }
+
+  /** A worker type can be limited to nodes with a role. */
+  public NodeOptions withRoles(Collection<String> roles) {
+    return with(next -> next.roles = ImmutableSortedSet.copyOf(roles));
+  }
+
+  /** Sets how long a leaving node may take to move its workers ({@code roster.stop.drain}). */
+  public NodeOptions withDrainTimeout(Duration timeout) {
+    checkArgument(!timeout.isNegative(), "expected a timeout of zero or more, got: %s", timeout);
+    return with(next -> next.drainTimeout = timeout);
+  }
+
+  /** Sets how long a node may take to stop after the drain ({@code roster.stop.rest}). */
+  public NodeOptions withStopTimeout(Duration timeout) {
+    checkArgument(timeout.isPositive(), "expected a positive timeout, got: %s", timeout);
+    return with(next -> next.stopTimeout = timeout);
+  }
+
+  /** Sets how long Hazelcast and gossip may disagree before Hazelcast is restarted. */
+  public NodeOptions withRebuildAfter(Duration time) {
+    checkArgument(
+        time.toSeconds() >= 5,
+        "expected 5s or more, which a merge may take, got: %sms",
+        time.toMillis());
+    return with(next -> next.rebuildAfter = time);
+  }
+
+  /** Sets the limits of processes, such as the mailbox size. */
+  public NodeOptions withLimits(Limits limits) {
+    return with(next -> next.limits = limits);
+  }
+
+  /** Sets the options of global names, such as the conflict resolver. Use the same on all nodes. */
   public NodeOptions withNames(NamesOptions names) {
-    return new NodeOptions(name, cluster, network, local, names);
+    return with(next -> next.names = names);
   }
 
-  /** The same with other options of its own. */
-  public NodeOptions withLocal(LocalOptions local) {
-    return new NodeOptions(name, cluster, network, local, names);
+  private NodeOptions with(Consumer<Values> change) {
+    var next = values.copy();
+    change.accept(next);
+    return new NodeOptions(name, next);
+  }
+
+  static int checkPort(int port) {
+    checkArgument(
+        port >= 0 && port <= 65_535, "expected a port from 0 (any) to 65535, got: %s", port);
+    return port;
+  }
+
+  public NodeName name() {
+    return name;
+  }
+
+  public String cluster() {
+    return values.cluster;
+  }
+
+  public List<HostPort> seeds() {
+    return values.seeds;
+  }
+
+  public List<String> srvNames() {
+    return values.srvNames;
+  }
+
+  public Optional<HostPort> dnsServer() {
+    return values.dnsServer;
+  }
+
+  public ClusterSecurity security() {
+    return values.security;
+  }
+
+  public Preset preset() {
+    return values.preset;
+  }
+
+  public Duration forgetAfter() {
+    return values.forgetAfter;
+  }
+
+  public InetAddress bind() {
+    return values.bind;
+  }
+
+  public InetAddress advertise() {
+    return values.advertise;
+  }
+
+  public int gossipPort() {
+    return values.gossipPort;
+  }
+
+  public int linkPort() {
+    return values.linkPort;
+  }
+
+  public int arbiterPort() {
+    return values.arbiterPort;
+  }
+
+  public InetSocketAddress admin() {
+    return values.admin;
+  }
+
+  public String adminToken() {
+    return values.adminToken;
+  }
+
+  public Optional<Path> dataDirectory() {
+    return values.dataDirectory;
+  }
+
+  public List<Path> modules() {
+    return values.modules;
+  }
+
+  public int weight() {
+    return values.weight;
+  }
+
+  public SortedSet<String> roles() {
+    return values.roles;
+  }
+
+  public Duration drainTimeout() {
+    return values.drainTimeout;
+  }
+
+  public Duration stopTimeout() {
+    return values.stopTimeout;
+  }
+
+  public Duration rebuildAfter() {
+    return values.rebuildAfter;
+  }
+
+  public Limits limits() {
+    return values.limits;
+  }
+
+  public NamesOptions names() {
+    return values.names;
   }
 }

@@ -1,27 +1,35 @@
 package io.roster.node.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Splitter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
+import io.roster.core.process.Limits;
+import io.roster.net.tls.Certificates;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Reads options in layers: {@code reference.conf}, a file, the environment, flags; later wins.
- * Every value is checked, and so is every key of the file. Confined to one thread.
+ * Reads options from {@code reference.conf}, a file, the environment and flags. Later sources
+ * override earlier ones. Invalid values and unknown keys cause a {@link BadOption}.
  */
 public final class OptionsReader {
-
-  private static final String ROOT = "roster";
 
   private final Config config;
 
@@ -30,12 +38,10 @@ public final class OptionsReader {
   }
 
   /**
-   * Puts the layers together.
+   * Combines the sources.
    *
    * @param file a HOCON file, or the empty path for none
-   * @param environment the process's environment
-   * @param flags full keys to values; a list for a key that holds one
-   * @throws BadOption if the file cannot be read or has a key that does not exist
+   * @param flags values by full key
    */
   public static OptionsReader layered(
       Path file, Map<String, String> environment, Map<String, Object> flags) {
@@ -49,48 +55,158 @@ public final class OptionsReader {
     return new OptionsReader(layers.withFallback(reference).resolve());
   }
 
-  /**
-   * Builds the options of a node.
-   *
-   * @throws BadOption naming the key, what was expected and what came
-   */
   public NodeOptions node() {
-    return NodeOptionsReader.read(this);
+    if (text("roster.name").isEmpty()) {
+      throw new BadOption("roster.name", "a name for the node (--name)", "nothing");
+    }
+    var options = parse("roster.name", NodeOptions::loopback).withSecurity(security());
+    options = parse("roster.cluster.name", options::withCluster);
+    options =
+        options.withSeeds(
+            list("roster.cluster.seeds", seeds -> seeds.stream().map(HostPort::parse).toList()));
+    options = duration("roster.cluster.forget-after", options::withForgetAfter);
+    options = list("roster.discovery.srv", options::withSrvNames);
+    if (!text("roster.discovery.dns-server").isEmpty()) {
+      options = options.withDnsServer(parse("roster.discovery.dns-server", HostPort::parse));
+    }
+    if (!text("roster.data-dir").isEmpty()) {
+      options = options.withDataDirectory(parse("roster.data-dir", Path::of));
+    }
+    options = options.withModules(list("roster.modules", OptionsReader::jars));
+    options = number("roster.weight", options::withWeight);
+    options = list("roster.roles", options::withRoles);
+    options = duration("roster.stop.drain", options::withDrainTimeout);
+    options = duration("roster.stop.rest", options::withStopTimeout);
+    options = duration("roster.arbiter.rebuild-after", options::withRebuildAfter);
+    options = options.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax));
+    return withAddresses(options);
   }
 
-  String text(String key) {
-    return read(key, "a text", config::getString);
+  private NodeOptions withAddresses(NodeOptions options) {
+    var bind = parse("roster.listen.bind", OptionsReader::address);
+    var adminBind = parse("roster.admin.bind", OptionsReader::address);
+    // Two steps, so that each error names the right key.
+    var advertised =
+        parse(
+            "roster.listen.advertise",
+            host ->
+                options.withAddress(
+                    options.bind(), host.isEmpty() ? dialable(bind) : address(host)));
+    return parse(
+            "roster.cluster.secret",
+            _ ->
+                advertised
+                    .withAddress(bind, advertised.advertise())
+                    .withAdmin(adminBind, port("roster.admin.port")))
+        .withPorts(
+            port("roster.listen.gossip-port"),
+            port("roster.listen.link-port"),
+            port("roster.listen.arbiter-port"))
+        .withAdminToken(textOrFile("roster.admin.token"))
+        .withPreset(parse("roster.cluster.preset", value -> preset(value, bind)));
   }
 
-  int number(String key) {
-    return read(key, "a whole number", config::getInt);
+  private ClusterSecurity security() {
+    var secret = textOrFile("roster.cluster.secret");
+    var clientSecret = textOrFile("roster.cluster.client-secret");
+    ClusterSecurity security =
+        secret.isEmpty() ? ClusterSecurity.DEVELOPMENT : ClusterSecurity.of(new Secret(secret));
+    if (!clientSecret.isEmpty()) {
+      ClusterSecurity present = security;
+      security =
+          parse(
+              "roster.cluster.client-secret",
+              _ -> present.withClientSecret(new Secret(clientSecret)));
+    }
+    if (read("roster.cluster.unencrypted", "true or false", config::getBoolean)) {
+      security = security.withoutEncryption();
+    }
+    if (!text("roster.cluster.certs").isEmpty()) {
+      security =
+          security.withCertificates(
+              parse("roster.cluster.certs", folder -> Certificates.in(Path.of(folder))));
+    }
+    if (text("roster.cluster.gossip-key-file").isEmpty()) {
+      return security;
+    }
+    var file = Path.of(text("roster.cluster.gossip-key-file"));
+    var _ = GossipKeyFile.read(file);
+    return security.withGossipKeyFile(file);
   }
 
-  boolean flag(String key) {
-    return read(key, "true or false", config::getBoolean);
+  private static Preset preset(String value, InetAddress bind) {
+    return switch (value.toLowerCase(Locale.ROOT)) {
+      case "auto" -> bind.isLoopbackAddress() ? Preset.LOOPBACK : Preset.LAN;
+      case "loopback" -> Preset.LOOPBACK;
+      case "lan" -> Preset.LAN;
+      case "wan" -> Preset.WAN;
+      default ->
+          throw new IllegalArgumentException(
+              "expected auto, loopback, lan or wan, got: \"" + value + "\"");
+    };
   }
 
-  java.time.Duration duration(String key) {
-    return read(key, "a duration such as 20s", config::getDuration);
-  }
-
-  List<String> texts(String key) {
-    return read(key, "a list of texts", config::getStringList);
-  }
-
-  /** Makes a value of {@code key}, naming the key where the value is refused. */
-  <T> T make(String key, Function<String, T> make) {
+  private static InetAddress address(String host) {
     try {
-      return make.apply(text(key));
-    } catch (BadOption e) {
-      throw e;
-    } catch (IllegalArgumentException e) {
-      throw new BadOption(key, e);
+      return InetAddress.getByName(host);
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(
+          "expected an address or a known host, got: \"" + host + "\"", e);
     }
   }
 
+  private static InetAddress dialable(InetAddress bind) {
+    if (!bind.isAnyLocalAddress()) {
+      return bind;
+    }
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new IllegalArgumentException(
+                      "expected an address to advertise, got: only loopback"));
+    } catch (SocketException e) {
+      throw new IllegalArgumentException("expected an address to advertise, got: none", e);
+    }
+  }
+
+  private static List<Path> jars(List<String> files) {
+    var jars = files.stream().map(Path::of).toList();
+    jars.forEach(
+        jar ->
+            checkArgument(Files.isReadable(jar), "expected jars that can be read, got: %s", jar));
+    return jars;
+  }
+
+  private int port(String key) {
+    return number(key, NodeOptions::checkPort);
+  }
+
+  private String text(String key) {
+    return parse(key, text -> text);
+  }
+
+  private <T> T parse(String key, Function<String, T> parser) {
+    return read(key, "a string", parser.compose(config::getString));
+  }
+
+  private <T> T number(String key, Function<Integer, T> parser) {
+    return read(key, "a whole number", parser.compose(config::getInt));
+  }
+
+  private <T> T duration(String key, Function<Duration, T> parser) {
+    return read(key, "a duration such as 20s", _ -> parser.apply(config.getDuration(key)));
+  }
+
+  private <T> T list(String key, Function<List<String>, T> parser) {
+    return read(key, "a list of strings", parser.compose(config::getStringList));
+  }
+
   /** The value of {@code key}, or the first line of the file that {@code key-file} names. */
-  String textOrFile(String key) {
+  private String textOrFile(String key) {
     var value = text(key);
     var file = text(key + "-file");
     if (file.isEmpty()) {
@@ -105,14 +221,21 @@ public final class OptionsReader {
         throw new BadOption(key + "-file", "a file whose first line is not empty", file);
       }
       return line;
-    } catch (IOException | java.io.UncheckedIOException e) {
-      throw new BadOption(key + "-file", "a file that can be read", file + " (" + reason(e) + ")");
+    } catch (IOException | UncheckedIOException e) {
+      throw new BadOption(
+          key + "-file",
+          "a file that can be read",
+          file + " (" + e.getClass().getSimpleName() + ")");
     }
   }
 
   private <T> T read(String key, String expected, Function<String, T> getter) {
     try {
       return getter.apply(key);
+    } catch (BadOption e) {
+      throw e;
+    } catch (IllegalArgumentException e) {
+      throw new BadOption(key, e);
     } catch (ConfigException e) {
       var got = config.hasPath(key) ? config.getValue(key).render() : "nothing";
       throw new BadOption(
@@ -150,7 +273,8 @@ public final class OptionsReader {
       var value = environment.get(variable(key));
       if (value != null) {
         boolean isList = reference.getValue(key).valueType() == ConfigValueType.LIST;
-        Object typed = isList ? split(value) : value;
+        Object typed =
+            isList ? Splitter.on(',').trimResults().omitEmptyStrings().splitToList(value) : value;
         layer = layer.withValue(key, ConfigValueFactory.fromAnyRef(typed, variable(key)));
       }
     }
@@ -161,19 +285,10 @@ public final class OptionsReader {
     return key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }
 
-  private static List<String> split(String value) {
-    return Arrays.stream(value.split(",", -1)).map(String::trim).filter(s -> !s.isEmpty()).toList();
-  }
-
   private static List<String> keys(Config reference) {
-    var keys = new ArrayList<String>();
-    for (var entry : reference.getConfig(ROOT).entrySet()) {
-      keys.add(ROOT + "." + entry.getKey());
-    }
-    return keys.stream().sorted().toList();
-  }
-
-  private static String reason(Exception e) {
-    return e.getClass().getSimpleName();
+    return reference.withOnlyPath("roster").entrySet().stream()
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
   }
 }

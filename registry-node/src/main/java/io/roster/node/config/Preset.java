@@ -1,11 +1,11 @@
 package io.roster.node.config;
 
-/** Which network the timing of gossip is made for. */
+/** The kind of network that gossip's timing is tuned for. */
 public enum Preset {
   /** Nodes on one machine. */
   LOOPBACK,
   /** Nodes in one data centre. */
   LAN,
-  /** Nodes far apart. */
+  /** Nodes in several regions. */
   WAN
 }

@@ -1,9 +1,4 @@
-/**
- * Files, environment and flags become checked options.
- *
- * <p>Begin with {@link io.roster.node.config.NodeOptions}. {@code reference.conf} documents every
- * key.
- */
+/** The options of a node, set in code or read from a file, the environment and flags. */
 @NullMarked
 package io.roster.node.config;
 

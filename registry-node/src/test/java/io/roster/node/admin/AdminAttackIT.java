@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
-import io.roster.node.config.AdminOptions;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
@@ -48,9 +47,7 @@ class AdminAttackIT {
   void start() throws IOException {
     var everywhere = InetAddress.getByName("0.0.0.0");
     var options = NodeOptions.loopback("a");
-    var network =
-        new NodeOptions.Network(
-            options.network().listen(), new AdminOptions(everywhere, 0, "right"));
+
     var routes = new RouteTable();
     StandardRoutes.install(routes, new FixedNodeView());
     routes.post("/echo", AdminRoutes.Request::body);
@@ -58,7 +55,7 @@ class AdminAttackIT {
         ClusterSecurity.of(new Secret("known to nodes alone")).withCertificates(certificates);
     server =
         AdminServer.start(
-            options.withCluster(options.cluster().withSecurity(security)).withNetwork(network),
+            options.withSecurity(security).withAdmin(everywhere, 0).withAdminToken("right"),
             routes);
   }
 

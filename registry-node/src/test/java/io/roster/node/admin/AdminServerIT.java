@@ -3,7 +3,6 @@ package io.roster.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.node.config.AdminOptions;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
@@ -168,8 +167,8 @@ class AdminServerIT {
   @Test
   void with_a_secret_the_node_draws_a_token_that_its_user_finds() throws IOException {
     server.close();
-    var cluster = OPTIONS.cluster().withSecurity(ClusterSecurity.of(new Secret("a secret")));
-    server = AdminServer.start(OPTIONS.withCluster(cluster), routes());
+    var options = OPTIONS.withSecurity(ClusterSecurity.of(new Secret("a secret")));
+    server = AdminServer.start(options, routes());
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port());
 
     assertThat(get("/members")).contains("401");
@@ -201,10 +200,7 @@ class AdminServerIT {
   }
 
   private static NodeOptions admin(int port, String token) {
-    return OPTIONS.withNetwork(
-        new NodeOptions.Network(
-            OPTIONS.network().listen(),
-            new AdminOptions(InetAddress.getLoopbackAddress(), port, token)));
+    return OPTIONS.withAdmin(InetAddress.getLoopbackAddress(), port).withAdminToken(token);
   }
 
   private RouteTable routes() {

@@ -6,7 +6,6 @@ import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.AdminServer;
 import io.roster.node.admin.RouteTable;
-import io.roster.node.config.AdminOptions;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
@@ -85,13 +84,10 @@ class AdminClientIT {
 
   private static AdminServer server(ClusterSecurity security) throws IOException {
     var options = NodeOptions.loopback("a");
-    var admin = new AdminOptions(InetAddress.getByName("0.0.0.0"), 0, "");
+
     var routes = new RouteTable();
     routes.get("/names", _ -> List.of());
     return AdminServer.start(
-        options
-            .withCluster(options.cluster().withSecurity(security))
-            .withNetwork(new NodeOptions.Network(options.network().listen(), admin)),
-        routes);
+        options.withSecurity(security).withAdmin(InetAddress.getByName("0.0.0.0"), 0), routes);
   }
 }

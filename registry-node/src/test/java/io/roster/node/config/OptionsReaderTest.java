@@ -33,16 +33,18 @@ class OptionsReaderTest {
       var options = read(Map.of(), Map.of("roster.name", "a"));
 
       assertThat(options.name().value()).isEqualTo("a");
-      assertThat(options.network().listen().isLoopback()).isTrue();
-      assertThat(options.network().listen().ports())
-          .isEqualTo(new ListenOptions.Ports(7001, 7101, 7301));
-      assertThat(options.network().admin().port()).isEqualTo(7201);
-      assertThat(options.cluster().preset()).isEqualTo(Preset.LOOPBACK);
-      assertThat(options.cluster().security().secret().isDevelopment()).isTrue();
-      assertThat(options.cluster().forgetAfter()).isEqualTo(Duration.ofDays(1));
-      assertThat(options.local().stop()).isEqualTo(StopOptions.DEFAULT);
-      assertThat(options.local().limits()).isEqualTo(Limits.DEFAULT);
-      assertThat(options.local().keepsData()).isFalse();
+      assertThat(options.bind().isLoopbackAddress()).isTrue();
+      assertThat(List.of(options.gossipPort(), options.linkPort(), options.arbiterPort()))
+          .containsExactly(7001, 7101, 7301);
+      assertThat(options.admin().getPort()).isEqualTo(7201);
+      assertThat(options.preset()).isEqualTo(Preset.LOOPBACK);
+      assertThat(options.security().secret().isDevelopment()).isTrue();
+      assertThat(options.forgetAfter()).isEqualTo(Duration.ofDays(1));
+      assertThat(options.withPorts(0, 0, 0))
+          .usingRecursiveComparison()
+          .isEqualTo(NodeOptions.loopback("a").withAdmin(options.bind(), 7201));
+      assertThat(options.limits()).isEqualTo(Limits.DEFAULT);
+      assertThat(options.dataDirectory()).isEmpty();
     }
 
     @Test
@@ -53,9 +55,9 @@ class OptionsReaderTest {
       var options = OptionsReader.layered(file, environment, Map.of("roster.name", "flag")).node();
 
       assertThat(options.name().value()).isEqualTo("flag");
-      assertThat(options.cluster().name()).isEqualTo("environment");
-      assertThat(options.local().placement().weight()).isEqualTo(2);
-      assertThat(options.local().stop().drain()).isEqualTo(Duration.ofSeconds(3));
+      assertThat(options.cluster()).isEqualTo("environment");
+      assertThat(options.weight()).isEqualTo(2);
+      assertThat(options.drainTimeout()).isEqualTo(Duration.ofSeconds(3));
     }
 
     @Test
@@ -63,7 +65,7 @@ class OptionsReaderTest {
       var options =
           read(Map.of("ROSTER_CLUSTER_SEEDS", "a:7001, [::1]:7002"), Map.of("roster.name", "a"));
 
-      assertThat(options.cluster().seeds())
+      assertThat(options.seeds())
           .isEqualTo(List.of(new HostPort("a", 7001), new HostPort("::1", 7002)));
     }
 
@@ -74,8 +76,7 @@ class OptionsReaderTest {
       var options =
           read(Map.of(), Map.of("roster.name", "a", "roster.cluster.secret-file", file.toString()));
 
-      assertThat(options.cluster().security().secret())
-          .isEqualTo(new Secret("sixteen characters or more"));
+      assertThat(options.security().secret()).isEqualTo(new Secret("sixteen characters or more"));
     }
   }
 
@@ -96,7 +97,7 @@ class OptionsReaderTest {
 
     @Test
     void come_from_a_file_with_one_in_each_line_of_which_the_first_seals() throws IOException {
-      var file = with(two + "\n\n" + one + "\n").cluster().security().gossipKeyFile().orElseThrow();
+      var file = with(two + "\n\n" + one + "\n").security().gossipKeyFile().orElseThrow();
 
       assertThat(GossipKeyFile.read(file).keys())
           .containsExactly(GossipKey.parse(two), GossipKey.parse(one));
@@ -104,8 +105,7 @@ class OptionsReaderTest {
 
     @Test
     void are_made_of_the_secret_without_a_file() {
-      assertThat(read(Map.of(), Map.of("roster.name", "a")).cluster().security().gossipKeyFile())
-          .isEmpty();
+      assertThat(read(Map.of(), Map.of("roster.name", "a")).security().gossipKeyFile()).isEmpty();
     }
 
     @ParameterizedTest(name = "\"{0}\"")
@@ -209,7 +209,7 @@ class OptionsReaderTest {
           .isInstanceOf(BadOption.class)
           .hasMessageContaining("expected --certs DIR")
           .hasMessageContaining("or --unencrypted");
-      assertThat(read(environment, unencrypted).cluster().security().certificates()).isEmpty();
+      assertThat(read(environment, unencrypted).security().certificates()).isEmpty();
     }
 
     @Test

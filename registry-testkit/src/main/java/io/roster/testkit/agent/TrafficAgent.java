@@ -70,12 +70,12 @@ public final class TrafficAgent {
   }
 
   private void start() {
-    var cluster = node.options().cluster();
+    var options = node.options();
     var client =
         RosterClient.builder(
                 LinkOptions.of(
-                    cluster.name(),
-                    Cookie.of(cluster.security().clientSecret().orElseThrow().text())))
+                    options.cluster(),
+                    Cookie.of(options.security().clientSecret().orElseThrow().text())))
             .address(node.linkAddress())
             .types(MessageTypes.builder().register(Echo.ALIAS, Echo.Ask.class).build())
             .open();

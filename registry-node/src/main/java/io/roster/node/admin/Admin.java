@@ -1,0 +1,102 @@
+package io.roster.node.admin;
+
+import io.roster.core.machine.Part;
+import io.roster.core.time.Ticker;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.NodeParts;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The admin part of a node: runs the HTTP server and watches the certificate's expiry. A restart of
+ * the part restarts the server on the same port. Thread-safe.
+ */
+public final class Admin implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Admin.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final NodeOptions options;
+  private final NodeParts parts;
+  private final RouteTable routes;
+  private final CertificateExpiry expiry;
+  private final NodeView view;
+  private final NodeMetrics metrics;
+  private final Part part;
+  private volatile int port;
+  private @Nullable AdminServer server;
+  private boolean isClosed;
+
+  public Admin(NodeOptions options, NodeParts parts, RouteTable routes) {
+    this.options = options;
+    this.parts = parts;
+    this.routes = routes;
+    expiry =
+        new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
+    boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
+    view = new LiveView(parts, new NodeReadiness(parts, hasSeeds), expiry);
+    part = Part.start(parts.system(), "admin");
+    metrics = new NodeMetrics(options.name().value());
+  }
+
+  /** Opens the port. Operators can send the {@code messageTypes}, which are keyed by alias. */
+  public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
+    var messages = new JsonMessages(messageTypes);
+    StandardRoutes.install(routes, view);
+    metrics.install(routes, view);
+    metrics.install(parts.system()::stats);
+    GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
+    new OperatorRoutes(parts, messages).install(routes, view);
+    new ToolboxRoutes(parts, messages).install(routes);
+    new KeyRoutes(parts.membership().keyRotation()).install(routes);
+    expiry.watch(part);
+    server = AdminServer.start(options, routes);
+    port = server.port();
+    part.onRestart(
+        () -> {
+          stopServer();
+          reopen();
+        });
+  }
+
+  public NodeView view() {
+    return view;
+  }
+
+  public InetSocketAddress address() {
+    return new InetSocketAddress(options.admin().getAddress(), port);
+  }
+
+  /** Retries instead of crashing, because the node can work without its admin port. */
+  private synchronized void reopen() {
+    if (isClosed || server != null) {
+      return;
+    }
+    try {
+      server = AdminServer.start(options.withAdmin(address().getAddress(), port), routes);
+    } catch (BindException e) {
+      LOG.warn("{}: cannot reopen the admin port: {}", options.name(), e.getMessage());
+      var _ = part.after(RETRY_DELAY, this::reopen);
+    }
+  }
+
+  private synchronized void stopServer() {
+    try (var _ = server) {
+      server = null;
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    part.close();
+    try (metrics) {
+      stopServer();
+    }
+  }
+}

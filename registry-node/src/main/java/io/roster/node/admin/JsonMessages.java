@@ -1,0 +1,206 @@
+package io.roster.node.admin;
+
+import com.google.common.base.Throwables;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonSyntaxException;
+import com.google.gson.TypeAdapter;
+import com.google.gson.TypeAdapterFactory;
+import com.google.gson.reflect.TypeToken;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonWriter;
+import io.roster.core.server.ReplyTo;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between JSON and the registered message types. A record is named by its alias, a variant
+ * of a sealed interface by {@code alias.Variant}. Thread-safe.
+ */
+final class JsonMessages {
+
+  private final Map<String, Class<?>> types;
+
+  JsonMessages(Map<String, Class<?>> types) {
+    this.types = Map.copyOf(types);
+  }
+
+  List<String> names() {
+    var names = new ArrayList<String>();
+    types.forEach(
+        (alias, type) -> {
+          if (type.isSealed()) {
+            for (var variant : type.getPermittedSubclasses()) {
+              names.add(alias + "." + variant.getSimpleName());
+            }
+          } else {
+            names.add(alias);
+          }
+        });
+    return names.stream().sorted().toList();
+  }
+
+  /**
+   * Parses a message and sets its reply handle to {@code replyTo}.
+   *
+   * @throws IllegalArgumentException if the type is unknown or the JSON does not match it
+   */
+  Object read(String name, String json, Optional<ReplyTo<Object>> replyTo) {
+    var type = find(name);
+    try {
+      var components = JsonParser.parseString(json.isBlank() ? "{}" : json).getAsJsonObject();
+      if (type.isRecord()) {
+        requireComponents(name, type, components, replyTo.isPresent());
+      }
+      var message = gson(replyTo).fromJson(components, type);
+      if (message == null) {
+        throw new IllegalArgumentException("expected an object for " + name + ", got: " + json);
+      }
+      return message;
+    } catch (IllegalArgumentException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      // Gson wraps the exception of a record's constructor in a plain RuntimeException.
+      String reason = Throwables.getRootCause(e).getMessage();
+      throw new IllegalArgumentException(
+          "expected JSON that fits " + name + ", got: " + json + " (" + reason + ")", e);
+    }
+  }
+
+  private Class<?> find(String name) {
+    var type = types.get(name);
+    if (type != null && !type.isSealed()) {
+      return type;
+    }
+    int dot = name.lastIndexOf('.');
+    var sealed = dot > 0 ? types.get(name.substring(0, dot)) : null;
+    if (sealed != null && sealed.isSealed()) {
+      for (var variant : sealed.getPermittedSubclasses()) {
+        if (variant.getSimpleName().equals(name.substring(dot + 1))) {
+          return variant;
+        }
+      }
+    }
+    throw new IllegalArgumentException("expected one of " + names() + ", got: \"" + name + "\"");
+  }
+
+  private static void requireComponents(
+      String name, Class<?> type, JsonObject components, boolean isCall) {
+    for (var component : type.getRecordComponents()) {
+      if (component.getType() == ReplyTo.class) {
+        if (!isCall) {
+          throw new IllegalArgumentException(
+              "expected a message without an answer, got: " + name + " (use call)");
+        }
+        components.addProperty(component.getName(), "");
+      } else if (!components.has(component.getName())) {
+        throw new IllegalArgumentException(
+            "expected the component "
+                + component.getName()
+                + " of "
+                + name
+                + ", got: "
+                + components);
+      }
+    }
+  }
+
+  private static Gson gson(Optional<ReplyTo<Object>> replyTo) {
+    return new GsonBuilder()
+        .disableHtmlEscaping()
+        .registerTypeAdapter(Duration.class, new AsText<>(Duration::parse))
+        .registerTypeAdapter(Instant.class, new AsText<>(Instant::parse))
+        .registerTypeAdapterFactory(new HandleFactory(replyTo))
+        .create();
+  }
+
+  private record HandleFactory(Optional<ReplyTo<Object>> replyTo) implements TypeAdapterFactory {
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public <T> @Nullable TypeAdapter<T> create(Gson gson, TypeToken<T> type) {
+      return type.getRawType() == ReplyTo.class ? (TypeAdapter<T>) new Handles(replyTo) : null;
+    }
+  }
+
+  private static final class Handles extends TypeAdapter<ReplyTo<?>> {
+
+    private final Optional<ReplyTo<Object>> replyTo;
+
+    Handles(Optional<ReplyTo<Object>> replyTo) {
+      this.replyTo = replyTo;
+    }
+
+    @Override
+    public void write(JsonWriter out, ReplyTo<?> value) throws IOException {
+      out.value(String.valueOf(value));
+    }
+
+    @Override
+    public ReplyTo<?> read(JsonReader in) throws IOException {
+      in.skipValue();
+      return replyTo.orElseThrow(() -> new JsonSyntaxException("a send has no reply handle"));
+    }
+  }
+
+  private static final class AsText<T> extends TypeAdapter<T> {
+
+    private final Function<String, T> parse;
+
+    AsText(Function<String, T> parse) {
+      this.parse = parse;
+    }
+
+    @Override
+    public void write(JsonWriter out, T value) throws IOException {
+      out.value(String.valueOf(value));
+    }
+
+    @Override
+    public T read(JsonReader in) throws IOException {
+      try {
+        return parse.apply(in.nextString());
+      } catch (DateTimeException e) {
+        throw new JsonSyntaxException(e.getMessage(), e);
+      }
+    }
+  }
+
+  /** Parses the argument of the function {@code name}. */
+  static <T> T argument(String name, Class<T> type, String json) {
+    try {
+      var parsed = JsonParser.parseString(json);
+      if (type.isRecord()) {
+        requireComponents(name, type, parsed.getAsJsonObject(), false);
+      }
+      return Objects.requireNonNull(gson(Optional.empty()).fromJson(parsed, type), "null");
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException(
+          "expected a %s as JSON, got: %s (%s)"
+              .formatted(
+                  type.getSimpleName(),
+                  json,
+                  String.valueOf(Throwables.getRootCause(e).getMessage())
+                      .lines()
+                      .findFirst()
+                      .orElse("")),
+          e);
+    }
+  }
+
+  static JsonElement write(Object answer) {
+    return gson(Optional.empty()).toJsonTree(answer);
+  }
+}

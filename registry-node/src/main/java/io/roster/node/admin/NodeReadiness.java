@@ -1,0 +1,138 @@
+package io.roster.node.admin;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.membership.Member;
+import io.roster.net.transport.netty.LinkProblem;
+import io.roster.node.admin.NodeView.Check;
+import io.roster.node.admin.NodeView.Members;
+import io.roster.node.admin.NodeView.Readiness;
+import io.roster.node.internal.NodeParts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Evaluates the readiness checks. A node that was ready can become not ready. Thread-safe. */
+final class NodeReadiness {
+
+  /** If no seed replies within this time, the node assumes that it is the first. */
+  private static final Duration ALONE_AFTER = Duration.ofSeconds(3);
+
+  private final NodeParts parts;
+  private final boolean hasSeeds;
+  private final long startedNanos;
+
+  NodeReadiness(NodeParts parts, boolean hasSeeds) {
+    this.parts = parts;
+    this.hasSeeds = hasSeeds;
+    this.startedNanos = parts.system().ticker().nowNanos();
+  }
+
+  Readiness now() {
+    var replaced = replaced();
+    // A replaced node has a stale view, and its parts are closing.
+    return Readiness.of(
+        replaced.ok()
+            ? List.of(replaced, joined(), linked(), arbiter(), healed())
+            : List.of(replaced));
+  }
+
+  private Check replaced() {
+    return parts.replacedBy().isDone()
+        ? new Check(
+            "replaced", false, "by " + parts.replacedBy().join() + ", a newer node with this name")
+        : new Check("replaced", true, "no newer node has this name");
+  }
+
+  private Check joined() {
+    long up = parts.membership().members().stream().filter(Member::isUp).count();
+    long aloneNanos = parts.system().ticker().nowNanos() - startedNanos;
+    boolean waits = up < 2 && hasSeeds && aloneNanos < ALONE_AFTER.toNanos();
+    return new Check(
+        "joined",
+        !waits,
+        waits ? "looking for the seeds" : up + (up == 1 ? " member is up" : " members are up"));
+  }
+
+  private Check linked() {
+    var self = parts.system().node();
+    var linked = parts.transport().peers();
+    var missing =
+        parts.membership().members().stream()
+            .filter(Member::isUp)
+            .map(Member::id)
+            .filter(id -> !id.equals(self) && !linked.contains(id))
+            .toList();
+    var problems = parts.transport().problems();
+    return new Check(
+        "linked",
+        missing.isEmpty(),
+        missing.isEmpty()
+            ? linked.size() + " links are up" + relays()
+            : missing.stream()
+                .map(id -> "no link to " + id + reason(problems, id))
+                .collect(Collectors.joining("; ")));
+  }
+
+  private String relays() {
+    return parts.transport().relays().entrySet().stream()
+        .map(link -> ", to " + link.getKey() + " via " + link.getValue())
+        .collect(Collectors.joining());
+  }
+
+  private static String reason(Map<NodeName, LinkProblem> problems, NodeId id) {
+    var problem = problems.get(id.name());
+    return problem == null ? "" : " (" + problem.reason() + ")";
+  }
+
+  private Check arbiter() {
+    boolean ready = parts.arbiter().isReady();
+    return new Check(
+        "arbiter",
+        ready,
+        ready
+            ? "Hazelcast has joined, " + parts.arbiter().members().size() + " members"
+            : "Hazelcast has not joined yet");
+  }
+
+  private Check healed() {
+    var missing = parts.arbiter().workingWithout();
+    if (!missing.isEmpty() && parts.arbiter().foreignMembers().isEmpty()) {
+      return new Check(
+          "healed",
+          true,
+          "Hazelcast lacks " + missing + "; its larger part stores names and workers");
+    }
+    var unknown =
+        UnknownMembers.of(parts.membership().members(), parts.arbiter().members()).stream()
+            .map(NodeId::toString)
+            .toList();
+    return healed(parts.arbiter().disagreement(), unknown, parts.arbiter().foreignMembers());
+  }
+
+  /**
+   * Compares the members of gossip and Hazelcast.
+   *
+   * @param unknown nodes that Hazelcast counts and gossip does not know; they may be joining
+   * @param foreigners addresses of Hazelcast members that belong to no node
+   */
+  static Check healed(Duration differing, List<String> unknown, List<String> foreigners) {
+    boolean lasting = differing.compareTo(Members.DISAGREEMENT_MAX) >= 0;
+    var strangers = new ArrayList<>(foreigners);
+    if (lasting) {
+      strangers.addAll(unknown);
+    }
+    if (!strangers.isEmpty()) {
+      return new Check(
+          "healed", false, "Hazelcast has members that gossip does not know: " + strangers);
+    }
+    return new Check(
+        "healed",
+        !lasting,
+        differing.isZero()
+            ? "gossip and Hazelcast list the same members"
+            : "gossip and Hazelcast have disagreed for " + differing.toMillis() + " ms");
+  }
+}

@@ -1,0 +1,171 @@
+package io.roster.node.admin;
+
+import com.google.common.collect.Maps;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.nodes.PingResult;
+import io.roster.net.rpc.ProcessType;
+import io.roster.net.rpc.RemoteFunction;
+import io.roster.net.rpc.RpcResult;
+import io.roster.node.admin.AdminRoutes.Answer;
+import io.roster.node.admin.AdminRoutes.Request;
+import io.roster.node.config.HostPort;
+import io.roster.node.groups.PublishResult;
+import io.roster.node.internal.NodeParts;
+import io.roster.node.locks.Locks;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** HTTP routes for nodes, functions, groups, topics and locks. Row components are JSON keys. */
+record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
+
+  record NodeRow(String node, long incarnation, String route, int protocol) {}
+
+  record FunctionRow(String function, String argument, String result) {}
+
+  record ProcessTypeRow(String type, String argument) {}
+
+  record GroupRow(String scope, String group, int members, int local) {}
+
+  record MemberRow(String node, String pid) {}
+
+  record TopicRow(String topic, int subscribers) {}
+
+  record LockRow(String lock, String node, String owner, long token) {}
+
+  void install(AdminRoutes routes) {
+    var tools = parts.toolbox();
+    routes.get("/nodes", _ -> tools.nodes().list().stream().map(this::row).toList());
+    routes.post("/nodes/connect", this::connect);
+    routes.post("/nodes/{node}/ping", this::ping);
+    routes.post("/nodes/{node}/disconnect", this::disconnect);
+    routes.get("/functions", _ -> tools.rpc().functions().stream().map(this::row).toList());
+    routes.get("/process-types", _ -> tools.rpc().processTypes().stream().map(this::row).toList());
+    routes.post("/nodes/{node}/functions/{name}", request -> call(function(request), request));
+    routes.get("/groups", _ -> tools.groups().scopes().stream().flatMap(this::groups).toList());
+    routes.get("/groups/{scope}/{group}", this::members);
+    routes.get("/topics", _ -> topics());
+    routes.post("/topics/{topic}", this::publish);
+    routes.get("/locks", _ -> tools.locks().list().stream().map(this::row).toList());
+  }
+
+  private NodeRow row(NodeId node) {
+    var relay = parts.transport().relays().get(node.name());
+    return new NodeRow(
+        node.name().value(),
+        node.incarnation(),
+        relay == null ? "direct" : "via " + relay,
+        parts.transport().protocol(node.name()));
+  }
+
+  private FunctionRow row(RemoteFunction<?, ?> function) {
+    return new FunctionRow(
+        function.name(), function.argument().getSimpleName(), function.result().getSimpleName());
+  }
+
+  private ProcessTypeRow row(ProcessType<?> type) {
+    return new ProcessTypeRow(type.name(), type.argument().getSimpleName());
+  }
+
+  private LockRow row(Locks.Info lock) {
+    return new LockRow(lock.name(), lock.node().value(), lock.owner(), lock.token());
+  }
+
+  private Object connect(Request request) {
+    var seed = HostPort.parse(request.required("address"));
+    return answer(
+        seed,
+        parts
+            .toolbox()
+            .nodes()
+            .connect(
+                new InetSocketAddress(seed.host(), seed.port()), OperatorRoutes.timeout(request)));
+  }
+
+  private Object ping(Request request) {
+    return answer(
+        node(request),
+        parts.toolbox().nodes().ping(node(request), OperatorRoutes.timeout(request)));
+  }
+
+  private static Object answer(Object asked, PingResult result) {
+    return switch (result) {
+      case PingResult.Pong(var node, var roundTrip) ->
+          Map.of("node", node.value(), "roundTripMicros", roundTrip.toNanos() / 1_000);
+      case PingResult.NotConnected() -> Answer.conflict("no link to " + asked);
+      case PingResult.TimedOut() -> Answer.conflict("no answer from " + asked + " in time");
+    };
+  }
+
+  private Object disconnect(Request request) {
+    var node = node(request);
+    return parts.toolbox().nodes().disconnect(node)
+        ? Map.of("disconnected", node.value())
+        : Answer.conflict("no link to " + node);
+  }
+
+  private RemoteFunction<?, ?> function(Request request) {
+    var known = Maps.uniqueIndex(parts.toolbox().rpc().functions(), RemoteFunction::name);
+    var function = known.get(request.segment("name"));
+    if (function == null) {
+      throw new IllegalArgumentException(
+          "expected one of the functions %s, got: %s"
+              .formatted(known.keySet(), request.segment("name")));
+    }
+    return function;
+  }
+
+  private <A> Object call(RemoteFunction<A, ?> function, Request request) {
+    A argument = JsonMessages.argument(function.name(), function.argument(), request.body());
+    var result =
+        parts
+            .toolbox()
+            .rpc()
+            .call(node(request), function, argument, OperatorRoutes.timeout(request));
+    if (result instanceof RpcResult.Raised<?> raised) {
+      return Answer.conflict(
+          "%s raised %s: %s".formatted(function.name(), raised.type(), raised.message()));
+    }
+    return result instanceof RpcResult.Returned<?> returned
+        ? Map.of("result", JsonMessages.write(returned.value()))
+        : Answer.conflict(function.name() + ": " + result);
+  }
+
+  private Stream<GroupRow> groups(String scope) {
+    var groups = parts.toolbox().groups().scope(scope);
+    return groups.groups().stream()
+        .map(
+            group ->
+                new GroupRow(
+                    scope, group, groups.members(group).size(), groups.localMembers(group).size()));
+  }
+
+  private List<MemberRow> members(Request request) {
+    var groups = parts.toolbox().groups().scope(request.segment("scope"));
+    return groups.members(request.segment("group")).stream()
+        .sorted()
+        .map(pid -> new MemberRow(pid.nodeName().value(), pid.toString()))
+        .toList();
+  }
+
+  private List<TopicRow> topics() {
+    return parts.toolbox().topics().subscriptions().entrySet().stream()
+        .map(topic -> new TopicRow(topic.getKey(), topic.getValue()))
+        .toList();
+  }
+
+  private Object publish(Request request) {
+    var message = messages.read(request.required("type"), request.body(), Optional.empty());
+    var result = parts.toolbox().topics().publish(request.segment("topic"), message);
+    return result instanceof PublishResult.Published
+        ? Map.of("published", true)
+        : Answer.conflict("publish: " + result);
+  }
+
+  private static NodeName node(Request request) {
+    return new NodeName(request.segment("node"));
+  }
+}

@@ -1,0 +1,30 @@
+package io.roster.node.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.entry.ClientAcceptor;
+import io.roster.net.membership.udp.GossipMembership;
+import io.roster.net.transport.netty.NettyTransport;
+import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.internal.KeptStates;
+import io.roster.node.hazelcast.HazelcastArbiter;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.toolbox.Toolbox;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The running components of a node.
+ *
+ * @param replacedBy completes when gossip finds a newer node with this node's name
+ */
+public record NodeParts(
+    ProcessSystem system,
+    GossipMembership membership,
+    CompletableFuture<NodeId> replacedBy,
+    NettyTransport transport,
+    HazelcastArbiter arbiter,
+    GlobalNames names,
+    Toolbox toolbox,
+    Fleet fleet,
+    KeptStates keptStates,
+    ClientAcceptor clients) {}

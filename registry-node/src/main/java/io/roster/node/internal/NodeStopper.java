@@ -1,0 +1,99 @@
+package io.roster.node.internal;
+
+import io.roster.net.membership.NodeMetadata;
+import io.roster.node.config.NodeOptions;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The steps that stop a node. They block, within the timeouts of the options. */
+public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops) {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeStopper.class);
+  private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Moves the workers to other nodes, then leaves the cluster. */
+  public void drainAndLeave() {
+    try {
+      drain();
+    } finally {
+      leave();
+    }
+  }
+
+  /** Leaves the cluster without moving workers. */
+  public void leave() {
+    stop(this::announceLeave);
+  }
+
+  /** Stops without notifying other nodes, which see a crash. */
+  public void stopSilently() {
+    stop(() -> {});
+  }
+
+  private void drain() {
+    // Announce the drain first, so that other nodes stop moving workers here.
+    parts.membership().updateMetadata(NodeMetadata::asLeaving);
+    parts.clients().leave();
+    var drained = parts.fleet().drain();
+    if (!await(drained, options.drainTimeout())) {
+      // The remaining workers still need time to store their states.
+      parts.fleet().endDrain();
+      var _ = await(drained, options.stopTimeout().dividedBy(4));
+    }
+  }
+
+  private boolean await(CompletableFuture<?> drained, Duration timeout) {
+    try {
+      var _ = drained.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      LOG.warn("{}: could not move the workers", parts.system().node(), e.getCause());
+    }
+    return true;
+  }
+
+  /** Processes get half of the timeout, which leaves time for the parts. */
+  private void stop(Runnable afterProcesses) {
+    var timeout = options.stopTimeout();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try {
+      OrderlyStop.stopRoots(
+          parts.system(), timeout.dividedBy(2), parts.toolbox().locks().holders());
+      afterProcesses.run();
+    } finally {
+      stopParts(Duration.ofNanos(deadline - System.nanoTime()));
+    }
+  }
+
+  /** Uses a daemon thread, so that a part that hangs blocks neither the caller nor the JVM. */
+  private void stopParts(Duration timeout) {
+    var thread = Thread.ofPlatform().daemon().name("stop@" + options.name()).start(stops::stopAll);
+    try {
+      if (!thread.join(timeout)) {
+        LOG.warn("{}: some parts did not stop in time", parts.system().node());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void announceLeave() {
+    parts.arbiter().leave();
+    // The other nodes close their links now. Reconnecting would look like a rejoin.
+    parts.transport().makeNoLinks();
+    try {
+      if (!parts.membership().leave(ANNOUNCE_TIMEOUT)) {
+        LOG.warn("{}: timed out announcing that this node leaves", parts.system().node());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
