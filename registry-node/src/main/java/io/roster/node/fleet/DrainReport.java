@@ -1,9 +1,4 @@
 package io.roster.node.fleet;
 
-/**
- * What became of the workers of a leaving node.
- *
- * @param moved gone to another node
- * @param ended ended here, to be started elsewhere
- */
+/** How many workers of a leaving node moved, and how many stopped and restart elsewhere. */
 public record DrainReport(int moved, int ended) {}

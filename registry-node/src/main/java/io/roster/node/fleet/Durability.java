@@ -6,20 +6,16 @@ import java.time.Duration;
 public sealed interface Durability {
 
   /**
-   * Before anything that the worker says leaves its node. What a caller was told is never lost, and
-   * a process that has been replaced cannot answer. The default for a type with state.
+   * Before any output of the worker leaves its node. Acknowledged work is never lost, and a
+   * replaced process cannot reply. The default.
    */
   record EachAnswer() implements Durability {}
 
   /**
-   * At intervals, and when the worker moves. Answers leave at once: a crash loses the work since
-   * the last write, and after a pause the old process may answer until it learns that it was
-   * replaced.
-   *
-   * @param interval between two writes
+   * Periodically, and when the worker moves. Replies are sent at once. A crash loses the work since
+   * the last write. After a pause, the old process can reply until it detects its replacement.
    */
   record Interval(Duration interval) implements Durability {
-    /** Checks the interval. */
     public Interval {
       if (!interval.isPositive()) {
         throw new IllegalArgumentException("expected a positive interval, got: " + interval);
@@ -30,10 +26,10 @@ public sealed interface Durability {
   /** When the worker moves or stops. A crash loses the work since then. */
   record OnMove() implements Durability {}
 
-  /** Never: the worker has no state that is worth keeping, and starts anew instead of moving. */
+  /** The state is never stored. The worker restarts instead of moving. */
   record Never() implements Durability {}
 
-  /** Whether answers wait until the state is stored. */
+  /** Whether replies wait until the state is stored. */
   default boolean holdsAnswers() {
     return this instanceof EachAnswer;
   }

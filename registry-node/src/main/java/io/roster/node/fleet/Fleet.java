@@ -10,20 +10,16 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Workers that run somewhere in the cluster, each under a global name. Thread-safe.
  *
- * <p>A wish for a worker is known to every node. The node that a consistent-hash ring names runs
- * it; when that node dies another one starts it again, and when nodes join or leave it moves with
- * its state while its callers wait a moment. A worker is no longer wished for once it was {@link
- * #stop stopped} or ended normally, and for no other reason.
- *
- * <p>A worker's state is stored on other nodes before its answers leave, unless its type says
- * otherwise: it survives the failure of its node.
+ * <p>Every node knows which workers are <em>desired</em>. A worker stays desired until it is {@link
+ * #stop stopped} or exits without a restart. A consistent-hash ring selects its node. It restarts
+ * elsewhere when that node fails, and moves with its state when nodes join or leave.
  */
 public interface Fleet extends AutoCloseable {
 
   /**
-   * Makes a type known on this node, which may run its workers from now on.
+   * Lets this node start and run workers of a type.
    *
-   * @throws IllegalArgumentException if another type has its alias
+   * @throws IllegalArgumentException if another type has the same alias
    */
   void register(WorkerType<?, ?, ?> type);
 
@@ -31,59 +27,49 @@ public interface Fleet extends AutoCloseable {
   Set<String> types();
 
   /**
-   * Wishes for a worker and waits until it runs, wherever that is.
+   * Declares a worker and waits until it runs on some node.
    *
-   * @param name its global name
-   * @param workerType alias of its type, registered on this node too
-   * @param args what it is started with, of the type's argument type
+   * @param workerType the alias of a type that is registered on this node
    */
   WorkerStart start(ProcessName name, String workerType, Object args);
 
-  /** {@link #start(ProcessName, String, Object)} without waiting. */
+  /** Like {@link #start}, but does not wait. */
   CompletableFuture<WorkerStart> startAsync(ProcessName name, String workerType, Object args);
 
   /**
-   * Wishes for a worker no longer; the node that runs it ends it. Does not wait for that. It can be
-   * started again on this node at once, and on others when they have heard of it.
+   * Stops a worker and deletes its state, without waiting. This node can start it again at once;
+   * other nodes can after the stop has reached them.
    *
-   * @return whether it was wished for
+   * @return whether the worker was desired
    */
   boolean stop(ProcessName name);
 
-  /** Whether a worker is wished for. */
   boolean isDesired(ProcessName name);
 
-  /** All workers that are wished for and where they run, as this node knows, sorted by name. */
+  /** All desired workers that this node knows, sorted by name. */
   List<WorkerView> workers();
 
-  /** The moves that this node takes part in, and the latest that it took part in. */
+  /** The current and recent moves to and from this node. */
   List<MoveView> moves();
 
-  /** Numbers since the start. */
   FleetStats stats();
 
-  /**
-   * The node that {@code name} belongs on, as this node sees the ring; empty if none can run it.
-   */
+  /** The node that the ring selects for a worker; empty if no node can run it. */
   Optional<NodeName> placeOf(ProcessName name);
 
   /**
-   * Moves every worker of this node to the others, and takes no more. Fast ones do not wait for
-   * slow ones. What cannot be moved in time is ended, and starts elsewhere.
-   *
-   * @return what became of them, once none is left here
+   * Moves all workers of this node to other nodes and accepts no more. Workers that cannot move in
+   * time stop and restart elsewhere. Completes when no worker is left.
    */
   CompletableFuture<DrainReport> drain();
 
-  /**
-   * Has a drain that takes too long end every worker that is still here. Does not wait for that.
-   */
+  /** Makes the drain stop the remaining workers now. Does not wait. */
   void endDrain();
 
-  /** What a drain has done with the workers of this node until now: all zero before one began. */
+  /** The result of the drain so far; zero before it starts. */
   DrainReport drainProgress();
 
-  /** Ends the workers of this node and stops taking part. */
+  /** Stops the workers of this node and leaves the fleet. */
   @Override
   void close();
 }

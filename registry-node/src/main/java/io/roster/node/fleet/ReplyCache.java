@@ -1,16 +1,19 @@
 package io.roster.node.fleet;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The latest answers of a server by request id, as part of its state. A caller that repeats a
- * request after an unknown outcome gets the first answer again, and the request is applied once.
+ * The latest replies of a server by request id, oldest first, to be kept in its state. A caller
+ * that retries after an unknown outcome gets the first reply again, and the request is applied
+ * once.
  *
- * <p>The answer must still be there when the caller repeats, which may be for many seconds. A busy
- * server keeps one small cache for each caller: in a common one, the requests of the others would
- * push the answer out. A look takes time in proportion to the size.
+ * <p>A reply must stay cached until the retry, which can be many seconds later. A busy server
+ * should keep one small cache per caller, so that other callers cannot evict the reply. Lookups
+ * take linear time.
  *
  * {@snippet :
  * case Deposit(String requestId, long amount, ReplyTo<Long> replyTo) -> {
@@ -20,36 +23,20 @@ import java.util.Optional;
  *   yield Next.proceed(next);
  * }
  * }
- *
- * @param <R> the answers
- * @param sizeMax how many are kept; the oldest make room
- * @param saved the answers, oldest first
  */
 public record ReplyCache<R>(int sizeMax, List<Saved<R>> saved) {
 
-  /**
-   * One answer.
-   *
-   * @param requestId what the caller calls its request, unique among those of the cache's size
-   * @param reply the answer
-   * @param <R> the answer's type
-   */
   public record Saved<R>(String requestId, R reply) {}
 
-  /** Checks the size. */
   public ReplyCache {
-    if (sizeMax < 1) {
-      throw new IllegalArgumentException("expected a size of at least one, got: " + sizeMax);
-    }
+    checkArgument(sizeMax > 0, "expected a size of at least one, got: %s", sizeMax);
     saved = List.copyOf(saved);
   }
 
-  /** A cache without answers. */
   public static <R> ReplyCache<R> ofSize(int sizeMax) {
     return new ReplyCache<>(sizeMax, List.of());
   }
 
-  /** The answer that {@code requestId} got, if it is still kept. */
   public Optional<R> find(String requestId) {
     for (int i = saved.size() - 1; i >= 0; i--) {
       if (saved.get(i).requestId().equals(requestId)) {
@@ -59,7 +46,7 @@ public record ReplyCache<R>(int sizeMax, List<Saved<R>> saved) {
     return Optional.empty();
   }
 
-  /** With one more answer; the first answer to a request stays. */
+  /** Adds a reply unless the request already has one. Evicts the oldest if the cache is full. */
   public ReplyCache<R> with(String requestId, R reply) {
     if (find(requestId).isPresent()) {
       return this;
@@ -72,7 +59,7 @@ public record ReplyCache<R>(int sizeMax, List<Saved<R>> saved) {
     return new ReplyCache<>(sizeMax, more);
   }
 
-  /** The latest answers of both, for the state that two sides of a split are merged into. */
+  /** Keeps the latest replies of both caches. Use it to merge states after a split. */
   public ReplyCache<R> merge(ReplyCache<R> other) {
     var merged = ReplyCache.<R>ofSize(sizeMax);
     for (int age = Math.max(saved.size(), other.saved.size()); age > 0; age--) {

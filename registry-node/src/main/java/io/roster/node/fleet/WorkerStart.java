@@ -4,61 +4,30 @@ import io.roster.core.identity.Pid;
 import java.util.Optional;
 import java.util.Set;
 
-/** What became of the wish for a worker. Immutable. */
+/** The result of {@link Fleet#start}. */
 public sealed interface WorkerStart {
 
-  /**
-   * It runs.
-   *
-   * @param pid its process, on whatever node
-   */
   record Started(Pid pid) implements WorkerStart {}
 
-  /**
-   * It was wished for before, and the earlier wish stands.
-   *
-   * @param workerType of the earlier wish
-   * @param pid its process; empty while it does not run
-   */
+  /** The worker already exists and is unchanged. The pid is empty while it is not running. */
   record AlreadyDesired(String workerType, Optional<Pid> pid) implements WorkerStart {}
 
-  /** Its {@code init} chose not to run; it is no longer wished for. */
+  /** Its {@code init} returned "ignore". The worker is no longer desired. */
   record Ignored() implements WorkerStart {}
 
-  /**
-   * Its first {@code init} failed; it is no longer wished for.
-   *
-   * @param reason why, for people
-   */
+  /** Its first {@code init} failed. The worker is no longer desired. */
   record Failed(String reason) implements WorkerStart {}
 
-  /**
-   * No such type is registered on this node; nothing was wished for.
-   *
-   * @param workerType what was asked for
-   * @param known what is registered
-   */
+  /** The type is not registered on this node. Nothing has changed. */
   record UnknownType(String workerType, Set<String> known) implements WorkerStart {}
 
-  /**
-   * The arguments cannot be written; nothing was wished for.
-   *
-   * @param reason why, for people
-   */
+  /** The arguments cannot be encoded. Nothing has changed. */
   record BadArguments(String reason) implements WorkerStart {}
 
-  /**
-   * Nothing was heard of it in time. The wish stands: it will run as soon as some node can run it.
-   *
-   * @param reason what was waited for
-   */
+  /** The start timed out. The worker stays desired and starts as soon as a node can run it. */
   record Pending(String reason) implements WorkerStart {}
 
-  /**
-   * The process.
-   *
-   * @throws IllegalStateException if it does not run
-   */
+  /** Returns the pid of {@link Started}; otherwise throws {@link IllegalStateException}. */
   default Pid orElseThrow() {
     return switch (this) {
       case Started(Pid pid) -> pid;

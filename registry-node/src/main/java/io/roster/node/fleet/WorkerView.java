@@ -6,14 +6,12 @@ import io.roster.core.identity.ProcessName;
 import java.util.Optional;
 
 /**
- * A worker that should run.
+ * A desired worker.
  *
- * @param name its global name
- * @param workerType alias of its type
- * @param generation grows when a worker that was stopped is started again
- * @param pid its process; empty while nobody runs it
- * @param belongsOn the node that should run it; empty if none can
- * @param isStateLost whether it does not run because its state cannot be reached
+ * @param generation increases when a stopped worker is started again
+ * @param pid empty while the worker is not running
+ * @param belongsOn empty if no node can run it
+ * @param isStateLost whether it cannot start because its state is unreachable
  */
 public record WorkerView(
     ProcessName name,

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class ReplyCacheTest {
 
   @Test
-  void a_repeated_request_gets_the_answer_of_the_first_time() {
+  void a_repeated_request_gets_the_first_reply() {
     ReplyCache<Long> cache = ReplyCache.<Long>ofSize(3).with("a", 1L).with("a", 2L);
 
     assertThat(cache.find("a")).contains(1L);
@@ -16,7 +16,7 @@ final class ReplyCacheTest {
   }
 
   @Test
-  void the_oldest_answers_make_room() {
+  void the_oldest_replies_are_evicted() {
     ReplyCache<Long> cache = ReplyCache.<Long>ofSize(2).with("a", 1L).with("b", 2L).with("c", 3L);
 
     assertThat(cache.find("a")).isEmpty();
@@ -25,13 +25,13 @@ final class ReplyCacheTest {
   }
 
   @Test
-  void a_cache_without_room_is_refused() {
+  void a_size_of_zero_is_rejected() {
     assertThatThrownBy(() -> ReplyCache.ofSize(0))
         .hasMessage("expected a size of at least one, got: 0");
   }
 
   @Test
-  void the_latest_answers_of_both_sides_survive_a_merge() {
+  void the_latest_replies_of_both_sides_survive_a_merge() {
     var ours = ReplyCache.<Integer>ofSize(4).with("a", 1).with("b", 2).with("c", 3).with("d", 4);
     var theirs = ReplyCache.<Integer>ofSize(4).with("a", 1).with("x", 5).with("y", 6);
 

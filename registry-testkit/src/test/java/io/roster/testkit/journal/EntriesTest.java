@@ -35,7 +35,7 @@ class EntriesTest {
   }
 
   @Test
-  void two_sides_of_a_split_are_merged_without_counting_their_beginning_twice() {
+  void a_merge_counts_common_history_once() {
     var before = entries(1, 2, 2);
 
     var merged = before.with(3).merge(before.with(4));
@@ -44,7 +44,7 @@ class EntriesTest {
   }
 
   @Test
-  void what_a_journal_holds_survives_the_way_to_the_drill() {
+  void journal_contents_survive_a_round_trip() {
     var held = new Held("journal-1", "client1", entries(1, 2, 2, 7, 5));
 
     assertThat(AgentLine.parse(held.toLine().toString()).map(Held::parse)).contains(held);

@@ -25,7 +25,7 @@ class JournalTest {
   }
 
   @Test
-  void a_repeated_write_is_answered_as_the_first_time_and_entered_once() {
+  void a_repeated_write_is_answered_as_the_first_time_and_applied_once() {
     assertThat(write(2)).isEqualTo(1);
     assertThat(write(2)).isEqualTo(1);
 
@@ -45,7 +45,7 @@ class JournalTest {
   }
 
   @Test
-  void an_answer_tells_how_many_earlier_numbers_are_missing() {
+  void a_reply_tells_how_many_earlier_numbers_are_missing() {
     assertThat(write(1)).isZero();
     assertThat(write(4)).isEqualTo(2);
   }

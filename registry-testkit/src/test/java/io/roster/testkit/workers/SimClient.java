@@ -4,47 +4,40 @@ import io.roster.core.identity.ProcessName;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/**
- * Sends numbered entries to one worker without waiting for answers, and repeats those that are not
- * answered.
- */
+/** Sends numbered entries to one worker, several at a time, and retries after a timeout. */
 final class SimClient {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
-  private static final Duration AGAIN = Duration.ofMillis(50);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final int OPEN_MAX = 6;
 
   private final WorkersSim cluster;
   private final ProcessName worker;
-  private final RandomGenerator chance;
+  private final RandomGenerator random;
   private final int base;
   private int sent;
   private int open;
   private int repeated;
   private boolean isDone;
 
-  /** Where it is connected. */
   private SimHost home;
 
   SimClient(WorkersSim cluster, ProcessName worker, int number) {
     this.cluster = cluster;
     this.worker = worker;
-    this.chance = cluster.simulation().fork();
+    this.random = cluster.simulation().fork();
     this.base = (number + 1) << 16;
     this.home = anyHost();
   }
 
-  /** How many requests wait for their answer. */
   int open() {
     return open;
   }
 
-  /** How often it has sent a request again. */
   int repeated() {
     return repeated;
   }
 
-  /** Sends nothing new. */
   void finish() {
     isDone = true;
   }
@@ -55,24 +48,24 @@ final class SimClient {
     }
     if (open < OPEN_MAX) {
       open++;
-      boolean isRead = chance.nextInt(4) == 0;
-      new Call(isRead ? 0 : base + ++sent, cluster.judge().known(worker)).send();
+      boolean isRead = random.nextInt(4) == 0;
+      new Call(isRead ? 0 : base + ++sent, cluster.checker().known(worker)).send();
     }
-    cluster.simulation().after(Duration.ofMillis(chance.nextInt(200)), this::work);
+    cluster.simulation().after(Duration.ofMillis(random.nextInt(200)), this::work);
   }
 
   private SimHost anyHost() {
-    return cluster.hosts().get(chance.nextInt(cluster.hosts().size()));
+    return cluster.hosts().get(random.nextInt(cluster.hosts().size()));
   }
 
-  /** One request with its repeats. */
+  /** One request with its retries. */
   private final class Call {
     private final int entry;
-    private final Judge.Known before;
+    private final ReplyChecker.Known before;
     private int attempt;
     private boolean isAnswered;
 
-    Call(int entry, Judge.Known before) {
+    Call(int entry, ReplyChecker.Known before) {
       this.entry = entry;
       this.before = before;
     }
@@ -82,16 +75,16 @@ final class SimClient {
       if (now > 1) {
         repeated++;
       }
-      if (home.threads().isOver() || now % 3 == 0) {
+      if (home.scheduler().isCrashed() || now % 3 == 0) {
         home = anyHost();
       }
       SimHost by = home;
       SimRequest request = cluster.request(worker, entry, now, by.id(), this::answered);
-      by.threads().run(() -> by.route(request));
-      cluster.simulation().after(PATIENCE, () -> again(now));
+      by.scheduler().execute(() -> by.route(request));
+      cluster.simulation().after(TIMEOUT, () -> retry(now));
     }
 
-    private void again(int after) {
+    private void retry(int after) {
       if (!isAnswered && attempt == after) {
         send();
       }
@@ -105,10 +98,10 @@ final class SimClient {
         case SimRequest.Answer.Entries entries -> {
           isAnswered = true;
           open--;
-          cluster.judge().answered(request, before, entries, cluster.simulation().nowNanos());
+          cluster.checker().answered(request, before, entries, cluster.simulation().nowNanos());
         }
         case SimRequest.Answer.NoProcess() ->
-            cluster.simulation().after(AGAIN, () -> again(request.attempt()));
+            cluster.simulation().after(RETRY_DELAY, () -> retry(request.attempt()));
       }
     }
   }

@@ -2,11 +2,11 @@ package io.roster.testkit.workers;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.fleet.Durability;
+import io.roster.core.time.HybridClock;
+import io.roster.node.fleet.internal.BackOff;
 import io.roster.node.fleet.internal.protocol.DesiredTable;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
@@ -22,6 +22,7 @@ import io.roster.node.fleet.internal.protocol.WorkerSetup;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.testkit.sim.SimScheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,47 +38,47 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** One start of a node: decides which workers run here, and knows the others by hearsay. */
+/**
+ * One incarnation of a node. It runs the real reconciler and table, and models the names and the
+ * node's handling of worker events.
+ */
 final class SimHost {
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** Within this time a node that was away has heard what others wish. */
-  private static final Duration NEWS_MAX = Duration.ofSeconds(3);
+  /** A node that reconnects has an up-to-date table after this time. */
+  private static final Duration SYNC_DELAY = Duration.ofSeconds(3);
 
-  /** Within this time after nodes are connected, replaced processes have stored their states. */
-  private static final Duration BRANCHES_MAX = Duration.ofSeconds(10);
+  /** Replaced processes have stored their states this long after a reconnect. */
+  private static final Duration MERGE_DELAY = Duration.ofSeconds(10);
 
-  /** How long the start of a worker is waited for. */
   private static final long START_NANOS = 10_000_000_000L;
 
-  private static final long SETTLED_NANOS = 300_000_000;
-  private static final long CALM_NANOS = 2_000_000_000;
+  private static final long START_DELAY_NANOS = 300_000_000;
+  private static final long MOVE_DELAY_NANOS = 2_000_000_000;
 
   private final WorkersSim cluster;
   private final NodeId id;
-  private final Standstill threads;
-  private final RandomGenerator chance;
+  private final SimScheduler scheduler;
+  private final RandomGenerator random;
 
-  /** Clocks differ by up to two seconds. */
-  private final long skewMillis;
+  private final WorkerSetup.Epochs epochs;
 
-  private final DesiredTable wishes = new DesiredTable();
+  private final DesiredTable table = new DesiredTable();
   private final Map<ProcessName, Claim> names = new LinkedHashMap<>();
 
-  /** The process of each worker that this node answers for. */
+  /** The current process of each worker. */
   private final Map<ProcessName, SimWorker> workers = new LinkedHashMap<>();
 
   private final Map<Pid, SimWorker> processes = new LinkedHashMap<>();
   private final Map<Pid, Pid> forwards = new HashMap<>();
-  private final Map<ProcessName, Long> dueNanos = new HashMap<>();
+  private final BackOff backOff = new BackOff(Duration.ofSeconds(1));
 
-  /** When somebody here last asked for a start. */
-  private final Map<ProcessName, Long> wantedNanos = new HashMap<>();
+  private final Map<ProcessName, Long> declaredNanos = new HashMap<>();
 
   private Set<NodeId> up = Set.of();
 
-  /** Those of {@link #up} that have said what they know. */
+  /** The nodes whose tables have arrived. */
   private final Set<NodeId> heard = new HashSet<>();
 
   private long changedNanos;
@@ -88,16 +89,9 @@ final class SimHost {
   private boolean isStoreWhole = true;
   private boolean isLeaving;
   private long serial;
-  private long attempt;
 
-  /**
-   * Who has a name.
-   *
-   * @param generation the greater one stands: the name is free once the old process has ended
-   * @param epoch the greater one of a generation stands
-   * @param isOver whether the process has ended
-   */
-  record Claim(long generation, Epoch epoch, Pid pid, boolean isOver) {
+  /** The owner of a name. The greater generation wins, then the greater epoch. */
+  record Claim(long generation, Epoch epoch, Pid pid, boolean hasExited) {
     Claim over() {
       return new Claim(generation, epoch, pid, true);
     }
@@ -107,29 +101,31 @@ final class SimHost {
         return generation > other.generation;
       }
       int order = epoch.compareTo(other.epoch);
-      return order > 0 || (order == 0 && isOver && !other.isOver);
+      return order > 0 || (order == 0 && hasExited && !other.hasExited);
     }
   }
 
   SimHost(WorkersSim cluster, NodeId id) {
     this.cluster = cluster;
     this.id = id;
-    this.threads = new Standstill(cluster.simulation());
-    this.chance = cluster.simulation().fork();
-    this.skewMillis = chance.nextInt(4_000);
-    threads.after(Duration.ofMillis(chance.nextInt(500)), this::look);
+    this.scheduler = new SimScheduler(cluster.simulation());
+    this.random = cluster.simulation().fork();
+    long skewMillis = random.nextInt(4_000);
+    this.epochs =
+        WorkerSetup.Epochs.of(id, new HybridClock(() -> nowNanos() / 1_000_000 + skewMillis));
+    scheduler.after(Duration.ofMillis(random.nextInt(500)), this::tick);
   }
 
   NodeId id() {
     return id;
   }
 
-  Standstill threads() {
-    return threads;
+  SimScheduler scheduler() {
+    return scheduler;
   }
 
-  Judge judge() {
-    return cluster.judge();
+  ReplyChecker checker() {
+    return cluster.checker();
   }
 
   long nowNanos() {
@@ -141,17 +137,16 @@ final class SimHost {
   }
 
   Collection<SimWorker> processes() {
-    return threads.isOver() ? List.of() : processes.values();
+    return scheduler.isCrashed() ? List.of() : processes.values();
   }
 
   Optional<SimWorker> worker(ProcessName name) {
     return Optional.ofNullable(workers.get(name));
   }
 
-  /** The process that the name leads to from here. */
   Optional<Pid> owner(ProcessName name) {
     return Optional.ofNullable(names.get(name))
-        .filter(claim -> !claim.isOver() && isHereOrUp(claim.pid().node()))
+        .filter(claim -> !claim.hasExited() && isHereOrUp(claim.pid().node()))
         .map(Claim::pid);
   }
 
@@ -163,12 +158,11 @@ final class SimHost {
     isLeaving = true;
   }
 
-  /** Which other nodes are up, as this one has heard. */
   void members(Set<NodeId> next) {
     var gone = new ArrayList<>(up);
     gone.removeAll(next);
-    var come = new ArrayList<>(next);
-    come.removeAll(up);
+    var joined = new ArrayList<>(next);
+    joined.removeAll(up);
     up = next;
     heard.retainAll(up);
     changedNanos = nowNanos();
@@ -179,23 +173,21 @@ final class SimHost {
           .filter(name -> name.getValue().pid().node().equals(node))
           .forEach(name -> endStopped(name.getKey()));
     }
-    come.forEach(this::inform);
-    if (!come.isEmpty()) {
-      lookForBranches();
+    joined.forEach(this::inform);
+    if (!joined.isEmpty()) {
+      checkBranchesLater();
     }
   }
 
-  /** Processes that are replaced now add their states to the records. */
-  private void lookForBranches() {
+  private void checkBranchesLater() {
     if (!cluster.durability().holdsAnswers()) {
-      threads.after(BRANCHES_MAX, this::repaired);
+      scheduler.after(MERGE_DELAY, this::repaired);
     }
   }
 
-  /** Tells another node of all wishes and names. */
   private void inform(NodeId peer) {
     var claims = new LinkedHashMap<>(names);
-    var known = List.copyOf(wishes.all());
+    var known = List.copyOf(table.all());
     cluster.send(
         this,
         peer,
@@ -214,61 +206,59 @@ final class SimHost {
     return node.equals(id) || up.contains(node);
   }
 
-  /** Whether what runs on a node that is up can be stored. */
   private boolean canOtherStore(NodeId node) {
     return up.contains(node) && !cluster.records().isCutOff(node, id);
   }
 
   // Which workers run here
 
-  private void look() {
+  private void tick() {
     hasStore |= cluster.records().serves(id);
     boolean wasStoreWhole = isStoreWhole;
     isStoreWhole = up.stream().allMatch(this::canOtherStore);
     if (isStoreWhole && !wasStoreWhole) {
-      lookForBranches();
+      checkBranchesLater();
     }
-    List.copyOf(wishes.all()).forEach(this::reconcile);
+    List.copyOf(table.all()).forEach(this::reconcile);
     if (!up.isEmpty()) {
-      inform(up.stream().skip(chance.nextInt(up.size())).findFirst().orElseThrow());
+      inform(up.stream().skip(random.nextInt(up.size())).findFirst().orElseThrow());
     }
-    threads.after(INTERVAL, this::look);
+    scheduler.after(INTERVAL, this::tick);
   }
 
-  private void reconcile(DesiredWorker wish) {
+  private void reconcile(DesiredWorker desired) {
     long now = nowNanos();
     long stableNanos = now - changedNanos;
-    Optional<SimWorker> worker = worker(wish.name()).filter(_ -> !isFree(wish.name()));
-    Optional<Pid> owner = owner(wish.name());
+    Optional<SimWorker> worker = worker(desired.name()).filter(_ -> !isFree(desired.name()));
+    Optional<Pid> owner = owner(desired.name());
     var situation =
         new Situation(
-            cluster.belongsOn(wish.name(), id, up.stream().filter(this::canOtherStore).toList()),
+            cluster.belongsOn(desired.name(), id, up.stream().filter(this::canOtherStore).toList()),
             owner.filter(pid -> pid.node().equals(id) || canOtherStore(pid.node())).isPresent(),
             worker.map(SimHost::local).orElse(Local.NONE),
-            worker.map(found -> found.wish().generation()).orElse(0L),
+            worker.map(found -> found.desired().generation()).orElse(0L),
             false,
-            now >= dueNanos.getOrDefault(wish.name(), 0L));
+            backOff.isDue(desired.name(), now));
     boolean isReady = hasStore && heard.containsAll(up);
     var view =
         new Situation.View(
             id.name(),
             isLeaving,
-            isReady && stableNanos > SETTLED_NANOS,
-            isReady && stableNanos > CALM_NANOS);
+            isReady && stableNanos > START_DELAY_NANOS,
+            isReady && stableNanos > MOVE_DELAY_NANOS);
     if (owner.isEmpty()) {
-      tellWorker(wish.name(), new WorkerInput.NameLost());
+      sendToWorker(desired.name(), new WorkerInput.NameLost());
     }
-    Action action = Reconciler.decide(wish, situation, view);
+    Action action = Reconciler.decide(desired, situation, view);
     switch (action) {
-      case Action.Nothing() -> {}
-      case Action.Start() -> start(wish, Optional.empty());
-      case Action.Stop() ->
-          tellWorker(wish.name(), new WorkerInput.Stop(ExitReason.shutdown(), true));
-      case Action.Move(NodeName to) ->
+      case NOTHING -> {}
+      case START -> start(desired, Optional.empty());
+      case STOP -> sendToWorker(desired.name(), new WorkerInput.Stop(ExitReason.shutdown(), true));
+      case MOVE ->
           up.stream()
-              .filter(node -> node.name().equals(to))
-              .forEach(node -> tellWorker(wish.name(), new WorkerInput.MoveTo(node)));
-      case Action.Forget() -> throw new IllegalStateException("invariant: no worker is temporary");
+              .filter(node -> situation.belongsOn().equals(Optional.of(node.name())))
+              .forEach(node -> sendToWorker(desired.name(), new WorkerInput.MoveTo(node)));
+      case MARK_STOPPED -> throw new IllegalStateException("invariant: no worker is temporary");
     }
   }
 
@@ -276,145 +266,125 @@ final class SimHost {
     return switch (worker.phase()) {
       case OPENING, UNREACHABLE, LOADING, NAMING, CATCHING_UP -> Local.STARTING;
       case RUNNING -> Local.RUNNING;
-      case SEALING, OFFERING, HANDING_OVER, RESUMING, STOPPING, REPLACED, OVER -> Local.ENDING;
+      case FLUSHING, OFFERING, HANDING_OVER, RESUMING, STOPPING, REPLACED, EXITED -> Local.ENDING;
     };
   }
 
-  /** A process that was replaced only passes its messages on. */
+  /** A replaced process only forwards its messages. */
   private boolean isFree(ProcessName name) {
     return worker(name).filter(worker -> worker.phase() != Phase.REPLACED).isEmpty();
   }
 
-  private void start(DesiredWorker wish, Optional<MoveMessage.Offer> offer) {
-    boolean keepsState =
-        cluster.durability().holdsAnswers() || cluster.durability() instanceof Durability.Interval;
+  private void start(DesiredWorker desired, Optional<MoveMessage.Offer> offer) {
     var setup =
         new WorkerSetup(
-            wish.name(),
+            desired,
             new Pid(id, ++serial),
-            wish.generation(),
-            wish.status() == Status.WANTED || !keepsState,
             cluster.durability(),
-            this::epoch,
+            epochs,
             this::canOtherStore,
             offer);
-    var worker = new SimWorker(this, wish, setup);
-    workers.put(wish.name(), worker);
+    var worker = new SimWorker(this, setup);
+    workers.put(desired.name(), worker);
     processes.put(worker.pid(), worker);
-    worker.input(new WorkerInput.Begin());
+    worker.input(new WorkerInput.Start());
   }
 
-  private Epoch epoch(Optional<Epoch> previous) {
-    long clock = nowNanos() / 1_000_000 + skewMillis;
-    long number = Math.max(clock, previous.map(epoch -> epoch.number() + 1).orElse(1L));
-    return new Epoch(number, id, ++attempt);
-  }
-
-  void tellWorker(ProcessName name, WorkerInput input) {
+  void sendToWorker(ProcessName name, WorkerInput input) {
     worker(name).ifPresent(worker -> worker.input(input));
   }
 
   // Which workers should run
 
-  /**
-   * Has a worker start.
-   *
-   * @return false if it is wanted already
-   */
-  boolean want(ProcessName name, int args) {
-    Optional<DesiredWorker> known = wishes.find(name);
+  /** Returns false if the worker is already desired. */
+  boolean declare(ProcessName name, int args) {
+    Optional<DesiredWorker> known = table.find(name);
     if (known.filter(DesiredWorker::isDesired).isPresent()) {
       return false;
     }
-    long generation = known.map(DesiredWorker::generation).orElse(0L) + 1;
+
     ByteString encoded = ByteString.copyFrom(ByteBuffer.allocate(4).putInt(0, args));
-    wantedNanos.put(name, nowNanos());
-    publish(new DesiredWorker(name, generation, Status.WANTED, id.name(), "", encoded));
+    declaredNanos.put(name, nowNanos());
+    publish(table.nextGeneration(name, id.name(), "", encoded));
     return true;
   }
 
-  /** Has a worker end for good. */
-  void unwant(ProcessName name) {
-    wishes
+  void stop(ProcessName name) {
+    table
         .find(name)
         .filter(DesiredWorker::isDesired)
-        .ifPresent(wish -> publish(wish.with(Status.STOPPED)));
+        .ifPresent(desired -> publish(desired.with(Status.STOPPED)));
     if (owner(name).isEmpty()) {
       endStopped(name);
     }
   }
 
-  /** Starts a stopped worker that nobody runs, only to end it. */
+  /** Starts a stopped worker only to end its record. */
   private void endStopped(ProcessName name) {
-    wishes
+    table
         .find(name)
-        .filter(wish -> !wish.isDesired() && worker(name).isEmpty())
+        .filter(desired -> !desired.isDesired() && worker(name).isEmpty())
         .ifPresent(
-            wish -> {
-              start(wish, Optional.empty());
-              reconcile(wish);
+            desired -> {
+              start(desired, Optional.empty());
+              reconcile(desired);
             });
   }
 
-  /** Whether this is the generation that should run. */
-  boolean wants(ProcessName name, long generation) {
-    return wishes
-        .find(name)
-        .filter(wish -> wish.isDesired() && wish.generation() == generation)
-        .isPresent();
+  boolean isDesired(ProcessName name, long generation) {
+    return table.isDesired(name, generation);
   }
 
-  Optional<DesiredWorker> wish(ProcessName name) {
-    return wishes.find(name);
+  Optional<DesiredWorker> desired(ProcessName name) {
+    return table.find(name);
   }
 
-  private void publish(DesiredWorker wish) {
-    if (wishes.join(wish, nowNanos() / 1_000_000)) {
-      note(() -> id + " " + wish);
-      up.forEach(node -> cluster.send(this, node, host -> host.learn(wish)));
+  private void publish(DesiredWorker desired) {
+    if (table.join(desired, nowNanos() / 1_000_000)) {
+      note(() -> id + " " + desired);
+      up.forEach(node -> cluster.send(this, node, host -> host.learn(desired)));
     }
   }
 
-  private void learn(DesiredWorker wish) {
-    Optional<DesiredWorker> ours = wishes.find(wish.name());
-    if (wishes.join(wish, nowNanos() / 1_000_000)) {
+  private void learn(DesiredWorker desired) {
+    Optional<DesiredWorker> ours = table.find(desired.name());
+    if (table.join(desired, nowNanos() / 1_000_000)) {
       ours.filter(our -> our.writer().equals(id.name()))
-          .filter(_ -> nowNanos() - wantedNanos.getOrDefault(wish.name(), 0L) < START_NANOS)
-          .flatMap(our -> our.above(wish))
+          .filter(_ -> nowNanos() - declaredNanos.getOrDefault(desired.name(), 0L) < START_NANOS)
+          .flatMap(our -> our.above(desired))
           .ifPresent(this::publish);
     }
   }
 
-  /** Its generation has ended, which is news to this node if it has never run. */
   private void finished(SimWorker worker) {
-    DesiredWorker wish = worker.wish();
-    if (worker.hasRun() || wish.status() != Status.WANTED) {
-      publish(wish.with(Status.STOPPED));
+    DesiredWorker desired = worker.desired();
+    if (worker.hasRun() || desired.status() != Status.NEW) {
+      publish(desired.with(Status.STOPPED));
       return;
     }
-    backOff(wish.name());
-    threads.after(
-        NEWS_MAX,
+    backOff(desired.name());
+    scheduler.after(
+        SYNC_DELAY,
         () -> {
-          if (wishes.find(wish.name()).equals(Optional.of(wish))) {
-            publish(wish.later());
+          if (table.find(desired.name()).equals(Optional.of(desired))) {
+            publish(desired.later());
           }
         });
   }
 
   private void backOff(ProcessName name) {
-    dueNanos.put(name, nowNanos() + 200_000_000L + chance.nextInt(800_000_000));
+    backOff.failed(name, nowNanos());
   }
 
-  // What the processes need
+  // Services for processes
 
   boolean canMerge() {
     return cluster.canMerge();
   }
 
   Duration startTime() {
-    boolean isSlow = !cluster.isCalm() && chance.nextInt(100) < 2;
-    return Duration.ofMillis(isSlow ? 7_000 : 1 + chance.nextInt(30));
+    boolean isSlow = !cluster.hasOnlyMoves() && random.nextInt(100) < 2;
+    return Duration.ofMillis(isSlow ? 7_000 : 1 + random.nextInt(30));
   }
 
   void submit(RecordOperation operation, Consumer<RecordAnswer> done) {
@@ -422,14 +392,14 @@ final class SimHost {
   }
 
   void takeName(SimWorker worker, Epoch epoch) {
-    var claim = new Claim(worker.wish().generation(), epoch, worker.pid(), false);
+    var claim = new Claim(worker.desired().generation(), epoch, worker.pid(), false);
     announce(worker.name(), claim);
-    boolean isKnown = !cluster.hasTrouble();
-    threads.after(
-        Duration.ofNanos(500_000 + chance.nextInt(3_000_000)),
+    boolean isKnown = !cluster.isFlaky();
+    scheduler.after(
+        Duration.ofNanos(500_000 + random.nextInt(3_000_000)),
         () -> {
           boolean isOurs = isKnown && claim.equals(names.get(worker.name()));
-          worker.input(isOurs ? new WorkerInput.Named() : new WorkerInput.NotNamed());
+          worker.input(isOurs ? new WorkerInput.NameRegistered() : new WorkerInput.NameLost());
         });
   }
 
@@ -440,7 +410,7 @@ final class SimHost {
 
   private void learn(ProcessName name, Claim claim) {
     boolean hasEnded = claim.pid().node().equals(id) && !processes.containsKey(claim.pid());
-    if (hasEnded && !claim.isOver()) {
+    if (hasEnded && !claim.hasExited()) {
       // Others may still hold a claim that this node has forgotten.
       announce(name, claim.over());
       return;
@@ -455,26 +425,25 @@ final class SimHost {
     }
   }
 
-  /** Loses what it knows of a name. */
   void forget(ProcessName name) {
     names.remove(name);
   }
 
   void findOwner(SimWorker worker, Epoch after) {
     Claim claim = names.get(worker.name());
-    if (claim != null && !claim.isOver() && claim.epoch().compareTo(after) > 0) {
-      threads.after(
+    if (claim != null && !claim.hasExited() && claim.epoch().compareTo(after) > 0) {
+      scheduler.after(
           Duration.ofMillis(1), () -> worker.input(new WorkerInput.OwnerFound(claim.pid())));
     }
   }
 
   void learn(SimWorker worker, Event event) {
     switch (event) {
-      case Event.Running() -> publish(worker.wish().with(Status.STARTED));
+      case Event.Running() -> publish(worker.desired().with(Status.STARTED));
       case Event.Elsewhere _, Event.StateLost _ -> backOff(worker.name());
       case Event.Finished() -> finished(worker);
       case Event.Replaced() -> close(worker);
-      case Event.Opening _, Event.Ignored _, Event.Moved _, Event.Stayed _ -> {}
+      case Event.Ignored _, Event.Moved _, Event.Stayed _ -> {}
     }
   }
 
@@ -489,7 +458,6 @@ final class SimHost {
     Optional.ofNullable(names.get(worker.name())).ifPresent(claim -> learn(worker.name(), claim));
   }
 
-  /** Closes the record of a process that is gone or makes way, so that others may open it. */
   private void close(SimWorker worker) {
     worker
         .epoch()
@@ -501,8 +469,8 @@ final class SimHost {
     submit(
         operation,
         answer -> {
-          if (operation.isToRepeat(answer, Duration.ofNanos(nowNanos() - endedNanos))) {
-            threads.after(Duration.ofMillis(200), () -> close(operation, endedNanos));
+          if (operation.needsRetry(answer, Duration.ofNanos(nowNanos() - endedNanos))) {
+            scheduler.after(Duration.ofMillis(200), () -> close(operation, endedNanos));
           }
         });
   }
@@ -510,7 +478,7 @@ final class SimHost {
   // Messages
 
   void tell(NodeId to, MoveMessage message) {
-    int copies = cluster.hasTrouble() ? 2 * chance.nextInt(2) : 1;
+    int copies = cluster.isFlaky() ? 2 * random.nextInt(2) : 1;
     for (int copy = 0; copy < copies; copy++) {
       cluster.send(this, to, host -> host.heard(id, message));
     }
@@ -518,15 +486,15 @@ final class SimHost {
 
   private void heard(NodeId from, MoveMessage message) {
     if (message instanceof MoveMessage.Offer offer && isFree(message.name())) {
-      Optional<DesiredWorker> wish =
-          wishes.find(offer.name()).filter(known -> known.continues(offer.generation()));
-      if (isLeaving || wish.isEmpty()) {
+      Optional<DesiredWorker> desired =
+          table.find(offer.name()).filter(known -> known.continues(offer.generation()));
+      if (isLeaving || desired.isEmpty()) {
         tell(from, new MoveMessage.Refused(offer.name(), offer.epoch(), "cannot run it now"));
       } else {
-        start(wish.get(), Optional.of(offer));
+        start(desired.get(), Optional.of(offer));
       }
     } else {
-      tellWorker(message.name(), new WorkerInput.Heard(from, message));
+      sendToWorker(message.name(), new WorkerInput.FromPeer(from, message));
     }
   }
 
@@ -534,7 +502,6 @@ final class SimHost {
     return cluster.request(body);
   }
 
-  /** Sends a request to whoever has the name. */
   void route(SimRequest request) {
     Optional<Pid> to = owner(request.worker());
     if (to.isPresent()) {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Who is taken for up by whom, and which nodes share a store. Both follow the network and the nodes
- * with a delay; a node that comes back is up before it has a part in the store again.
+ * Models gossip and the store's membership. Both react with a delay; a returning node is up before
+ * it rejoins the store.
  */
 final class SimMembers {
 
@@ -20,11 +20,11 @@ final class SimMembers {
   private static final long UP_NANOS = 400_000_000;
   private static final int JOIN_MILLIS_MAX = 3_000;
 
-  /** A node that stood still, or has just started, serves alone only after this time. */
+  /** A node that has resumed or started serves alone only after this time. */
   private static final long ALONE_NANOS = 3_000_000_000L;
 
   private final WorkersSim cluster;
-  private final RandomGenerator chance;
+  private final RandomGenerator random;
 
   /** How long two nodes are up for each other before they share a store. */
   private final long joinNanos;
@@ -37,7 +37,7 @@ final class SimMembers {
     }
   }
 
-  /** What two nodes think of each other, since when, and since when that has been wrong. */
+  /** Whether two nodes consider each other up, since when, and since when that is wrong. */
   private record State(boolean isUp, long sinceNanos, long wrongSinceNanos) {
     State wrongSince(long nanos) {
       return new State(isUp, sinceNanos, nanos);
@@ -46,11 +46,10 @@ final class SimMembers {
 
   SimMembers(WorkersSim cluster) {
     this.cluster = cluster;
-    this.chance = cluster.simulation().fork();
-    this.joinNanos = 1_000_000L * chance.nextInt(JOIN_MILLIS_MAX);
+    this.random = cluster.simulation().fork();
+    this.joinNanos = 1_000_000L * random.nextInt(JOIN_MILLIS_MAX);
   }
 
-  /** Takes all nodes for up at once. */
   void begin() {
     for (SimHost one : cluster.hosts()) {
       for (SimHost other : cluster.hosts()) {
@@ -58,25 +57,25 @@ final class SimMembers {
       }
     }
     tell();
-    look();
+    tick();
   }
 
-  private void look() {
+  private void tick() {
     boolean isChanged = false;
     List<SimHost> hosts = cluster.hosts();
     for (int i = 0; i < hosts.size(); i++) {
       for (int j = 0; j < i; j++) {
-        isChanged |= look(hosts.get(i).id(), hosts.get(j).id());
+        isChanged |= tick(hosts.get(i).id(), hosts.get(j).id());
       }
     }
     if (isChanged) {
       tell();
     }
     cluster.records().regroup(groups());
-    cluster.simulation().after(INTERVAL, this::look);
+    cluster.simulation().after(INTERVAL, this::tick);
   }
 
-  private boolean look(NodeId one, NodeId other) {
+  private boolean tick(NodeId one, NodeId other) {
     long now = cluster.simulation().nowNanos();
     var pair = Pair.of(one, other);
     State known = pairs.computeIfAbsent(pair, _ -> new State(false, now, Long.MAX_VALUE));
@@ -85,7 +84,7 @@ final class SimMembers {
       pairs.put(pair, known.wrongSince(Long.MAX_VALUE));
     } else if (known.wrongSinceNanos() == Long.MAX_VALUE) {
       pairs.put(pair, known.wrongSince(now));
-    } else if (now - Math.max(known.wrongSinceNanos(), awakeNanos(pair))
+    } else if (now - Math.max(known.wrongSinceNanos(), resumedNanos(pair))
         >= (isUp ? UP_NANOS : DOWN_NANOS)) {
       pairs.put(pair, new State(isUp, now, Long.MAX_VALUE));
       return true;
@@ -93,11 +92,11 @@ final class SimMembers {
     return false;
   }
 
-  /** When one of them last went on: short pauses do not add up. */
-  private long awakeNanos(Pair pair) {
+  /** The last time that either node resumed. Short pauses do not add up. */
+  private long resumedNanos(Pair pair) {
     return cluster.hosts().stream()
         .filter(host -> host.id().equals(pair.one()) || host.id().equals(pair.other()))
-        .mapToLong(host -> host.threads().awakeNanos())
+        .mapToLong(host -> host.scheduler().resumedNanos())
         .max()
         .orElse(0);
   }
@@ -122,12 +121,12 @@ final class SimMembers {
           up.add(other.id());
         }
       }
-      var delay = Duration.ofMillis(chance.nextInt(200));
-      cluster.simulation().after(delay, () -> host.threads().run(() -> host.members(up)));
+      var delay = Duration.ofMillis(random.nextInt(200));
+      cluster.simulation().after(delay, () -> host.scheduler().execute(() -> host.members(up)));
     }
   }
 
-  /** Each node is in one group, as large as possible, whose nodes all share a store. */
+  /** Partitions the nodes into the largest groups that share a store. */
   private List<SimRecords.Group> groups() {
     var left = new ArrayList<>(cluster.hosts());
     var groups = new ArrayList<SimRecords.Group>();
@@ -154,7 +153,7 @@ final class SimMembers {
     return found;
   }
 
-  /** A group that lacks as many nodes that are up as it has may have been expelled. */
+  /** A group without a majority of the nodes that are up may have been expelled. */
   private boolean serves(List<SimHost> members) {
     long missing =
         cluster.hosts().stream()
@@ -162,10 +161,10 @@ final class SimMembers {
             .filter(other -> members.stream().anyMatch(host -> isUp(host.id(), other.id())))
             .count();
     long now = cluster.simulation().nowNanos();
-    boolean hasStoodStill =
+    boolean wasPaused =
         members.stream()
-            .map(SimHost::threads)
-            .allMatch(host -> host.isStill() || now - host.awakeNanos() < ALONE_NANOS);
-    return members.size() > missing && !(hasStoodStill && members.size() < cluster.hosts().size());
+            .map(SimHost::scheduler)
+            .allMatch(host -> host.isPaused() || now - host.resumedNanos() < ALONE_NANOS);
+    return members.size() > missing && !(wasPaused && members.size() < cluster.hosts().size());
   }
 }

@@ -19,26 +19,21 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The replicated store of records. Each group of nodes that work together has its own version of
- * it; when groups become one, their records are joined.
+ * Models the record store. Each group of nodes has its own records, which are joined when groups
+ * merge.
  */
 final class SimRecords {
 
-  /** Two copies have every write that was answered; the third may lack the latest. */
+  /** Two copies have every acknowledged write; the third may lack the latest. */
   private static final int CURRENT_COPIES = 2;
 
   private static final int COPIES = 3;
-  private static final Duration AGAIN = Duration.ofMillis(50);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final int TRIES_MAX = 60;
 
-  /**
-   * Nodes that share a store.
-   *
-   * @param serves whether the store answers them. It does not answer a node that was expelled
-   */
+  /** Nodes that share a store. The store does not serve an expelled group. */
   record Group(List<NodeId> members, boolean serves) {}
 
-  /** One record, and who has a copy. */
   private static final class Entry {
     private WorkerRecord latest;
     private WorkerRecord before;
@@ -52,22 +47,21 @@ final class SimRecords {
   }
 
   private final WorkersSim cluster;
-  private final RandomGenerator chance;
+  private final RandomGenerator random;
   private Map<Group, Map<ProcessName, Entry>> groups = new LinkedHashMap<>();
 
-  /** The share of operations that go wrong. */
-  private double trouble;
+  /** The share of operations that fail. */
+  private double failureRate;
 
   SimRecords(WorkersSim cluster) {
     this.cluster = cluster;
-    this.chance = cluster.simulation().fork();
+    this.random = cluster.simulation().fork();
   }
 
-  void trouble(double share) {
-    trouble = share;
+  void failureRate(double share) {
+    failureRate = share;
   }
 
-  /** Applies {@code operation} for {@code from}; {@code done} is called in its own time. */
   void submit(SimHost from, RecordOperation operation, Consumer<RecordAnswer> done) {
     cluster.simulation().after(delay(), () -> arrive(from, operation, done, 0));
   }
@@ -78,32 +72,32 @@ final class SimRecords {
       answer(from, new RecordAnswer.Unavailable("not a member"), done);
     } else if (!isReached(from, operation.name())) {
       if (tries < TRIES_MAX) {
-        cluster.simulation().after(AGAIN, () -> arrive(from, operation, done, tries + 1));
+        cluster.simulation().after(RETRY_DELAY, () -> arrive(from, operation, done, tries + 1));
       } else {
         answer(from, new RecordAnswer.Indeterminate("no answer"), done);
       }
-    } else if (chance.nextDouble() < trouble) {
-      goWrong(from, operation, done);
+    } else if (random.nextDouble() < failureRate) {
+      fail(from, operation, done);
     } else {
       answer(from, apply(from, operation), done);
     }
   }
 
-  private void goWrong(SimHost from, RecordOperation operation, Consumer<RecordAnswer> done) {
-    var unknown = new RecordAnswer.Indeterminate("by chance");
-    switch (chance.nextInt(6)) {
-      case 0 -> answer(from, new RecordAnswer.Unavailable("by chance"), done);
+  private void fail(SimHost from, RecordOperation operation, Consumer<RecordAnswer> done) {
+    var unknown = new RecordAnswer.Indeterminate("injected");
+    switch (random.nextInt(6)) {
+      case 0 -> answer(from, new RecordAnswer.Unavailable("injected"), done);
       case 1 -> answer(from, unknown, done);
       case 2 -> {
         apply(from, operation);
         answer(from, unknown, done);
       }
       case 3 -> {
-        // Its caller has given it up, and may have gone on to others.
+        // The operation takes effect after its caller has timed out.
         answer(from, unknown, done);
         cluster
             .simulation()
-            .after(Duration.ofMillis(chance.nextInt(3_000)), () -> late(from, operation));
+            .after(Duration.ofMillis(random.nextInt(3_000)), () -> late(from, operation));
       }
       case 4 -> {
         apply(from, operation);
@@ -111,7 +105,7 @@ final class SimRecords {
       }
       default -> {
         RecordAnswer late = apply(from, operation);
-        var delay = Duration.ofMillis(chance.nextInt(2_000));
+        var delay = Duration.ofMillis(random.nextInt(2_000));
         cluster.simulation().after(delay, () -> answer(from, late, done));
       }
     }
@@ -125,7 +119,7 @@ final class SimRecords {
   }
 
   private void answer(SimHost from, RecordAnswer answer, Consumer<RecordAnswer> done) {
-    cluster.simulation().after(delay(), () -> from.threads().run(() -> done.accept(answer)));
+    cluster.simulation().after(delay(), () -> from.scheduler().execute(() -> done.accept(answer)));
   }
 
   private RecordAnswer apply(SimHost from, RecordOperation operation) {
@@ -146,7 +140,7 @@ final class SimRecords {
     return applied.answer();
   }
 
-  /** Whether a write gets to the copies that must have it. */
+  /** Whether the synchronous copies are reachable. */
   private boolean isReached(SimHost from, ProcessName name) {
     Entry entry = group(from.id()).orElseThrow().getValue().get(name);
     return entry == null
@@ -155,7 +149,6 @@ final class SimRecords {
             .allMatch(copy -> copy.equals(from.id()) || cluster.reaches(from.id(), copy));
   }
 
-  /** Notes which nodes work together now. */
   void regroup(Collection<Group> next) {
     if (List.copyOf(next).equals(List.copyOf(groups.keySet()))) {
       return;
@@ -170,10 +163,9 @@ final class SimRecords {
     }
     cluster.hosts().stream()
         .filter(host -> !serves(before, host.id()) && serves(host.id()))
-        .forEach(host -> host.threads().run(host::repaired));
+        .forEach(host -> host.scheduler().execute(host::repaired));
   }
 
-  /** Whether the store answers {@code node}. */
   boolean serves(NodeId node) {
     return serves(groups, node);
   }
@@ -191,7 +183,7 @@ final class SimRecords {
     if (copy == entry.copies.size()) {
       return;
     }
-    boolean isCurrent = copy < CURRENT_COPIES || chance.nextBoolean();
+    boolean isCurrent = copy < CURRENT_COPIES || random.nextBoolean();
     WorkerRecord found = isCurrent ? entry.latest : entry.before;
     Entry known = records.get(found.name());
     WorkerRecord joined = known == null ? found : WorkerRecord.join(known.latest, found);
@@ -205,12 +197,14 @@ final class SimRecords {
     cluster.hosts().stream()
         .filter(host -> group.members().contains(host.id()))
         .forEach(
-            host -> host.threads().run(() -> host.tellWorker(name, new WorkerInput.Repaired())));
+            host ->
+                host.scheduler()
+                    .execute(() -> host.sendToWorker(name, new WorkerInput.Repaired())));
   }
 
   private List<NodeId> copies(Group group) {
     var members = new ArrayList<>(group.members());
-    Collections.shuffle(members, Random.from(chance));
+    Collections.shuffle(members, Random.from(random));
     return List.copyOf(members.subList(0, Math.min(COPIES, members.size())));
   }
 
@@ -228,12 +222,10 @@ final class SimRecords {
             });
   }
 
-  /** The record as the node finds it. */
   Optional<WorkerRecord> find(NodeId where, ProcessName name) {
     return group(where).map(group -> group.getValue().get(name)).map(entry -> entry.latest);
   }
 
-  /** Whether {@code node} has no part in the store that answers {@code by}. */
   boolean isCutOff(NodeId node, NodeId by) {
     return group(by)
         .filter(group -> group.getKey().serves() && !group.getKey().members().contains(node))
@@ -247,6 +239,6 @@ final class SimRecords {
   }
 
   private Duration delay() {
-    return Duration.ofNanos(100_000 + chance.nextInt(400_000));
+    return Duration.ofNanos(100_000 + random.nextInt(400_000));
   }
 }

@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** The state of a simulated worker: what was appended, in order, and by which attempt. */
+/** The state of a simulated worker: the appended entries, each with the attempt that added it. */
 final class SimState {
 
-  /** The arguments of the worker when it began without a state. */
+  /** The arguments with which the state was created. */
   private final int args;
 
   private int[] entries = new int[32];
@@ -60,7 +60,7 @@ final class SimState {
 
   /** The attempt that appended {@code entry}; zero if none has. */
   int attempt(int entry) {
-    // Repeats come soon after the first attempt.
+    // Search backwards, because retries are recent.
     for (int i = length - 1; i >= 0; i--) {
       if (entries[i] == entry) {
         return attempts[i];
@@ -80,7 +80,6 @@ final class SimState {
     hash = 31 * hash + entry;
   }
 
-  /** Appends what {@code other} has beyond this. */
   void merge(SimState other) {
     for (int i = 0; i < other.length; i++) {
       if (!contains(other.entries[i])) {

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.node.fleet.internal.HeldOutput;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.MoveMessage.HeldMessage;
 import io.roster.node.fleet.internal.protocol.Phase;
@@ -12,6 +14,7 @@ import io.roster.node.fleet.internal.protocol.WorkerInput;
 import io.roster.node.fleet.internal.protocol.WorkerMachine;
 import io.roster.node.fleet.internal.protocol.WorkerSetup;
 import io.roster.node.fleet.internal.record.Epoch;
+import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,43 +22,43 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** A process with a server that collects {@link SimState}, around the real machine. */
+/** A worker process: the real machine, with a server that appends to a {@link SimState}. */
 final class SimWorker {
 
   private final SimHost host;
-  private final DesiredWorker wish;
+
   private final WorkerSetup setup;
   private final WorkerMachine machine;
 
-  /** What the machine is yet to react to. Comes before messages. */
+  /** Handled before messages. */
   private final Deque<WorkerInput> inputs = new ArrayDeque<>();
 
   private final Deque<SimRequest> backlog = new ArrayDeque<>();
   private final Deque<SimRequest> mailbox = new ArrayDeque<>();
 
-  /** Answers that are not released, oldest first. */
-  private final Deque<Output> outputs = new ArrayDeque<>();
+  private final HeldOutput output = new HeldOutput();
 
   private SimState entries = new SimState(0);
   private Optional<Epoch> epoch = Optional.empty();
   private long handled;
   private boolean isBusy;
 
-  /** Whether the server's {@code init} runs: nothing else happens in the process. */
+  /** The server's {@code init} is running, which blocks the process. */
   private boolean isStarting;
 
-  private boolean isActing;
+  private boolean isServing;
   private boolean isRefusing;
   private boolean hasRun;
-  private boolean isOver;
+  private boolean hasExited;
   private long tickNanos = Long.MAX_VALUE;
 
-  private record Output(long count, SimRequest request, SimRequest.Answer answer) {}
+  private boolean isTickDue;
 
-  SimWorker(SimHost host, DesiredWorker wish, WorkerSetup setup) {
+  SimWorker(SimHost host, WorkerSetup setup) {
     this.host = host;
-    this.wish = wish;
+
     this.setup = setup;
     this.machine = new WorkerMachine(setup);
   }
@@ -65,15 +68,13 @@ final class SimWorker {
   }
 
   ProcessName name() {
-    return setup.name();
+    return desired().name();
   }
 
-  /** What it was started for. */
-  DesiredWorker wish() {
-    return wish;
+  DesiredWorker desired() {
+    return setup.desired();
   }
 
-  /** Whether it has begun to handle messages. */
   boolean hasRun() {
     return hasRun;
   }
@@ -90,14 +91,12 @@ final class SimWorker {
     return entries;
   }
 
-  /** The latest epoch that it has tried to open the record for. */
   Optional<Epoch> epoch() {
     return epoch;
   }
 
-  /** The arguments of a wish. */
-  static int args(DesiredWorker wish) {
-    return wish.args().asReadOnlyByteBuffer().getInt();
+  static int args(DesiredWorker desired) {
+    return desired.args().asReadOnlyByteBuffer().getInt();
   }
 
   void input(WorkerInput input) {
@@ -110,7 +109,6 @@ final class SimWorker {
     proceed();
   }
 
-  /** Ends at once, without asking the machine. */
   void kill() {
     end(ExitReason.killed());
   }
@@ -121,11 +119,15 @@ final class SimWorker {
     }
     isBusy = true;
     boolean isDone = false;
-    while (!isDone && !isStarting && !isOver) {
+    while (!isDone && !isStarting && !hasExited) {
       Deque<SimRequest> held = backlog.isEmpty() ? mailbox : backlog;
       if (!inputs.isEmpty()) {
-        react(inputs.remove());
-      } else if (isActing && !held.isEmpty()) {
+        WorkerInput input = inputs.remove();
+        performAll(input, machine.handle(input, host.nowNanos()));
+      } else if (isTickDue) {
+        isTickDue = false;
+        performAll("tick", machine.tick(host.nowNanos()));
+      } else if (isServing && !held.isEmpty()) {
         serve(held.remove());
       } else if (isRefusing && !held.isEmpty()) {
         host.answer(held.remove(), new SimRequest.Answer.NoProcess());
@@ -137,25 +139,24 @@ final class SimWorker {
     wake();
   }
 
-  private void react(WorkerInput input) {
-    Phase before = machine.phase();
-    List<WorkerEffect> effects = machine.handle(input, host.nowNanos());
-    host.note(() -> pid() + " " + before + " " + input + " -> " + effects);
-    effects.forEach(this::carryOut);
+  private void performAll(Object cause, List<WorkerEffect> effects) {
+    host.note(() -> pid() + " " + cause + " -> " + phase() + " " + effects);
+    effects.forEach(this::perform);
   }
 
   private void wake() {
     long atNanos = Math.max(machine.wakeNanos(), host.nowNanos());
-    if (!isOver && atNanos < tickNanos) {
+    if (!hasExited && atNanos < tickNanos) {
       tickNanos = atNanos;
-      host.threads().after(Duration.ofNanos(atNanos - host.nowNanos()), () -> tick(atNanos));
+      host.scheduler().after(Duration.ofNanos(atNanos - host.nowNanos()), () -> tick(atNanos));
     }
   }
 
   private void tick(long atNanos) {
     if (atNanos == tickNanos) {
       tickNanos = Long.MAX_VALUE;
-      input(new WorkerInput.Tick());
+      isTickDue = true;
+      proceed();
     }
   }
 
@@ -165,67 +166,65 @@ final class SimWorker {
       if (attempt == 0) {
         entries.append(request.entry(), request.attempt());
       } else if (attempt == request.attempt()) {
-        host.judge().repeated(request);
+        host.checker().repeated(request);
       }
     }
     handled++;
     var answer = new SimRequest.Answer.Entries(entries.args(), entries.length(), entries.hash());
-    outputs.add(new Output(handled, request, answer));
+    output.begin(handled);
+    output.remember(new Signal.Message(request));
+    output.execute(() -> host.answer(request, answer));
     inputs.add(new WorkerInput.Handled(handled));
   }
 
-  private void carryOut(WorkerEffect effect) {
+  private void perform(WorkerEffect effect) {
     switch (effect) {
-      case WorkerEffect.Submit(var operation) ->
-          host.submit(operation, answer -> input(new WorkerInput.Answered(answer)));
+      case WorkerEffect.Submit(var operation) -> {
+        if (operation instanceof RecordOperation.Open open) {
+          epoch = Optional.of(open.epoch());
+        }
+        host.submit(operation, answer -> input(new WorkerInput.Answered(answer)));
+      }
       case WorkerEffect.Refuse() -> isRefusing = true;
       case WorkerEffect.Load(var state) -> {
         isRefusing = false;
         load(state);
       }
-      case WorkerEffect.TakeName(Epoch by) -> host.takeName(this, by);
-      case WorkerEffect.Act() -> {
-        isActing = true;
+      case WorkerEffect.RegisterName(Epoch by) -> host.takeName(this, by);
+      case WorkerEffect.Resume() -> {
+        isServing = true;
         hasRun = true;
       }
-      case WorkerEffect.Hold() -> isActing = false;
+      case WorkerEffect.Suspend() -> isServing = false;
       case WorkerEffect.Encode() -> inputs.add(new WorkerInput.Encoded(entries.encode()));
-      case WorkerEffect.Release(long count) -> release(count);
+      case WorkerEffect.Release(long count) -> output.release(count);
       case WorkerEffect.Merge(List<Branch> branches) -> merge(branches);
-      case WorkerEffect.Tell(var to, var message) -> host.tell(to, message);
-      case WorkerEffect.GiveBacklog() -> inputs.add(new WorkerInput.Waiting(held()));
-      case WorkerEffect.TakeBacklog(var messages) ->
+      case WorkerEffect.Send(var to, var message) -> host.tell(to, message);
+      case WorkerEffect.EncodeBacklog() -> inputs.add(new WorkerInput.BacklogEncoded(held()));
+      case WorkerEffect.AddBacklog(var messages) ->
           messages.forEach(message -> backlog.add(host.request(message.body())));
       case WorkerEffect.FindOwner(Epoch after) -> host.findOwner(this, after);
-      case WorkerEffect.PassOn(Pid to, int skipped) -> passOn(to, skipped);
-      case WorkerEffect.Report(var event) -> {
-        if (event instanceof WorkerEffect.Event.Opening(Epoch opening)) {
-          epoch = Optional.of(opening);
-        }
-        host.learn(this, event);
-      }
-      case WorkerEffect.End(ExitReason reason) -> end(reason);
+      case WorkerEffect.Forward(Pid to, int skipped) -> forward(to, skipped);
+      case WorkerEffect.Event event -> host.learn(this, event);
+      case WorkerEffect.Exit(ExitReason reason) -> end(reason);
     }
   }
 
   private void load(Optional<ByteString> state) {
     isStarting = true;
-    host.threads()
+    host.scheduler()
         .after(
             host.startTime(),
             () -> {
-              entries = state.map(SimState::decode).orElseGet(() -> new SimState(args(wish)));
+              entries = state.map(SimState::decode).orElseGet(() -> new SimState(args(desired())));
               isStarting = false;
               inputs.addFirst(new WorkerInput.Loaded(Optional.of(entries.encode())));
               proceed();
             });
   }
 
-  private void release(long count) {
-    while (!outputs.isEmpty() && outputs.element().count() <= count) {
-      Output output = outputs.remove();
-      host.answer(output.request(), output.answer());
-    }
+  private Stream<SimRequest> dropOutput() {
+    return output.drop().stream().map(message -> (SimRequest) message.body());
   }
 
   private void merge(List<Branch> branches) {
@@ -244,9 +243,9 @@ final class SimWorker {
     return messages.stream().map(request -> new HeldMessage(request.encoded(), 0)).toList();
   }
 
-  private void passOn(Pid to, int skipped) {
-    outputs.forEach(output -> host.send(to, output.request()));
-    outputs.clear();
+  private void forward(Pid to, int skipped) {
+    dropOutput().forEach(request -> host.send(to, request));
+
     var messages = new ArrayList<SimRequest>(backlog);
     messages.addAll(mailbox);
     messages.stream().skip(skipped).forEach(request -> host.send(to, request));
@@ -255,8 +254,8 @@ final class SimWorker {
   }
 
   private void end(ExitReason reason) {
-    isOver = true;
-    outputs.forEach(output -> host.answer(output.request(), new SimRequest.Answer.NoProcess()));
+    hasExited = true;
+    dropOutput().forEach(request -> host.answer(request, new SimRequest.Answer.NoProcess()));
     backlog.forEach(request -> host.answer(request, new SimRequest.Answer.NoProcess()));
     mailbox.forEach(request -> host.answer(request, new SimRequest.Answer.NoProcess()));
     host.ended(this, reason);

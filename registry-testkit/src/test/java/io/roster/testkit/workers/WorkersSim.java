@@ -7,8 +7,11 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.Phase;
+import io.roster.node.fleet.internal.protocol.Ring;
 import io.roster.node.fleet.internal.protocol.WorkerInput;
 import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.testkit.sim.FaultSchedule;
+import io.roster.testkit.sim.FaultSchedule.Fault;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
@@ -24,86 +27,60 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * A cluster of nodes that run workers, with senders that note every answer, on one thread and from
- * one seed.
- */
-public final class WorkersSim {
+/** Simulates a cluster with workers and clients, injects faults and checks the result. */
+final class WorkersSim {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SETTLED = Duration.ofSeconds(60);
 
-  /** How long a write takes when nothing is wrong. */
+  /** The longest write without faults. */
   private static final Duration WRITE_MAX = Duration.ofMillis(100);
 
-  /** How long an answer takes to its caller. */
+  /** The longest transit time of a reply. */
   private static final Duration ANSWER_MAX = Duration.ofMillis(5);
 
-  /**
-   * What runs.
-   *
-   * @param nodes how many nodes
-   * @param workers how many workers
-   * @param durability when they store their state
-   * @param canMerge whether they merge the states of two sides of a split
-   * @param faults what happens to them
-   */
-  public record Plan(
-      int nodes, int workers, Durability durability, boolean canMerge, List<SimFault> faults) {
-
-    /** Copies the list. */
-    public Plan {
-      faults = List.copyOf(faults);
-    }
-
-    boolean has(SimFault.Kind kind) {
-      return faults.stream().anyMatch(fault -> fault.kind() == kind);
-    }
-  }
+  record Plan(int nodes, int workers, Durability durability, boolean canMerge) {}
 
   private final Plan plan;
-  private final boolean isTraced;
+  private final FaultSchedule<SimFault> schedule;
+  private final Map<Map<NodeName, Integer>, Ring> rings = new HashMap<>();
   private final Simulation simulation;
   private final SimNetwork<NodeName> network;
-  private final RandomGenerator chance;
+  private final RandomGenerator random;
   private final SimRecords records;
   private final SimMembers members;
-  private final Judge judge;
+  private final ReplyChecker checker;
   private final List<SimHost> hosts = new ArrayList<>();
   private final List<ProcessName> workers;
   private final List<SimClient> clients = new ArrayList<>();
   private final List<SimRequest> requests = new ArrayList<>();
 
-  /** When a process or a node has ended without storing anything. */
+  /** The times at which a process or node exited without storing its state. */
   private final List<Long> crashNanos = new ArrayList<>();
 
-  private boolean hasTrouble;
+  private boolean isFlaky;
   private int args;
   private long starts;
 
-  /**
-   * A cluster that has not begun.
-   *
-   * @param isTraced whether a failure shows what happened before it, which takes longer
-   */
-  public WorkersSim(long seed, Plan plan, boolean isTraced) {
+  WorkersSim(Simulation simulation, Plan plan, FaultSchedule<SimFault> schedule) {
     this.plan = plan;
-    this.isTraced = isTraced;
-    this.simulation = new Simulation(seed);
+    this.schedule = schedule;
+    this.simulation = simulation;
     this.network = new SimNetwork<>(simulation, LinkQuality.lan());
-    this.chance = simulation.fork();
+    this.random = simulation.fork();
     this.records = new SimRecords(this);
     this.members = new SimMembers(this);
-    this.judge = new Judge(plan.durability().holdsAnswers() && !plan.has(SimFault.Kind.SPLIT));
+    this.checker =
+        new ReplyChecker(plan.durability().holdsAnswers() && !schedule.has(SimFault.SPLIT));
     this.workers =
         IntStream.range(0, plan.workers()).mapToObj(i -> new ProcessName("w" + i)).toList();
   }
 
-  /** Runs the plan to its end, and checks what is left. */
-  public void run() {
+  void run() {
     IntStream.range(0, plan.nodes()).forEach(i -> hosts.add(start(new NodeName("n" + i))));
     members.begin();
     simulation.runFor(Duration.ofSeconds(1));
@@ -115,18 +92,15 @@ public final class WorkersSim {
       clients.add(new SimClient(this, workers.get(i % workers.size()), i));
     }
     clients.forEach(SimClient::work);
-    for (SimFault fault : plan.faults()) {
-      simulation.after(Duration.ofMillis(fault.atMillis()), () -> strike(fault));
-    }
-    int end = plan.faults().stream().mapToInt(it -> it.atMillis() + it.forMillis()).max().orElse(0);
-    simulation.runFor(Duration.ofMillis(end + 2_000));
+    schedule.run(simulation, this::inject);
+    simulation.runFor(Duration.ofSeconds(2));
     clients.forEach(SimClient::finish);
-    if (plan.has(SimFault.Kind.SPLIT)) {
+    if (schedule.has(SimFault.SPLIT)) {
       // A stop on one side may end what was started on the other.
       workers.forEach(worker -> begin(worker, 0));
     }
     settle("settled");
-    workers.forEach(this::judge);
+    workers.forEach(this::checkResult);
   }
 
   private void settle(String goal) {
@@ -141,7 +115,7 @@ public final class WorkersSim {
     }
   }
 
-  /** What is not as it should be when all is quiet. */
+  /** Describes what has not converged yet. */
   private Optional<String> missing() {
     if (!hosts.stream().allMatch(host -> records.serves(host.id()))) {
       return Optional.of("the merge of the store");
@@ -156,8 +130,8 @@ public final class WorkersSim {
       if (!hosts.stream().allMatch(host -> host.owner(worker).equals(pid))) {
         return Optional.of("the name of " + worker);
       }
-      long generation = processes.getFirst().wish().generation();
-      if (!hosts.stream().allMatch(host -> host.wants(worker, generation))) {
+      long generation = processes.getFirst().desired().generation();
+      if (!hosts.stream().allMatch(host -> host.isDesired(worker, generation))) {
         return Optional.of("the generation of " + worker);
       }
       if (!isCurrent(processes.getFirst())) {
@@ -169,7 +143,7 @@ public final class WorkersSim {
         : Optional.of("answers");
   }
 
-  /** Whether a process has the record, and all states that are to be merged. */
+  /** Whether the process has the latest epoch and has merged all branches. */
   private boolean isCurrent(SimWorker worker) {
     return records
         .find(worker.pid().node(), worker.name())
@@ -178,24 +152,24 @@ public final class WorkersSim {
         .isPresent();
   }
 
-  private void judge(ProcessName name) {
+  private void checkResult(ProcessName name) {
     SimWorker worker = processes(name).getFirst();
     var entries = new HashSet<Integer>();
     worker.entries().stream()
         .forEach(entry -> check(entries.add(entry), name + " has an entry twice: " + entry));
-    DesiredWorker wish = worker.host().wish(name).orElseThrow();
+    DesiredWorker desired = worker.host().desired(name).orElseThrow();
     check(
-        plan.has(SimFault.Kind.SPLIT) || worker.entries().args() == SimWorker.args(wish),
+        schedule.has(SimFault.SPLIT) || worker.entries().args() == SimWorker.args(desired),
         name + " runs with old arguments");
     WorkerRecord record = records.find(worker.pid().node(), name).orElseThrow();
     record.branches().forEach(kept -> SimState.decode(kept.state()).stream().forEach(entries::add));
     List<Integer> lost =
-        judge.acknowledged(name, worker.entries().args()).entrySet().stream()
+        checker.acknowledged(name, worker.entries().args()).entrySet().stream()
             .filter(entry -> !entries.contains(entry.getKey()) && !mayLose(entry.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     check(lost.isEmpty(), name + " has lost " + lost);
-    if (isCalm()) {
+    if (hasOnlyMoves()) {
       check(
           clients.stream().allMatch(client -> client.repeated() == 0),
           "a request failed or took a second");
@@ -203,26 +177,26 @@ public final class WorkersSim {
     }
   }
 
-  /** Whether what was acknowledged at that time need not survive. */
+  /** Whether the durability allows losing a write that was acknowledged at that time. */
   private boolean mayLose(long nanos) {
     return switch (plan.durability()) {
       case Durability.EachAnswer() -> false;
       case Durability.Interval(Duration interval) -> {
         long unstored = interval.plus(WRITE_MAX).toNanos();
-        // An answer can be under way when its worker fails.
+        // A reply can be in transit when its worker fails.
         long received = ANSWER_MAX.toNanos();
-        yield !plan.faults().stream().map(SimFault::kind).allMatch(SimFault.Kind::isPlain)
+        yield schedule.faults().stream().anyMatch(fault -> fault.kind().mayDelayWrites())
             || crashNanos.stream()
                 .anyMatch(crash -> nanos > crash - unstored && nanos <= crash + received);
       }
-      case Durability.OnMove() -> !isCalm();
+      case Durability.OnMove() -> !hasOnlyMoves();
       case Durability.Never() -> true;
     };
   }
 
-  /** Whether nothing has happened but moves. */
-  boolean isCalm() {
-    return plan.faults().stream().allMatch(fault -> fault.kind() == SimFault.Kind.MOVE);
+  /** Whether the only faults are moves. */
+  boolean hasOnlyMoves() {
+    return schedule.faults().stream().allMatch(fault -> fault.kind() == SimFault.MOVE);
   }
 
   private static boolean isOrdered(SimWorker worker) {
@@ -250,11 +224,11 @@ public final class WorkersSim {
 
   // Faults
 
-  private void strike(SimFault fault) {
-    note(() -> "---- " + fault);
-    SimHost host = hosts.get(fault.which() % hosts.size());
-    SimHost other = hosts.get(fault.other() % hosts.size());
-    ProcessName worker = workers.get(fault.which() % workers.size());
+  /** Returns the action that ends the fault. */
+  private Runnable inject(Fault<SimFault> fault) {
+    SimHost host = fault.target(hosts);
+    SimHost other = fault.otherTarget(hosts);
+    ProcessName worker = fault.target(workers);
     switch (fault.kind()) {
       case MOVE ->
           running(worker)
@@ -262,20 +236,20 @@ public final class WorkersSim {
               .ifPresent(it -> it.input(new WorkerInput.MoveTo(other.id())));
       case LEAVE -> {
         host.leave();
-        later(fault, () -> restart(host));
+        return () -> restart(host);
       }
       case PAUSE -> {
-        host.threads().stop();
-        later(fault, () -> host.threads().goOn());
+        host.scheduler().pause();
+        return () -> host.scheduler().resume();
       }
       case CRASH -> {
         crashNanos.add(simulation.nowNanos());
-        host.threads().end();
-        later(fault, () -> restart(host));
+        host.scheduler().crash();
+        return () -> restart(host);
       }
       case RESTART -> {
-        awake(fault.which()).ifPresent(node -> node.unwant(worker));
-        later(fault, () -> begin(worker, fault.other()));
+        awake(fault.which()).ifPresent(node -> node.stop(worker));
+        return () -> begin(worker, fault.other());
       }
       case KILL -> {
         crashNanos.add(simulation.nowNanos());
@@ -283,77 +257,68 @@ public final class WorkersSim {
       }
       case SPLIT -> {
         var sides = List.of(new ArrayList<NodeName>(), new ArrayList<NodeName>());
-        hosts.forEach(it -> sides.get(chance.nextInt(2)).add(it.id().name()));
+        hosts.forEach(it -> sides.get(random.nextInt(2)).add(it.id().name()));
         network.split(sides);
-        later(fault, network::heal);
+        return network::heal;
       }
       case CUT -> {
         network.cut(host.id().name(), other.id().name());
-        later(fault, network::heal);
+        return network::heal;
       }
-      case TROUBLE -> {
-        trouble(0.3);
-        later(fault, () -> trouble(0));
+      case FLAKY -> {
+        failureRate(0.3);
+        return () -> failureRate(0);
       }
       case REVERT, LOSE ->
           running(worker)
               .ifPresent(
                   it -> {
-                    records.lose(it.pid().node(), worker, fault.kind() == SimFault.Kind.LOSE);
-                    hosts.forEach(each -> each.threads().run(each::repaired));
+                    records.lose(it.pid().node(), worker, fault.kind() == SimFault.LOSE);
+                    hosts.forEach(each -> each.scheduler().execute(each::repaired));
                   });
       case FORGET -> host.forget(worker);
     }
-  }
-
-  private void later(SimFault fault, Runnable end) {
-    simulation.after(
-        Duration.ofMillis(fault.forMillis()),
-        () -> {
-          note(() -> "---- over: " + fault);
-          end.run();
-        });
+    return () -> {};
   }
 
   private Optional<SimWorker> running(ProcessName worker) {
     return latest(
         processes(worker).stream()
-            .filter(it -> it.phase() == Phase.RUNNING && !it.host().threads().isStill()));
+            .filter(it -> it.phase() == Phase.RUNNING && !it.host().scheduler().isPaused()));
   }
 
   private static Optional<SimWorker> latest(Stream<SimWorker> processes) {
     return processes.max(Comparator.comparing(it -> it.epoch().orElseThrow()));
   }
 
-  private void trouble(double share) {
-    hasTrouble = share > 0;
-    records.trouble(share);
+  private void failureRate(double share) {
+    isFlaky = share > 0;
+    records.failureRate(share);
   }
 
-  /** Starts a worker, and again if the node has not done so or fails soon afterwards. */
+  /** Starts a worker. Retries if the node refuses or fails soon afterwards. */
   private void begin(ProcessName worker, int which) {
     Optional<SimHost> host = awake(which);
-    boolean isAccepted = host.isPresent() && host.get().want(worker, ++args);
+    boolean isAccepted = host.isPresent() && host.get().declare(worker, ++args);
     simulation.after(
         Duration.ofSeconds(1),
         () -> {
-          if (!isAccepted || host.get().threads().isOver()) {
+          if (!isAccepted || host.get().scheduler().isCrashed()) {
             begin(worker, which + 1);
           }
         });
   }
 
-  /** Empty while all nodes are paused or down. */
   private Optional<SimHost> awake(int which) {
     return IntStream.range(which, which + hosts.size())
         .mapToObj(i -> hosts.get(i % hosts.size()))
-        .filter(host -> !host.threads().isStill() && !host.threads().isOver())
+        .filter(host -> !host.scheduler().isPaused() && !host.scheduler().isCrashed())
         .findFirst();
   }
 
   private void restart(SimHost host) {
     crashNanos.add(simulation.nowNanos());
-    host.threads().end();
+    host.scheduler().crash();
     hosts.set(hosts.indexOf(host), start(host.id().name()));
   }
 
@@ -361,7 +326,7 @@ public final class WorkersSim {
     return new SimHost(this, new NodeId(name, ++starts));
   }
 
-  // What the parts need
+  // Services for nodes and clients
 
   Simulation simulation() {
     return simulation;
@@ -375,8 +340,8 @@ public final class WorkersSim {
     return records;
   }
 
-  Judge judge() {
-    return judge;
+  ReplyChecker checker() {
+    return checker;
   }
 
   boolean canMerge() {
@@ -388,24 +353,21 @@ public final class WorkersSim {
   }
 
   void note(Supplier<String> line) {
-    if (isTraced) {
-      simulation.note(line.get());
-    }
+    simulation.note(line);
   }
 
-  /** Whether messages may be lost or come twice, and outcomes stay unknown. */
-  boolean hasTrouble() {
-    return hasTrouble && chance.nextInt(4) == 0;
+  /** Decides at random whether the next message is lost or duplicated. */
+  boolean isFlaky() {
+    return isFlaky && random.nextInt(4) == 0;
   }
 
-  /** Whether two nodes reach each other now. */
   boolean reaches(NodeId one, NodeId other) {
     return runs(one) && runs(other) && network.passes(one.name(), other.name());
   }
 
   private boolean runs(NodeId node) {
     return host(node)
-        .filter(host -> !host.threads().isOver() && !host.threads().isStill())
+        .filter(host -> !host.scheduler().isCrashed() && !host.scheduler().isPaused())
         .isPresent();
   }
 
@@ -415,21 +377,20 @@ public final class WorkersSim {
 
   void send(SimHost from, NodeId to, Consumer<SimHost> message) {
     Runnable deliver =
-        () -> host(to).ifPresent(host -> host.threads().run(() -> message.accept(host)));
-    network.connected(from.id().name(), to.name(), PATIENCE, deliver, () -> {});
+        () -> host(to).ifPresent(host -> host.scheduler().execute(() -> message.accept(host)));
+    network.connected(from.id().name(), to.name(), TIMEOUT, deliver, () -> {});
   }
 
-  /** The node that should run a worker, among {@code self} and {@code others}. */
   Optional<NodeName> belongsOn(ProcessName worker, NodeId self, List<NodeId> others) {
     var nodes = new ArrayList<>(others);
     nodes.add(self);
-    return nodes.stream()
-        .filter(node -> host(node).filter(SimHost::isLeaving).isEmpty())
-        .map(NodeId::name)
-        .max(Comparator.comparingInt(node -> (worker + "@" + node).hashCode() * 0x9E3779B9));
+    Map<NodeName, Integer> weights =
+        nodes.stream()
+            .filter(node -> host(node).filter(SimHost::isLeaving).isEmpty())
+            .collect(Collectors.toMap(NodeId::name, _ -> 1));
+    return rings.computeIfAbsent(weights, Ring::new).owner(worker);
   }
 
-  @SuppressWarnings("ParameterNumber") // all that makes up a request
   SimRequest request(
       ProcessName worker,
       int entry,

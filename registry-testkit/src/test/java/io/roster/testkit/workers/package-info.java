@@ -1,7 +1,4 @@
-/**
- * Simulation of workers that move and survive faults: the real state machine, records and decisions
- * on nodes, a store and a network that fail by a seed.
- */
+/** Simulates workers under faults, with the real state machine, records and reconciler. */
 @NullMarked
 package io.roster.testkit.workers;
 

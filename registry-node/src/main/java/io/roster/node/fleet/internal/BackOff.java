@@ -6,47 +6,47 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * When a worker that failed to start, crashed or could not be moved is tried again: the first time
- * at once, then after a pause that doubles. Confined to the fleet's thread.
+ * Delays the retry of a failed start, crash or move. The first retry is immediate, then the delay
+ * doubles. Not thread-safe.
  */
-final class BackOff {
+public final class BackOff {
 
   private static final long FIRST_NANOS = Duration.ofMillis(200).toNanos();
 
-  /** A worker that has gone on for so long is taken to be well again. */
-  private static final long FORGIVEN_NANOS = Duration.ofSeconds(30).toNanos();
+  /** The count resets after this time without a failure. */
+  private static final long RESET_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final long maxNanos;
   private final Map<ProcessName, Failures> failures = new HashMap<>();
 
   private record Failures(int count, long lastNanos) {}
 
-  BackOff(Duration max) {
+  public BackOff(Duration max) {
     this.maxNanos = max.toNanos();
   }
 
-  /** Notes a failure; returns how long to wait. */
-  Duration failed(ProcessName name, long nowNanos) {
+  /** Records a failure and returns the delay. */
+  public Duration failed(ProcessName name, long nowNanos) {
     Failures before = failures.get(name);
     int count =
-        before == null || nowNanos - before.lastNanos() > pauseNanos(before) + FORGIVEN_NANOS
+        before == null || nowNanos - before.lastNanos() > delayNanos(before) + RESET_NANOS
             ? 1
             : before.count() + 1;
     var present = new Failures(count, nowNanos);
     failures.put(name, present);
-    return Duration.ofNanos(pauseNanos(present));
+    return Duration.ofNanos(delayNanos(present));
   }
 
-  void succeeded(ProcessName name) {
+  public void succeeded(ProcessName name) {
     failures.remove(name);
   }
 
-  boolean isDue(ProcessName name, long nowNanos) {
+  public boolean isDue(ProcessName name, long nowNanos) {
     Failures known = failures.get(name);
-    return known == null || nowNanos - known.lastNanos() >= pauseNanos(known);
+    return known == null || nowNanos - known.lastNanos() >= delayNanos(known);
   }
 
-  private long pauseNanos(Failures known) {
+  private long delayNanos(Failures known) {
     return known.count() == 1
         ? 0
         : Math.min(maxNanos, FIRST_NANOS << Math.min(known.count() - 2, 20));

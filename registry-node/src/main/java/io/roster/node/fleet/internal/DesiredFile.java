@@ -8,119 +8,88 @@ import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.wire.FleetWire;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps a node's table of wishes in its data directory, so that workers start again after all nodes
- * were stopped. {@link #keep} and {@link #read} are confined to the fleet's thread.
- */
+/** Saves the table of desired workers, so that they restart after all nodes were stopped. */
 final class DesiredFile {
-
   private static final Logger LOG = LoggerFactory.getLogger(DesiredFile.class);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Path file;
+  private final DesiredTable table;
+  private final AtomicBoolean isDirty = new AtomicBoolean();
+  private List<Long> savedSums = List.of();
+  private long savedNanos;
 
-  /** The newest table that is not written yet. */
-  private final AtomicReference<@Nullable Collection<DesiredWorker>> next = new AtomicReference<>();
-
-  /** Held while the file is written. */
-  private final ReentrantLock writing = new ReentrantLock();
-
-  /** The sums of the table that was written last. */
-  private List<Long> written = List.of();
-
-  private long writtenNanos;
-
-  DesiredFile(Path directory, NodeName node) {
-    file = directory.resolve("workers-" + node + ".bin");
+  DesiredFile(Path directory, NodeName node, DesiredTable table) {
+    this.file = directory.resolve("workers-" + node + ".bin");
+    this.table = table;
   }
 
-  /**
-   * The wishes of the last run. The state of the workers is gone if all nodes were stopped, and
-   * otherwise another node has the wish in a later status, which stands.
-   */
-  List<DesiredWorker> read() {
+  /** Loads started workers as RESTORED. If the cluster is still up, its STARTED entries win. */
+  void load() {
     if (!Files.exists(file)) {
-      return List.of();
+      return;
     }
     try {
-      var frame = FleetWire.decode(ByteString.copyFrom(Files.readAllBytes(file)));
-      if (frame
-          instanceof FleetWire.Said.OfWishes(FleetMessage.Wishes(List<DesiredWorker> found))) {
-        LOG.info(
-            "read {} workers from {}: those that no other node knows start without their state",
-            found.stream().filter(DesiredWorker::isDesired).count(),
-            file);
-        return found.stream()
-            .map(wish -> wish.status() == Status.STARTED ? wish.with(Status.RESTORED) : wish)
-            .toList();
+      var content = FleetWire.decode(ByteString.copyFrom(Files.readAllBytes(file)));
+      if (!(content instanceof FleetMessage.Update(var entries))) {
+        throw new WireException(content.getClass().getSimpleName());
       }
-      LOG.warn("{}: expected a table of workers, got: {}", file, frame.getClass().getSimpleName());
+      for (DesiredWorker entry : entries) {
+        var restored = entry.status() == Status.STARTED ? entry.with(Status.RESTORED) : entry;
+        table.join(restored, System.currentTimeMillis());
+      }
+      LOG.info(
+          "read {} workers from {}: those that no other node knows start without their state",
+          table.desired().size(),
+          file);
     } catch (IOException | WireException e) {
       LOG.warn("{}: expected a table of workers, got: {}", file, e.toString());
     }
-    return List.of();
   }
 
-  /** Writes {@code table} on another thread if it has changed, at most once a second. */
-  void keep(DesiredTable table, long nowNanos) {
+  /** Saves in the background, at most once a second. Confined to the fleet's part. */
+  void saveIfChanged(long nowNanos) {
     List<Long> sums = table.sums();
-    if (sums.equals(written) || (!written.isEmpty() && nowNanos - writtenNanos < PAUSE.toNanos())) {
+    if (savedSums.isEmpty()
+        || (!sums.equals(savedSums) && nowNanos - savedNanos >= INTERVAL_NANOS)) {
+      savedSums = sums;
+      savedNanos = nowNanos;
+      isDirty.set(true);
+      Thread.ofVirtual().name("workers-file").start(this::save);
+    }
+  }
+
+  void close() {
+    isDirty.set(true);
+    save();
+  }
+
+  /** Replaces the file atomically, so a power failure leaves the old or the new version. */
+  private synchronized void save() {
+    if (!isDirty.getAndSet(false)) {
       return;
     }
-    written = sums;
-    writtenNanos = nowNanos;
-    next.set(table.all());
-    Thread.ofVirtual().name("workers-file").start(this::write);
-  }
-
-  /** Writes {@code table} and waits until that is done. */
-  void close(DesiredTable table) {
-    next.set(table.all());
-    write();
-  }
-
-  private void write() {
-    writing.lock();
     try {
-      Collection<DesiredWorker> wishes = next.getAndSet(null);
-      if (wishes != null) {
-        replace(FleetWire.encode(new FleetMessage.Wishes(List.copyOf(wishes))));
+      // Only the owner can read a temporary file. Arguments may be confidential.
+      Path next = Files.createTempFile(file.toAbsolutePath().getParent(), "workers-", ".next");
+      try (var out = new FileOutputStream(next.toFile())) {
+        FleetWire.encode(new FleetMessage.Update(List.copyOf(table.all()))).writeTo(out);
+        out.getChannel().force(true);
       }
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      LOG.warn("expected to write {}, got: {}", file, e.toString());
-    } finally {
-      writing.unlock();
+      LOG.warn("cannot write {}: {}", file, e.toString());
     }
-  }
-
-  /** Replaces the file as a whole: after a power failure there is the old one or the new one. */
-  private void replace(ByteString content) throws IOException {
-    // Only this user can read it: arguments may be confidential.
-    Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), "workers-", ".next");
-    try (var channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-      for (var part : content.asReadOnlyByteBufferList()) {
-        while (part.hasRemaining()) {
-          channel.write(part);
-        }
-      }
-      channel.force(true);
-    }
-    Files.move(
-        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 }

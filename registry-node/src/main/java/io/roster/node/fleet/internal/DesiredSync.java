@@ -1,96 +1,91 @@
 package io.roster.node.fleet.internal;
 
-import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.node.fleet.internal.protocol.DesiredTable;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Keeps this node's table of wishes equal to everybody's: a change goes to every linked node at
- * once, and whatever was lost is found by comparing digests when a link comes up and at intervals.
- * Confined to the fleet's thread.
+ * Replicates the table of desired workers. A change goes to all connected nodes at once. Periodic
+ * digests repair lost messages. Confined to the fleet's part.
  */
 final class DesiredSync {
-
-  /** Wishes of one frame: well below what a link takes at once. */
+  /** Well below the frame limit of a link. */
   private static final int BATCH_BYTES = 128 * 1024;
 
-  private final DesiredTable table;
-  private final FleetLinks links;
-  private final FleetLoop loop;
+  private static final Duration DIGEST_INTERVAL = Duration.ofSeconds(2);
 
-  /** Wishes of this node that nobody has been told of; they are sent together. */
-  private List<DesiredWorker> untold = new ArrayList<>();
+  /** While the table keeps changing, most differences are changes that are still in transit. */
+  private static final Duration BUSY_DIGEST_INTERVAL = Duration.ofSeconds(10);
 
-  DesiredSync(DesiredTable table, FleetLinks links, FleetLoop loop) {
-    this.table = table;
-    this.links = links;
-    this.loop = loop;
+  private static final long QUIET_MILLIS = 1_000;
+
+  private final FleetContext fleet;
+  private List<DesiredWorker> unsent = new ArrayList<>();
+  private long digestNanos;
+
+  DesiredSync(FleetContext fleet) {
+    this.fleet = fleet;
   }
 
-  /**
-   * Takes a wish of this node in and tells everybody.
-   *
-   * @return whether it stands
-   */
-  boolean put(DesiredWorker wish) {
-    if (!table.join(wish, FleetContext.wallMillis())) {
+  /** Applies a local change and queues it for all nodes. Returns false if it is outdated. */
+  boolean publish(DesiredWorker desired) {
+    if (!fleet.table.join(desired, System.currentTimeMillis())) {
       return false;
     }
-    untold.add(wish);
-    if (untold.size() == 1) {
-      loop.post(this::flush);
+    unsent.add(desired);
+    if (unsent.size() == 1) {
+      fleet.execute(this::flush);
     }
     return true;
   }
 
-  /** Tells everybody now, for instance before somebody hears what became of a wish. */
   void flush() {
-    List<DesiredWorker> told = untold;
-    untold = new ArrayList<>();
-    inBatches(told, links::sendToAll);
+    List<DesiredWorker> changes = unsent;
+    unsent = new ArrayList<>();
+    inBatches(changes, fleet::broadcast);
   }
 
-  FleetMessage digest(Set<String> types) {
-    return new FleetMessage.Digest(types, table.sums());
-  }
-
-  /** Asks for what {@code from} has otherwise. */
-  void compare(NodeId from, List<Long> sums) {
-    Set<Integer> differing = table.differing(sums);
-    if (!differing.isEmpty()) {
-      var _ = links.send(from.name(), new FleetMessage.Want(differing));
+  void tick() {
+    long wallMillis = System.currentTimeMillis();
+    boolean isQuiet = wallMillis - fleet.table.changedMillis() >= QUIET_MILLIS;
+    if (fleet.now() - digestNanos >= (isQuiet ? DIGEST_INTERVAL : BUSY_DIGEST_INTERVAL).toNanos()) {
+      digestNanos = fleet.now();
+      fleet.table.expireStopped(wallMillis);
+      fleet.broadcast(digest());
     }
   }
 
-  void tell(NodeName to, Set<Integer> buckets) {
-    inBatches(
-        table.in(buckets),
-        batch -> {
-          var _ = links.send(to, batch);
-        });
+  FleetMessage digest() {
+    return new FleetMessage.Digest(fleet.runnableTypes(), fleet.table.sums());
   }
 
-  private static void inBatches(Collection<DesiredWorker> wishes, Consumer<FleetMessage> send) {
-    var batch = new ArrayList<DesiredWorker>();
+  void onDigest(NodeName from, FleetMessage.Digest digest) {
+    fleet.view.updateTypes(from, digest.types(), fleet.now());
+    Set<Integer> differing = fleet.table.differing(digest.sums());
+    if (!differing.isEmpty()) {
+      fleet.send(from, new FleetMessage.Pull(differing));
+    }
+  }
+
+  void onPull(NodeName from, Set<Integer> buckets) {
+    inBatches(fleet.table.in(buckets), batch -> fleet.send(from, batch));
+  }
+
+  private static void inBatches(List<DesiredWorker> entries, Consumer<FleetMessage> send) {
+    int first = 0;
     long bytes = 0;
-    for (DesiredWorker wish : wishes) {
-      batch.add(wish);
-      bytes += wish.args().size() + 256;
-      if (bytes > BATCH_BYTES) {
-        send.accept(new FleetMessage.Wishes(batch));
-        batch.clear();
+    for (int i = 0; i < entries.size(); i++) {
+      bytes += entries.get(i).args().size() + 256;
+      if (bytes > BATCH_BYTES || i == entries.size() - 1) {
+        send.accept(new FleetMessage.Update(entries.subList(first, i + 1)));
+        first = i + 1;
         bytes = 0;
       }
-    }
-    if (!batch.isEmpty()) {
-      send.accept(new FleetMessage.Wishes(batch));
     }
   }
 }

@@ -3,10 +3,8 @@ package io.roster.node.fleet.internal;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.DrainReport;
-import io.roster.node.fleet.internal.LocalWorker.Phase;
 import io.roster.node.fleet.internal.protocol.Situation.Local;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -14,52 +12,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leaving of this node: every worker moves, or is ended when it cannot or time is up. But for
- * {@link #begin} and {@link #progress}, confined to the fleet's thread.
+ * Tracks the workers of a leaving node, and stops those that cannot move in time. Confined to the
+ * fleet's part, except for {@link #start} and {@link #progress}.
  */
 final class Drain {
-
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int LOGGED_MAX = 20;
 
-  /** Workers that one line of the log names. */
-  private static final int NAMED_MAX = 20;
-
-  /** What still comes for the old processes is sent on for so long before a drain is over. */
+  /** Time to forward late messages for the old processes before the drain completes. */
   private static final Duration LINGER = Duration.ofMillis(300);
 
-  private final FleetContext parts;
+  private final FleetContext fleet;
   private final LocalWorkers workers;
-  private final Moves moves;
   private final CompletableFuture<DrainReport> done = new CompletableFuture<>();
+  private boolean isStarted;
   private boolean isRunning;
-  private boolean isOverdue;
+  private boolean isTimedOut;
   private long movedBefore;
   private volatile DrainReport progress = new DrainReport(0, 0);
 
-  Drain(FleetContext parts, LocalWorkers workers, Moves moves) {
-    this.parts = parts;
+  Drain(FleetContext fleet, LocalWorkers workers) {
+    this.fleet = fleet;
     this.workers = workers;
-    this.moves = moves;
   }
 
-  /** Begins, once. The others are told first, so that nobody moves workers here meanwhile. */
-  CompletableFuture<DrainReport> begin() {
-    parts.ports().membership().updateMetadata(NodeMetadata::asLeaving);
-    parts.post(
+  /** Idempotent. Notifies the other nodes first, so that they stop moving workers here. */
+  CompletableFuture<DrainReport> start() {
+    fleet.ports.membership().updateMetadata(NodeMetadata::asLeaving);
+    fleet.execute(
         () -> {
-          if (!isRunning && !done.isDone()) {
+          if (!isStarted) {
+            isStarted = true;
             isRunning = true;
-            movedBefore = moves.out();
-            parts.view().leave(parts.now());
-            parts.after(parts.options().pace().drainTimeout(), this::timeOut);
+            movedBefore = workers.moves.movedOut();
+            fleet.view.leave(fleet.now());
+            fleet.after(TIMEOUT, this::timeOut);
           }
         });
     return done.copy();
   }
 
-  /** Ends every worker that is still here. */
   void timeOut() {
-    isOverdue = true;
+    isTimedOut = true;
     tick();
   }
 
@@ -67,7 +62,6 @@ final class Drain {
     return isRunning;
   }
 
-  /** What has become of the workers until now. */
   DrainReport progress() {
     return progress;
   }
@@ -76,47 +70,38 @@ final class Drain {
     if (!isRunning) {
       return;
     }
-    var left = new ArrayList<LocalWorker>();
-    for (LocalWorker worker : workers.all()) {
-      boolean hasNowhereToGo =
-          worker.phase.local == Local.RUNNING
-              && parts.view().place(worker.type.alias(), worker.name()).isEmpty();
-      if (hasNowhereToGo || (isOverdue && worker.phase != Phase.STOPPING)) {
-        left.add(worker);
-      }
+    List<LocalWorker> stuck = workers.all().stream().filter(this::cannotMove).toList();
+    if (!stuck.isEmpty()) {
+      log(stuck);
+      stuck.forEach(worker -> worker.stop(new ExitReason.NodeLeaving(fleet.self), false));
     }
-    end(left);
-    progress = new DrainReport((int) (moves.out() - movedBefore), workers.leftBehind());
+    int moved = (int) (workers.moves.movedOut() - movedBefore);
+    progress = new DrainReport(moved, workers.notMoved());
     if (workers.all().isEmpty()) {
       isRunning = false;
-      DrainReport report = progress;
-      parts.after(LINGER, () -> done.complete(report));
+      fleet.after(LINGER, () -> done.complete(progress));
     }
   }
 
-  private void end(List<LocalWorker> left) {
-    if (left.isEmpty()) {
+  private boolean cannotMove(LocalWorker worker) {
+    return (isTimedOut && worker.state != LocalWorker.State.STOPPING)
+        || (worker.state.local == Local.RUNNING
+            && fleet.view.place(worker.type.alias(), worker.name).isEmpty());
+  }
+
+  private void log(List<LocalWorker> stuck) {
+    if (fleet.view.isAlone()) {
+      LOG.info(
+          "{}: stopping {} workers because the last node is leaving", fleet.self, stuck.size());
       return;
     }
-    if (parts.view().isAlone()) {
-      LOG.info("{}: leaves as the last node, and {} workers end", parts.selfName(), left.size());
-    } else {
-      warnOf(left);
-    }
-    var reason = new ExitReason.NodeLeaving(parts.selfName());
-    left.forEach(worker -> workers.stop(worker, reason, false));
-  }
-
-  private void warnOf(List<LocalWorker> left) {
-    String which =
-        left.stream()
-            .limit(NAMED_MAX)
-            .map(worker -> worker.name() + " (" + worker.whyHere + ")")
-            .collect(Collectors.joining(", "));
     LOG.warn(
-        "{}: could not move these workers, which end here and start elsewhere: {}{}",
-        parts.selfName(),
-        which,
-        left.size() > NAMED_MAX ? " and " + (left.size() - NAMED_MAX) + " more" : "");
+        "{}: could not move these workers; they stop here and restart elsewhere: {}{}",
+        fleet.self,
+        stuck.stream()
+            .limit(LOGGED_MAX)
+            .map(worker -> worker.name + " (" + worker.notMovedReason + ")")
+            .collect(Collectors.joining(", ")),
+        stuck.size() > LOGGED_MAX ? " and " + (stuck.size() - LOGGED_MAX) + " more" : "");
   }
 }

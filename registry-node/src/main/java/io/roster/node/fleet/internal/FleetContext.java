@@ -1,88 +1,107 @@
 package io.roster.node.fleet.internal;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.machine.Machine;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.time.Timers;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
 import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.internal.protocol.DesiredTable;
+import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.wire.FleetWire;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * What the pieces of one node's fleet share. But for {@link #types} and {@link #now}, confined to
- * the fleet's thread.
- *
- * @param types the worker types of this node by alias; thread-safe
+ * The state and services that the classes of one node's fleet share. The methods are thread-safe.
+ * The view and all changes to the table are confined to the {@link Part}.
  */
-record FleetContext(
-    FleetPorts ports,
-    FleetOptions options,
-    FleetLoop loop,
-    FleetLinks links,
-    DesiredTable table,
-    DesiredSync wishes,
-    FleetView view,
-    BackOff backOff,
-    PendingStarts firstStarts,
-    Map<String, WorkerType<?, ?, ?>> types) {
+final class FleetContext {
+  private static final Logger LOG = LoggerFactory.getLogger(FleetContext.class);
+  private static final Duration TICK = Duration.ofMillis(50);
+  private static final Duration IDLE_TICK = Duration.ofSeconds(1);
 
-  static FleetContext of(FleetPorts ports, FleetOptions options) {
-    var self = ports.transport().self().name();
-    var loop = new FleetLoop(self);
-    var links = new FleetLinks(ports.transport());
-    var table = new DesiredTable();
-    return new FleetContext(
-        ports,
-        options,
-        loop,
-        links,
-        table,
-        new DesiredSync(table, links, loop),
+  final FleetPorts ports;
+  final ProcessSystem system;
+  final NodeName self;
+  final Part part;
+  final FleetView view;
+  final DesiredTable table = new DesiredTable();
+  final Map<String, WorkerType<?, ?, ?>> types = new ConcurrentHashMap<>();
+
+  private final BooleanSupplier onTick;
+  private Timers.Scheduled timer = () -> false;
+  private long tickNanos = Machine.NEVER;
+
+  /**
+   * {@code onTick} runs periodically after the first task, and returns whether the fleet is idle.
+   */
+  FleetContext(FleetPorts ports, FleetOptions options, BooleanSupplier onTick) {
+    this.ports = ports;
+    this.onTick = onTick;
+    system = ports.processes();
+    self = system.node().name();
+    part = Part.start(system, "workers");
+    view =
         new FleetView(
-            ports.membership().self(),
-            options,
-            ports.records()::isCutOff,
-            ports.processes().ticker().nowNanos()),
-        new BackOff(options.pace().backOffMax()),
-        new PendingStarts(self, links),
-        new ConcurrentHashMap<>());
-  }
-
-  NodeId self() {
-    return ports.transport().self();
-  }
-
-  NodeName selfName() {
-    return self().name();
-  }
-
-  /** Whether this start of a node is up. Any thread may ask. */
-  boolean isUp(NodeId node) {
-    return ports
-        .membership()
-        .member(node.name())
-        .filter(member -> member.id().equals(node) && member.isUp())
-        .isPresent();
-  }
-
-  /** Whether what runs on a start of another node can store its state. Any thread may ask. */
-  boolean canStore(NodeId node) {
-    return isUp(node) && !ports.records().isCutOff(node);
+            ports.membership().self(), options, ports.records()::isCutOff, part.nowNanos());
   }
 
   long now() {
-    return ports.processes().ticker().nowNanos();
+    return part.nowNanos();
   }
 
-  /** The wall clock's time, which other nodes can compare with theirs. */
-  static long wallMillis() {
-    return System.currentTimeMillis();
+  void execute(Runnable task) {
+    after(Duration.ZERO, task);
   }
 
-  /** The types that this node may run. */
-  Set<String> typeAliases() {
+  void after(Duration delay, Runnable task) {
+    var _ =
+        part.after(
+            delay,
+            () -> {
+              tickWithin(TICK); // the task may give an idle fleet something to do
+              task.run();
+            });
+  }
+
+  private void tickWithin(Duration delay) {
+    long dueNanos = now() + delay.toNanos();
+    if (dueNanos < tickNanos) {
+      var _ = timer.cancel();
+      tickNanos = dueNanos;
+      timer = part.after(delay, this::tick);
+    }
+  }
+
+  private void tick() {
+    tickNanos = Machine.NEVER;
+    tickWithin(IDLE_TICK); // first, so that ticks continue after a crash
+    if (!onTick.getAsBoolean()) {
+      tickWithin(TICK);
+    }
+  }
+
+  /** Whether this incarnation of a node is up. */
+  boolean isUp(NodeId node) {
+    var member = ports.membership().member(node.name());
+    return member.filter(found -> found.id().equals(node) && found.isUp()).isPresent();
+  }
+
+  /** The registered types whose role this node has. */
+  Set<String> runnableTypes() {
     Set<String> roles = ports.membership().self().metadata().roles();
     return types.values().stream()
         .filter(type -> type.role().map(roles::contains).orElse(true))
@@ -90,12 +109,20 @@ record FleetContext(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Runs {@code action} on the fleet's thread, soon. */
-  void post(Runnable action) {
-    loop.post(action);
+  void broadcast(FleetMessage message) {
+    ByteString payload = FleetWire.encode(message);
+    ports.transport().peers().forEach(peer -> send(peer.name(), payload));
   }
 
-  void after(Duration delay, Runnable action) {
-    loop.after(delay, action);
+  /** Drops the message if it cannot be sent: the protocol retries. */
+  void send(NodeName to, FleetMessage message) {
+    send(to, FleetWire.encode(message));
+  }
+
+  private void send(NodeName to, ByteString payload) {
+    var sent = ports.transport().send(to, Lane.control(), new Frame(Feature.FLEET, payload));
+    if (sent instanceof Sent.TooLarge(long bytes, long bytesMax)) {
+      LOG.error("fleet: dropped a frame of {} bytes for {}: the limit is {}", bytes, to, bytesMax);
+    }
   }
 }

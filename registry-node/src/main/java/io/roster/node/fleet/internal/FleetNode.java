@@ -5,8 +5,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
@@ -19,13 +19,14 @@ import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.LocalWorker.Phase;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.MoveMessage;
+import io.roster.node.fleet.internal.protocol.WorkerInput;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.wire.FleetWire;
+import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
 import java.time.Duration;
@@ -42,389 +43,322 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node's part of the fleet: takes what users ask and what other nodes say to the fleet's
- * thread, on which everything but the public methods runs.
+ * The fleet of one node. Passes API calls, frames and cluster events to the part "workers", whose
+ * thread owns the fleet's state.
  */
 public final class FleetNode implements Fleet {
-
   private static final Logger LOG = LoggerFactory.getLogger(FleetNode.class);
-  private static final Duration TICK = Duration.ofMillis(50);
-  private static final Duration REST_TICK = Duration.ofSeconds(1);
-  private static final Duration DIGEST = Duration.ofSeconds(2);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+  private static final int QUEUE_MAX = 1_000_000;
 
-  /** While wishes change all the time, tables differ most by what is on its way. */
-  private static final Duration DIGEST_IN_CHANGE = Duration.ofSeconds(10);
-
-  private static final Duration QUIET = Duration.ofSeconds(1);
-
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
-
-  private final FleetContext parts;
+  private final FleetContext fleet;
+  private final GlobalNames names;
+  private final Duration startTimeout;
+  private final Pid supervisor;
+  private final DesiredSync sync;
+  private final PendingStarts starts;
   private final Reconciliation reconciliation;
   private final LocalWorkers workers;
+  private final Drain drain;
   private final Optional<DesiredFile> file;
   private final AtomicLong framesRefused = new AtomicLong();
   private volatile boolean isClosed;
-  private long digestNanos;
 
-  private FleetNode(FleetContext parts) {
-    this.parts = parts;
-    this.reconciliation = new Reconciliation(parts);
-    this.workers = reconciliation.workers();
-    this.file =
-        parts.options().dataDirectory().map(folder -> new DesiredFile(folder, parts.selfName()));
-    file.ifPresent(
-        kept -> kept.read().forEach(wish -> parts.table().join(wish, FleetContext.wallMillis())));
+  private FleetNode(FleetPorts ports, FleetOptions options) {
+    fleet = new FleetContext(ports, options, this::tick);
+    names = ports.names();
+    startTimeout = options.startTimeout();
+    supervisor = Part.supervisor(fleet.system);
+    sync = new DesiredSync(fleet);
+    starts = new PendingStarts(fleet.self);
+    reconciliation = new Reconciliation(fleet, sync, starts);
+    workers = reconciliation.workers;
+    drain = new Drain(fleet, workers);
+    file = options.dataDirectory().map(folder -> new DesiredFile(folder, fleet.self, fleet.table));
   }
 
   public static Fleet start(FleetPorts ports, FleetOptions options) {
-    var parts = FleetContext.of(ports, options);
-    var node = new FleetNode(parts);
-    ports.transport().onFrames(Feature.FLEET, node::frame);
-    ports.transport().onLinks(node.new LinkNews());
-    ports.membership().subscribe(event -> parts.post(() -> node.member(event)));
-    ports.records().onRepair(affected -> parts.post(() -> node.workers.repaired(affected)));
-    ports.records().onJoin(node.workers::joined);
-    var _ = ports.names().watchAll(node::named);
-    parts.loop().repeat(node::tick);
+    var node = new FleetNode(ports, options);
+    var fleet = node.fleet;
+    node.file.ifPresent(DesiredFile::load);
+    fleet.part.onRestart(node.reconciliation::requestAll);
+    ports.transport().onFrames(Feature.FLEET, node::onFrame);
+    ports.transport().onLinks(node.new LinkEvents());
+    ports.membership().subscribe(event -> fleet.execute(() -> node.onMember(event)));
+    ports.records().onRepair(affected -> fleet.execute(() -> node.workers.onRepair(affected)));
+    ports.records().onJoin(name -> node.workers.send(name, new WorkerInput.Repaired()));
+    var _ = ports.names().watchAll(node::onName);
+    fleet.execute(node::tick);
     return node;
   }
 
-  // What users ask
+  /** Returns whether the fleet is idle. */
+  private boolean tick() {
+    sync.tick();
+    file.ifPresent(saved -> saved.saveIfChanged(fleet.now()));
+    reconciliation.tick();
+    drain.tick();
+    return reconciliation.isIdle() && !drain.isRunning();
+  }
 
   @Override
   public void register(WorkerType<?, ?, ?> type) {
-    parts.ports().messages().requireEncodable(type);
-    WorkerType<?, ?, ?> known = parts.types().putIfAbsent(type.alias(), type);
+    fleet.ports.messages().requireEncodable(type);
+    var known = fleet.types.putIfAbsent(type.alias(), type);
     if (known != null && !known.equals(type)) {
-      throw new IllegalArgumentException(
-          "worker type " + type.alias() + ": already registered on this node");
+      throw new IllegalArgumentException(type + ": already registered on this node");
     }
-    parts.post(
+    fleet.execute(
         () -> {
-          parts.view().types(parts.selfName(), types(), parts.now());
-          parts.links().sendToAll(digest());
-          reconciliation.reviewAll();
+          fleet.view.updateTypes(fleet.self, types(), fleet.now());
+          fleet.broadcast(sync.digest());
+          reconciliation.reconcileAll();
         });
   }
 
   @Override
   public Set<String> types() {
-    return parts.typeAliases();
+    return fleet.runnableTypes();
   }
 
   @Override
   public WorkerStart start(ProcessName name, String workerType, Object args) {
-    CompletableFuture<WorkerStart> outcome = startAsync(name, workerType, args);
-    try {
-      return outcome.get(parts.options().pace().startTimeout().toNanos() * 2, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new WorkerStart.Pending("the caller was interrupted");
-    } catch (TimeoutException e) {
-      return new WorkerStart.Pending("no answer from the fleet of this node");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("invariant: starts are answered, never failed", e);
-    }
+    var noReply = new WorkerStart.Pending("interrupted, or the fleet of this node did not reply");
+    return await(startAsync(name, workerType, args), startTimeout.multipliedBy(2), noReply);
   }
 
   @Override
   public CompletableFuture<WorkerStart> startAsync(
       ProcessName name, String workerType, Object args) {
-    WorkerType<?, ?, ?> type = parts.types().get(workerType);
+    var result = new CompletableFuture<WorkerStart>();
+    var type = fleet.types.get(workerType);
     if (type == null) {
-      return CompletableFuture.completedFuture(
-          new WorkerStart.UnknownType(workerType, Set.copyOf(parts.types().keySet())));
+      result.complete(new WorkerStart.UnknownType(workerType, Set.copyOf(fleet.types.keySet())));
+      return result;
     }
-    ByteString encoded;
     try {
-      encoded = parts.ports().messages().encodeValue(type.args(), args);
+      ByteString encoded = fleet.ports.messages().encodeValue(type.args(), args);
+      fleet.execute(() -> declare(name, type, encoded, result));
     } catch (Exception e) {
-      return CompletableFuture.completedFuture(new WorkerStart.BadArguments(String.valueOf(e)));
+      result.complete(new WorkerStart.BadArguments(String.valueOf(e)));
     }
-    var outcome = new CompletableFuture<WorkerStart>();
-    parts.post(() -> want(name, workerType, encoded, outcome));
-    return outcome;
+    return result;
   }
 
-  private void want(
+  private void declare(
       ProcessName name,
-      String workerType,
+      WorkerType<?, ?, ?> type,
       ByteString args,
-      CompletableFuture<WorkerStart> outcome) {
-    Optional<DesiredWorker> known = parts.table().find(name);
+      CompletableFuture<WorkerStart> result) {
+    Optional<DesiredWorker> known = fleet.table.find(name);
     if (known.isPresent() && known.get().isDesired()) {
-      outcome.complete(new WorkerStart.AlreadyDesired(known.get().workerType(), processOf(name)));
+      result.complete(new WorkerStart.AlreadyDesired(known.get().workerType(), processOf(name)));
       return;
     }
-    // The process that was stopped may still have the name.
-    Optional<Pid> former = known.flatMap(_ -> parts.ports().names().whereis(name));
-    parts.firstStarts().add(name, former, outcome);
-    long generation = known.map(DesiredWorker::generation).orElse(0L) + 1;
-    var wish =
-        new DesiredWorker(name, generation, Status.WANTED, parts.selfName(), workerType, args);
-    var _ = parts.wishes().put(wish);
-    reconciliation.wake(name);
-    parts.after(
-        parts.options().pace().startTimeout(),
+    starts.add(name, known.flatMap(_ -> names.whereis(name)), result);
+    sync.publish(fleet.table.nextGeneration(name, fleet.self, type.alias(), args));
+    reconciliation.request(name);
+    fleet.after(
+        startTimeout,
         () -> {
-          if (!outcome.isDone()) {
-            var pending = new WorkerStart.Pending(whatIsMissing(name, workerType));
-            parts.firstStarts().giveUp(name, outcome, pending);
+          if (!result.isDone()) {
+            starts.timeOut(name, result, pendingReason(name, type));
           }
         });
   }
 
-  /** The process of a worker; empty if it does not run, even if another process has its name. */
+  /** Empty if the worker is not running, even if another process owns its name. */
   private Optional<Pid> processOf(ProcessName name) {
-    return claimOf(name).filter(claim -> !isStateLost(claim)).map(Claim::owner);
+    return workerClaim(name).filter(claim -> !isStateLost(claim)).map(Claim::owner);
   }
 
-  /** The claim of a worker's process, even of one that waits for the worker's state. */
-  private Optional<Claim> claimOf(ProcessName name) {
-    return parts.ports().names().claim(name).filter(Claim::isFenced);
+  private Optional<Claim> workerClaim(ProcessName name) {
+    return names.claim(name).filter(Claim::isFenced);
   }
 
   private static boolean isStateLost(Claim claim) {
     return Epoch.isLowest(claim.metadata().getOrDefault(Claim.FENCE, ""));
   }
 
-  private String whatIsMissing(ProcessName name, String workerType) {
-    Optional<Claim> other = parts.ports().names().claim(name).filter(claim -> !claim.isFenced());
+  private String pendingReason(ProcessName name, WorkerType<?, ?, ?> type) {
+    Optional<Claim> other = names.claim(name).filter(claim -> !claim.isFenced());
     if (other.isPresent()) {
       return "the name belongs to process %s, which is not a worker".formatted(other.get().owner());
     }
-    if (parts.view().place(workerType, name).isPresent()) {
-      return "not started within " + parts.options().pace().startTimeout();
+    if (fleet.view.place(type.alias(), name).isPresent()) {
+      return "not started within " + startTimeout;
     }
-    String role =
-        Optional.ofNullable(parts.types().get(workerType))
-            .flatMap(WorkerType::role)
-            .map(needed -> " and role " + needed)
-            .orElse("");
-    return "expected a node with worker type %s%s, got: %s"
-        .formatted(workerType, role, parts.view().rolesOfNodes());
+    String role = type.role().map(required -> " and role " + required).orElse("");
+    return "expected a node with %s%s, got: %s".formatted(type, role, fleet.view.describeRoles());
   }
 
   @Override
   public boolean stop(ProcessName name) {
-    boolean wasWanted = isDesired(name);
-    parts.post(() -> unwant(name));
-    return wasWanted;
+    boolean wasDesired = isDesired(name);
+    fleet.execute(() -> markStopped(name));
+    return wasDesired;
   }
 
-  private void unwant(ProcessName name) {
-    parts
-        .table()
-        .find(name)
-        .filter(DesiredWorker::isDesired)
-        .ifPresent(wish -> parts.wishes().put(wish.with(Status.STOPPED)));
-    reconciliation.wake(name);
-    if (claimOf(name).isEmpty()) {
-      reconciliation.endStopped(name);
+  private void markStopped(ProcessName name) {
+    fleet.table.find(name).ifPresent(desired -> sync.publish(desired.with(Status.STOPPED)));
+    reconciliation.request(name);
+    if (workerClaim(name).isEmpty()) {
+      workers.cleanUpStopped(name);
     }
   }
 
   @Override
   public boolean isDesired(ProcessName name) {
-    return parts.table().find(name).filter(DesiredWorker::isDesired).isPresent();
+    return fleet.table.find(name).filter(DesiredWorker::isDesired).isPresent();
   }
 
   @Override
   public List<WorkerView> workers() {
-    return parts.table().wanted().stream()
-        .map(
-            wish ->
-                new WorkerView(
-                    wish.name(),
-                    wish.workerType(),
-                    wish.generation(),
-                    processOf(wish.name()),
-                    parts.view().place(wish.workerType(), wish.name()),
-                    claimOf(wish.name()).filter(FleetNode::isStateLost).isPresent()))
-        .toList();
+    return fleet.table.desired().stream().map(this::view).toList();
+  }
+
+  private WorkerView view(DesiredWorker desired) {
+    ProcessName name = desired.name();
+    boolean isLost = workerClaim(name).filter(FleetNode::isStateLost).isPresent();
+    return new WorkerView(
+        name, desired.workerType(), desired.generation(), processOf(name), placeOf(name), isLost);
   }
 
   @Override
   public Optional<NodeName> placeOf(ProcessName name) {
-    return parts.table().find(name).flatMap(wish -> parts.view().place(wish.workerType(), name));
+    return fleet.table.find(name).flatMap(desired -> fleet.view.place(desired.workerType(), name));
   }
 
   @Override
   public List<MoveView> moves() {
-    return ask(() -> reconciliation.moves().views(parts.now()), List.of());
+    return query(workers.moves::views, List.of());
   }
 
   @Override
   public FleetStats stats() {
-    return ask(this::count, new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0));
+    var empty = new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0);
+    return query(() -> workers.stats(framesRefused.get()), empty);
   }
 
-  private FleetStats count() {
-    Moves moves = reconciliation.moves();
-    List<LocalWorker> underWay = moves.underWay();
-    long oldestNanos =
-        underWay.stream().mapToLong(worker -> parts.now() - worker.movingNanos).max().orElse(0);
-    return new FleetStats(
-        (int) workers.all().stream().filter(worker -> worker.phase == Phase.RUNNING).count(),
-        workers.started(),
-        moves.out(),
-        moves.in(),
-        moves.calledOff(),
-        underWay.size(),
-        Duration.ofNanos(oldestNanos),
-        framesRefused.get());
+  private <T> T query(Supplier<T> query, T ifClosed) {
+    return isClosed || !fleet.system.isAlive(supervisor)
+        ? ifClosed
+        : await(CompletableFuture.supplyAsync(query, fleet::execute), QUERY_TIMEOUT, ifClosed);
   }
 
-  private <T> T ask(Supplier<T> question, T ifClosed) {
-    if (isClosed) {
-      return ifClosed;
-    }
-    var answer = new CompletableFuture<T>();
-    parts.post(() -> answer.complete(question.get()));
+  private static <T> T await(CompletableFuture<T> result, Duration timeout, T fallback) {
     try {
-      return answer.get(ANSWER_MAX.toNanos(), TimeUnit.NANOSECONDS);
+      return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return ifClosed;
-    } catch (TimeoutException | ExecutionException e) {
-      return ifClosed;
+      return fallback;
+    } catch (TimeoutException e) {
+      return fallback;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
     }
   }
 
-  // What others say
+  @Override
+  public CompletableFuture<DrainReport> drain() {
+    return drain.start();
+  }
 
-  private void frame(NodeId from, Frame frame) {
-    FleetWire.Said said;
+  @Override
+  public void endDrain() {
+    fleet.execute(drain::timeOut);
+  }
+
+  @Override
+  public DrainReport drainProgress() {
+    return drain.progress();
+  }
+
+  @Override
+  public void close() {
+    for (LocalWorker worker : query(workers::all, workers.all())) {
+      fleet.system.exit(worker.pid, new ExitReason.NodeLeaving(fleet.self));
+    }
+    isClosed = true;
+    fleet.part.close();
+    file.ifPresent(DesiredFile::close);
+  }
+
+  private void onFrame(NodeId from, Frame frame) {
     try {
-      said = FleetWire.decode(frame.payload());
+      switch (FleetWire.decode(frame.payload())) {
+        case MoveMessage.Offer offer -> fleet.execute(() -> workers.onOffer(from, offer));
+        case MoveMessage move -> workers.send(move.name(), new WorkerInput.FromPeer(from, move));
+        case FleetMessage.Digest digest -> enqueue(() -> sync.onDigest(from.name(), digest));
+        case FleetMessage.Pull(var buckets) -> enqueue(() -> sync.onPull(from.name(), buckets));
+        case FleetMessage.Update(var entries) -> enqueue(() -> entries.forEach(this::onUpdate));
+        case FleetMessage.NotStarted(var name, var failure) ->
+            enqueue(() -> starts.onNotStarted(name, failure));
+      }
     } catch (WireException e) {
       framesRefused.incrementAndGet();
-      LOG.warn("fleet: a frame of node {} was refused: {}", from, e.getMessage());
-      return;
-    }
-    switch (said) {
-      case FleetWire.Said.OfMove(MoveMessage message) -> workers.receive(from, message);
-      case FleetWire.Said.OfWishes(FleetMessage message) -> {
-        // What is dropped here is found by the next digest.
-        var _ = parts.loop().offer(() -> receive(from, message));
-      }
+      LOG.warn("fleet: dropped an invalid frame from {}: {}", from, e.getMessage());
     }
   }
 
-  private void receive(NodeId from, FleetMessage message) {
-    switch (message) {
-      case FleetMessage.Digest(Set<String> theirTypes, List<Long> sums) -> {
-        parts.view().types(from.name(), theirTypes, parts.now());
-        parts.wishes().compare(from, sums);
-      }
-      case FleetMessage.Want(Set<Integer> buckets) -> parts.wishes().tell(from.name(), buckets);
-      case FleetMessage.Wishes(List<DesiredWorker> theirs) -> theirs.forEach(this::join);
-      case FleetMessage.FirstStart(ProcessName name, FleetMessage.Outcome outcome) ->
-          parts.firstStarts().answer(name, outcome);
+  /** Drops the task if the queue is full. The next digest repairs the table. */
+  private void enqueue(Runnable task) {
+    if (fleet.part.queued() < QUEUE_MAX) {
+      fleet.execute(task);
     }
   }
 
-  private void join(DesiredWorker wish) {
-    Optional<DesiredWorker> ours = parts.table().find(wish.name());
-    if (parts.table().join(wish, FleetContext.wallMillis())) {
-      // Somebody here waits for a start that was asked for before this node knew of the stop.
-      ours.filter(our -> our.writer().equals(parts.selfName()))
-          .filter(_ -> parts.firstStarts().isAwaited(wish.name()))
-          .flatMap(our -> our.above(wish))
-          .ifPresent(parts.wishes()::put);
-      reconciliation.wake(wish.name());
+  private void onUpdate(DesiredWorker update) {
+    Optional<DesiredWorker> ours = fleet.table.find(update.name());
+    if (fleet.table.join(update, System.currentTimeMillis())) {
+      // A local caller may have requested a start before this node knew of an earlier stop.
+      ours.filter(our -> our.writer().equals(fleet.self) && starts.contains(our.name()))
+          .flatMap(our -> our.above(update))
+          .ifPresent(sync::publish);
+      reconciliation.request(update.name());
     }
   }
 
-  private void member(MemberEvent event) {
-    Member member = event.member();
-    parts.view().member(member, parts.now());
+  private void onMember(MemberEvent event) {
+    fleet.view.updateMember(event.member(), fleet.now());
     if (event instanceof MemberEvent.Down) {
-      workers.nodeDown(member.id());
-      reconciliation.nodeDown();
-    } else {
-      reconciliation.clusterChanged();
+      workers.moves.onNodeDown(event.member().id());
+      // Its names may have been released while the ring still placed their workers there.
+      reconciliation.requestAll();
     }
+    reconciliation.tick();
+    drain.tick();
   }
 
-  /** On the thread of the names. */
-  private void named(NameEvent event) {
+  /** Runs on the thread of the names. */
+  private void onName(NameEvent event) {
     Optional<Pid> owner =
         switch (event) {
           case NameEvent.Registered(var _, Pid now) -> Optional.of(now);
           case NameEvent.Moved(var _, var _, Pid now) -> Optional.of(now);
           case NameEvent.Unregistered _ -> Optional.empty();
         };
-    if (parts.table().find(event.name()).isPresent()) {
-      workers.nameTaken(event.name(), owner);
-      parts.post(() -> reconciliation.wake(event.name()));
+    if (fleet.table.find(event.name()).isPresent()) {
+      workers
+          .find(event.name())
+          .filter(worker -> !owner.equals(Optional.of(worker.pid)))
+          .ifPresent(worker -> worker.send(new WorkerInput.NameLost()));
+      fleet.execute(() -> reconciliation.request(event.name()));
     }
-    if (event instanceof NameEvent.Unregistered(ProcessName name, Pid before)
-        && !parts.isUp(before.node())) {
-      parts.post(() -> reconciliation.endStopped(name));
+    if (event instanceof NameEvent.Unregistered(var name, Pid last) && !fleet.isUp(last.node())) {
+      fleet.execute(() -> workers.cleanUpStopped(name));
     }
   }
 
-  /** Says at once what this node has, so that a new peer can place workers here. */
-  private final class LinkNews implements Transport.LinkListener {
-
+  private final class LinkEvents implements Transport.LinkListener {
     @Override
     public void onUp(NodeId peer) {
-      parts.post(
-          () -> {
-            var _ = parts.links().send(peer.name(), digest());
-            workers.lookForBranches();
-          });
+      // The peer needs this node's types before it can place workers here.
+      fleet.execute(() -> fleet.send(peer.name(), sync.digest()));
+      workers.checkBranchesLater();
     }
 
     @Override
-    public void onDown(NodeId peer) {
-      // Gossip says who is down; a link alone proves nothing.
-    }
-  }
-
-  /** Returns when the next tick is due if nothing happens. */
-  private Duration tick() {
-    long now = parts.now();
-    reconciliation.tick(now);
-    long wallMillis = FleetContext.wallMillis();
-    boolean isQuiet = wallMillis - parts.table().changedMillis() >= QUIET.toMillis();
-    if (now - digestNanos >= (isQuiet ? DIGEST : DIGEST_IN_CHANGE).toNanos()) {
-      digestNanos = now;
-      parts.table().forgetStopped(wallMillis);
-      parts.links().sendToAll(digest());
-    }
-    file.ifPresent(kept -> kept.keep(parts.table(), now));
-    return reconciliation.isAtRest() ? REST_TICK : TICK;
-  }
-
-  private FleetMessage digest() {
-    return parts.wishes().digest(types());
-  }
-
-  @Override
-  public CompletableFuture<DrainReport> drain() {
-    return reconciliation.drain().begin();
-  }
-
-  @Override
-  public void endDrain() {
-    parts.post(reconciliation.drain()::timeOut);
-  }
-
-  @Override
-  public DrainReport drainProgress() {
-    return reconciliation.drain().progress();
-  }
-
-  @Override
-  public void close() {
-    for (LocalWorker worker : ask(workers::all, List.<LocalWorker>of())) {
-      parts.ports().processes().exit(worker.pid, new ExitReason.NodeLeaving(parts.selfName()));
-    }
-    isClosed = true;
-    parts.loop().close();
-    file.ifPresent(kept -> kept.close(parts.table()));
+    public void onDown(NodeId peer) {} // only gossip decides that a node is down
   }
 }

@@ -7,17 +7,7 @@ import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.names.GlobalNames;
 import java.util.Map;
 
-/**
- * What a node's part of the fleet stands on.
- *
- * @param processes the processes of this node; its clock is the fleet's
- * @param transport links to other nodes; the fleet takes the frames of its feature
- * @param membership who is up
- * @param names who has which name
- * @param records where the state of workers is stored
- * @param messages converts messages, states and arguments to bytes
- * @param provided the objects that modules provide to workers, by type
- */
+/** The dependencies of a fleet. Modules supply the {@code provided} objects for workers. */
 public record FleetPorts(
     ProcessSystem processes,
     Transport transport,

@@ -5,26 +5,22 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
-import io.roster.node.fleet.internal.protocol.Placement;
-import io.roster.node.fleet.internal.protocol.RingMember;
+import io.roster.node.fleet.internal.protocol.Ring;
+import io.roster.node.fleet.internal.protocol.Situation;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * Who could run what, as this node sees it. Confined to the fleet's thread, but for {@link #place}.
- */
+/** Which nodes can run which worker types. Only {@link #place} is thread-safe. */
 final class FleetView {
 
-  /** How long a member that is up may keep quiet about its types before it is not waited for. */
-  private static final Duration QUIET_MAX = Duration.ofSeconds(5);
+  /** How long starts and moves wait for a new member to announce its types. */
+  private static final Duration TYPES_TIMEOUT = Duration.ofSeconds(5);
 
   private final NodeName self;
   private final FleetOptions options;
@@ -33,24 +29,18 @@ final class FleetView {
   private final Map<NodeName, Long> upSinceNanos = new HashMap<>();
   private final Predicate<NodeId> isCutOff;
 
-  /** Members that the store has expelled: what runs there can store nothing. */
+  /** Members that the store has expelled. */
   private Set<NodeName> cutOff = Set.of();
 
-  /** Replaced as a whole, for readers on other threads. */
-  private volatile Map<String, Placement> placements = Map.of();
+  private volatile Map<String, Ring> rings = Map.of();
 
   private boolean isLeaving;
-  private long changes;
+  private long version;
   private long changedNanos;
 
-  /** When something was last added: what is missing since somebody left need not wait. */
+  /** When a node or type was last added. Removals do not delay starts. */
   private long grownNanos;
 
-  /**
-   * A view with this node alone.
-   *
-   * @param isCutOff see {@link io.roster.node.fleet.internal.record.RecordStore#isCutOff}
-   */
   FleetView(Member self, FleetOptions options, Predicate<NodeId> isCutOff, long nowNanos) {
     this.self = self.id().name();
     this.options = options;
@@ -60,15 +50,14 @@ final class FleetView {
     members.put(this.self, self);
   }
 
-  /** Takes in what is known of a member. */
-  void member(Member member, long nowNanos) {
+  void updateMember(Member member, long nowNanos) {
     NodeName name = member.id().name();
     Member known = members.get(name);
     if (known != null && known.id().incarnation() > member.id().incarnation()) {
       return;
     }
-    boolean isNewStart = known == null || !known.id().equals(member.id());
-    if (!member.isUp() || isNewStart) {
+    boolean isNewIncarnation = known == null || !known.id().equals(member.id());
+    if (!member.isUp() || isNewIncarnation) {
       upSinceNanos.remove(name);
       if (!name.equals(self)) {
         typesOf.remove(name);
@@ -80,15 +69,15 @@ final class FleetView {
     } else {
       members.remove(name);
     }
-    store(nowNanos);
-    boolean isChanged = recompute() || isNewStart || !member.isUp();
+    updateCutOff(nowNanos);
+    boolean isChanged = updateRings() || isNewIncarnation || !member.isUp();
     if (isChanged) {
       changed(member.isUp() && !cutOff.contains(name), nowNanos);
     }
   }
 
-  /** Takes in which members the store has expelled; returns whether there are any. */
-  boolean store(long nowNanos) {
+  /** Returns whether the store has expelled any member. */
+  boolean updateCutOff(long nowNanos) {
     Set<NodeName> now =
         members.values().stream()
             .filter(member -> member.metadata().arbiterReady() && isCutOff.test(member.id()))
@@ -97,40 +86,37 @@ final class FleetView {
     if (!now.equals(cutOff)) {
       boolean isGrown = !now.containsAll(cutOff);
       cutOff = now;
-      if (recompute()) {
+      if (updateRings()) {
         changed(isGrown, nowNanos);
       }
     }
     return !cutOff.isEmpty();
   }
 
-  /** Whether the store has expelled this start of a node, as of the last look. */
   boolean isCutOff(NodeId node) {
-    return cutOff.contains(node.name()) && start(node.name()).equals(Optional.of(node));
+    return cutOff.contains(node.name()) && idOf(node.name()).equals(Optional.of(node));
   }
 
-  /** How often it has changed where workers belong, or who is up. */
-  long changes() {
-    return changes;
+  /** Increases when the members or the rings change. */
+  long version() {
+    return version;
   }
 
   private void changed(boolean isGrown, long nowNanos) {
-    changes++;
+    version++;
     changedNanos = nowNanos;
     grownNanos = isGrown ? nowNanos : grownNanos;
   }
 
-  /** Takes in which types a node can run. */
-  void types(NodeName node, Set<String> types, long nowNanos) {
-    if (!types.equals(typesOf.put(node, types)) && recompute()) {
+  void updateTypes(NodeName node, Set<String> types, long nowNanos) {
+    if (!types.equals(typesOf.put(node, types)) && updateRings()) {
       changed(true, nowNanos);
     }
   }
 
-  /** From now on nothing belongs here. */
   void leave(long nowNanos) {
     isLeaving = true;
-    if (recompute()) {
+    if (updateRings()) {
       changed(false, nowNanos);
     }
   }
@@ -139,91 +125,73 @@ final class FleetView {
     return isLeaving;
   }
 
-  /** Returns whether any worker belongs elsewhere now. */
-  private boolean recompute() {
-    var next = new HashMap<String, Placement>();
-    typesOf.values().stream()
-        .flatMap(Set::stream)
-        .distinct()
-        .forEach(
-            type ->
-                next.put(
-                    type,
-                    placements
-                        .getOrDefault(type, Placement.initial())
-                        .withMembers(candidates(type))));
-    boolean isSame =
-        next.keySet().equals(placements.keySet())
-            && next.entrySet().stream().allMatch(e -> e.getValue() == placements.get(e.getKey()));
-    if (!isSame) {
-      placements = Map.copyOf(next);
+  /** Returns whether any ring has changed. */
+  private boolean updateRings() {
+    var next = new HashMap<String, Ring>();
+    for (Set<String> types : typesOf.values()) {
+      types.forEach(type -> next.computeIfAbsent(type, this::ring));
     }
-    return !isSame;
+    boolean isChanged = !next.equals(rings);
+    rings = next;
+    return isChanged;
   }
 
-  private List<RingMember> candidates(String type) {
-    var candidates = new ArrayList<RingMember>();
+  private Ring ring(String type) {
+    var weights = new HashMap<NodeName, Integer>();
     for (Member member : members.values()) {
       NodeName name = member.id().name();
-      boolean goes = name.equals(self) ? isLeaving : member.metadata().leaving();
-      // Without its part of the store a node could not open a record.
-      boolean isReady = member.metadata().arbiterReady() && !cutOff.contains(name) && !goes;
+      boolean leaves = name.equals(self) ? isLeaving : member.metadata().leaving();
+      // A node needs the store to open records.
+      boolean isReady = member.metadata().arbiterReady() && !cutOff.contains(name) && !leaves;
       if (isReady && typesOf.getOrDefault(name, Set.of()).contains(type)) {
-        int weight = Math.clamp(member.metadata().weight(), 0, RingMember.WEIGHT_MAX);
-        candidates.add(new RingMember(name, weight));
+        weights.put(name, member.metadata().weight());
       }
     }
-    return candidates;
+    Ring known = rings.get(type);
+    return known == null ? new Ring(weights) : known.withWeights(weights);
   }
 
-  /** The node that a worker belongs on. Any thread may ask. */
   Optional<NodeName> place(String type, ProcessName name) {
-    return Optional.ofNullable(placements.get(type)).flatMap(p -> p.owner(name));
+    return Optional.ofNullable(rings.get(type)).flatMap(ring -> ring.owner(name));
   }
 
-  /** The nodes that are up, with their roles, for people. */
-  String rolesOfNodes() {
+  String describeRoles() {
     return members.values().stream()
         .sorted(Comparator.comparing(member -> member.id().name()))
         .map(member -> member.id().name() + " " + member.metadata().roles())
         .collect(Collectors.joining(", "));
   }
 
-  /** The present start of a node that is up. */
-  Optional<NodeId> start(NodeName node) {
+  Optional<NodeId> idOf(NodeName node) {
     return Optional.ofNullable(members.get(node)).map(Member::id);
   }
 
-  /** Whether no other node is up. */
   boolean isAlone() {
     return members.keySet().equals(Set.of(self));
   }
 
-  /** Whether missing workers may be started. */
-  boolean mayStart(long nowNanos) {
-    return nowNanos - grownNanos >= options.settling().start().toNanos()
-        && members.keySet().stream().allMatch(node -> isHeard(node, nowNanos));
+  Situation.View snapshot(long nowNanos) {
+    boolean areTypesKnown =
+        members.keySet().stream().allMatch(node -> hasAnnounced(node, nowNanos));
+    boolean mayStart = areTypesKnown && nowNanos - grownNanos >= options.startDelay().toNanos();
+    boolean mayMove =
+        areTypesKnown
+            && nowNanos - changedNanos >= options.moveDelay().toNanos()
+            && members.containsKey(self)
+            && members.values().stream().allMatch(this::allowsMoves);
+    return new Situation.View(self, isLeaving, mayStart, mayMove);
   }
 
-  /** Whether workers may be moved. */
-  boolean mayMove(long nowNanos) {
-    return nowNanos - changedNanos >= options.settling().move().toNanos()
-        && isReady(self)
-        && members.entrySet().stream()
-            .allMatch(e -> e.getKey().equals(self) || e.getValue().state() != MemberState.SUSPECT)
-        && members.keySet().stream().allMatch(node -> isHeard(node, nowNanos));
+  private boolean allowsMoves(Member member) {
+    return member.id().name().equals(self)
+        ? member.metadata().arbiterReady()
+        : member.state() != MemberState.SUSPECT;
   }
 
-  private boolean isReady(NodeName node) {
-    Member known = members.get(node);
-    return known != null && known.metadata().arbiterReady();
-  }
-
-  /** Whether a node has told its types, or has had the time to. */
-  private boolean isHeard(NodeName node, long nowNanos) {
+  private boolean hasAnnounced(NodeName node, long nowNanos) {
     return node.equals(self)
         || cutOff.contains(node)
         || typesOf.containsKey(node)
-        || nowNanos - upSinceNanos.getOrDefault(node, nowNanos) > QUIET_MAX.toNanos();
+        || nowNanos - upSinceNanos.getOrDefault(node, nowNanos) > TYPES_TIMEOUT.toNanos();
   }
 }

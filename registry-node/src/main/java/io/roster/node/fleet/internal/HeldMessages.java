@@ -12,18 +12,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a worker's process has taken out of its mailbox, or been given by the process before it, and
- * has not handled yet. Confined to the process.
- */
+/** Messages that a worker's process has received but not handled. Confined to the process. */
 final class HeldMessages {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeldMessages.class);
 
-  /** Comes first: of the process before this one. */
+  /** Messages from the previous process. They are handled first. */
   private final Deque<Signal.Message> backlog = new ArrayDeque<>();
 
-  /** Messages with their deadlines, and {@link ServerSignal}s. */
+  /** Messages and {@link ServerSignal}s. */
   private final Deque<Object> items = new ArrayDeque<>();
 
   private final ProcessSystem system;
@@ -38,12 +35,11 @@ final class HeldMessages {
     items.add(item);
   }
 
-  /** Adds a message of the server's own, which comes before all others. */
   void addFirst(Object body) {
     backlog.addFirst(new Signal.Message(body));
   }
 
-  /** Takes the next message whose caller still waits, or signal; null if there is none. */
+  /** Removes the next signal or unexpired message. */
   @Nullable Object next() {
     while (true) {
       Object item = backlog.isEmpty() ? items.poll() : backlog.poll();
@@ -57,21 +53,20 @@ final class HeldMessages {
     return backlog.size() + items.size();
   }
 
-  /** Adds messages of the process before this one. */
-  void takeBacklog(List<HeldMessage> messages) {
+  void addBacklog(List<HeldMessage> messages) {
     for (HeldMessage message : messages) {
       try {
         Object body = codec.decode(message.body());
         backlog.add(Signal.Message.withBudget(body, message.budgetMillis()));
       } catch (Exception e) {
-        LOG.warn("a message of the process before this one cannot be read", e);
+        LOG.warn("dropped a message from the previous process: cannot decode it", e);
       }
     }
   }
 
   /**
-   * What the next process is to handle. Keeps it, with the signals: they tell of what this process
-   * did, and only matter if it goes on after all.
+   * Encodes the messages for the next process. Messages and signals stay queued in case the move
+   * fails.
    */
   List<HeldMessage> encode() {
     var encoded = new ArrayList<HeldMessage>();
@@ -83,14 +78,16 @@ final class HeldMessages {
         }
         kept.add(item);
       } catch (Exception e) {
-        LOG.warn("a message cannot be sent to the next process: {}", item, e);
+        LOG.warn("dropped a message during a move: cannot encode {}", item, e);
       }
     }
     items.addAll(kept);
     return encoded;
   }
 
-  /** Takes all messages but the first {@code skipped}, those among them that have expired. */
+  /**
+   * Removes everything. Returns the messages, even expired ones, after the first {@code skipped}.
+   */
   List<Signal.Message> drain(int skipped) {
     var messages = new ArrayList<>(backlog);
     for (Object item : items) {

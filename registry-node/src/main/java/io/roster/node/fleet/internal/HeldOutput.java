@@ -3,118 +3,72 @@ package io.roster.node.fleet.internal;
 import io.roster.core.signal.Signal;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a worker has said while it handled its messages, until the state that belongs to it is
- * stored. Confined to the worker's process, but for {@link #execute}.
+ * Holds a worker's output until the corresponding state is stored. Messages are numbered from one.
+ * Confined to the worker's process, except for {@link #execute}.
  */
-final class HeldOutput implements Executor {
+public final class HeldOutput implements Executor {
+  private record Numbered<T>(long number, T value) {}
 
-  /**
-   * What the process said while it handled one message.
-   *
-   * @param number of the message, counted since the process began
-   * @param sending sends it
-   */
-  private record Said(long number, Runnable sending) {}
+  private final Deque<Numbered<Signal.Message>> handled = new ArrayDeque<>();
 
-  /**
-   * A message whose output has not been sent.
-   *
-   * @param number counted since the process began
-   */
-  private record Handled(long number, Signal.Message message) {}
-
-  private final Deque<Handled> handled = new ArrayDeque<>();
-
-  /** Guards the three fields below. */
-  private final ReentrantLock lock = new ReentrantLock();
-
-  private final Deque<Said> said = new ArrayDeque<>();
-
-  /** The message that was begun last. */
-  private long latest;
-
-  /** The last message whose output has been sent. */
+  // Guarded by this.
+  private final Deque<Numbered<Runnable>> sends = new ArrayDeque<>();
+  private long current;
   private long released;
 
-  /** What is said from now on belongs to message {@code next}. */
-  void begin(long next) {
-    lock.lock();
-    try {
-      latest = next;
-    } finally {
-      lock.unlock();
-    }
+  /** Attributes all further output to the message {@code number}. */
+  public synchronized void begin(long number) {
+    current = number;
   }
 
-  /** Remembers the message that was handled last, should another process have to repeat it. */
-  void remember(Signal.Message message) {
-    handled.add(new Handled(latest, message));
+  /** Keeps the current message in case another process has to handle it again. */
+  public void remember(Signal.Message message) {
+    handled.add(new Numbered<>(current, message));
   }
 
-  /**
-   * Holds {@code sending} back while the output of the latest message is held. Any thread that acts
-   * in the process's name may call.
-   */
+  /** Runs {@code send} as soon as the output of the current message is released. */
   @Override
-  public void execute(Runnable sending) {
-    lock.lock();
-    try {
-      if (latest > released) {
-        said.add(new Said(latest, sending));
+  public void execute(Runnable send) {
+    synchronized (this) {
+      if (current > released) {
+        sends.add(new Numbered<>(current, send));
         return;
       }
-    } finally {
-      lock.unlock();
     }
-    sending.run();
+    send.run();
   }
 
-  /** Sends what belongs to the first {@code count} messages. */
-  void release(long count) {
-    for (Runnable next = next(count); next != null; next = next(count)) {
-      next.run();
+  /** Sends the output of the first {@code count} messages. */
+  public void release(long count) {
+    for (Runnable send = next(count); send != null; send = next(count)) {
+      send.run();
     }
-    while (!handled.isEmpty() && handled.peek().number <= count) {
+    while (!handled.isEmpty() && handled.element().number <= count) {
       handled.remove();
     }
   }
 
-  /** What is to be sent next of the output of the first {@code count} messages; null if nothing. */
-  private @Nullable Runnable next(long count) {
-    lock.lock();
-    try {
-      Said first = said.peek();
-      if (first != null && first.number <= count) {
-        said.remove();
-        return first.sending;
-      }
-      released = Math.max(released, count);
-      return null;
-    } finally {
-      lock.unlock();
+  private synchronized @Nullable Runnable next(long count) {
+    if (!sends.isEmpty() && sends.element().number <= count) {
+      return sends.remove().value;
     }
+    released = Math.max(released, count);
+    return null;
   }
 
-  /** Drops what was not sent; returns the messages that caused it. */
-  Deque<Signal.Message> drop() {
-    var messages = new ArrayDeque<Signal.Message>();
-    handled.forEach(one -> messages.add(one.message));
+  /** Drops the held output and returns the messages that caused it. */
+  public synchronized List<Signal.Message> drop() {
+    var messages = handled.stream().map(Numbered::value).toList();
     handled.clear();
-    lock.lock();
-    try {
-      said.clear();
-    } finally {
-      lock.unlock();
-    }
+    sends.clear();
     return messages;
   }
 
-  /** How many messages wait for their output to be sent. */
   int size() {
     return handled.size();
   }

@@ -23,25 +23,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The states that both sides of a split network have written and that the worker's type could not
- * merge: one continues, the other is kept here until an operator discards it. Thread-safe; every
- * method asks the record store and blocks for some seconds at most.
+ * States from the losing side of a split that could not be merged. They are kept until an operator
+ * discards them. Thread-safe; each method may block for a few seconds.
  */
 public final class KeptStates {
 
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final RecordStore records;
   private final MessageCodec messages;
   private final Supplier<List<WorkerView>> workers;
   private final List<WorkerType<?, ?, ?>> types;
 
-  /**
-   * The kept states in {@code records}.
-   *
-   * @param workers all workers, which say of which type each is
-   * @param types the types of this node
-   */
   public KeptStates(
       RecordStore records,
       MessageCodec messages,
@@ -53,15 +46,7 @@ public final class KeptStates {
     this.types = types;
   }
 
-  /**
-   * A state that is kept.
-   *
-   * @param worker its worker
-   * @param id identifies the state among those of its worker
-   * @param node where the process ran that wrote it
-   * @param since when that process began to run the worker
-   * @param bytes its size
-   */
+  /** {@code node} and {@code since} say where and when the process that wrote it started. */
   public record KeptState(ProcessName worker, String id, NodeName node, Instant since, int bytes) {
 
     private static KeptState of(ProcessName worker, Branch branch) {
@@ -74,18 +59,13 @@ public final class KeptStates {
     }
   }
 
-  /** All kept states, as far as this part of the cluster has them. */
   public List<KeptState> list() {
     return records.findKept().stream()
         .flatMap(record -> kept(record).map(branch -> KeptState.of(record.name(), branch)))
         .toList();
   }
 
-  /**
-   * The state in its stored form; empty if there is none.
-   *
-   * @throws Exception if this node does not have the worker's type, or cannot read the state
-   */
+  /** Returns the stored form of a state. Throws if this node cannot decode it. */
   public Optional<Object> read(ProcessName worker, String id) throws Exception {
     Optional<Branch> branch = find(worker, id);
     if (branch.isEmpty()) {
@@ -95,27 +75,19 @@ public final class KeptStates {
   }
 
   private WorkerType<?, ?, ?> typeOf(ProcessName worker) {
-    Optional<String> alias =
-        workers.get().stream()
-            .filter(view -> view.name().equals(worker))
-            .map(WorkerView::workerType)
-            .findFirst();
-    return types.stream()
-        .filter(type -> alias.equals(Optional.of(type.alias())))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "expected a node with the type of worker %s (%s), got: %s"
-                        .formatted(worker, alias.orElse("unknown"), types)));
+    var views = workers.get().stream().filter(view -> view.name().equals(worker));
+    Optional<String> alias = views.map(WorkerView::workerType).findFirst();
+    for (var type : types) {
+      if (alias.equals(Optional.of(type.alias()))) {
+        return type;
+      }
+    }
+    throw new IllegalStateException(
+        "expected a node with the type of worker %s (%s), got: %s"
+            .formatted(worker, alias.orElse("unknown"), types));
   }
 
-  /**
-   * Deletes a state.
-   *
-   * @return whether there was one
-   * @throws Exception if the store does not confirm it
-   */
+  /** Returns whether the state existed. Throws if the store does not confirm the deletion. */
   public boolean discard(ProcessName worker, String id) throws Exception {
     Optional<Branch> branch = find(worker, id);
     if (branch.isEmpty()) {
@@ -123,7 +95,7 @@ public final class KeptStates {
     }
     var answer = new CompletableFuture<RecordAnswer>();
     records.submit(new RecordOperation.Discard(worker, branch.get().epoch()), answer::complete);
-    RecordAnswer outcome = answer.get(ANSWER_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    RecordAnswer outcome = answer.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     if (outcome instanceof RecordAnswer.Stored) {
       return true;
     }
@@ -142,7 +114,7 @@ public final class KeptStates {
     return record.branches().stream().filter(Branch::isKept);
   }
 
-  /** Short enough to be typed. */
+  /** Short enough to type. */
   private static String idOf(Epoch epoch) {
     return Hashing.murmur3_32_fixed()
         .hashString(epoch.toString(), StandardCharsets.UTF_8)

@@ -1,75 +1,57 @@
 package io.roster.node.fleet.internal;
 
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.Situation.Local;
+import io.roster.node.fleet.internal.protocol.WorkerInput;
 
-/** A worker's process on this node. Confined to the fleet's thread. */
+/** The node's view of one worker process. The mutable fields are confined to the fleet's part. */
 final class LocalWorker {
-
-  /** What goes on with it. */
-  enum Phase {
-    /** It opens its record, or its {@code init} runs. */
+  enum State {
     STARTING(Local.STARTING),
-    /** Its state cannot be reached: it waits for that. */
+    /** Waits for its record to become reachable. */
     UNREACHABLE(Local.RUNNING),
-    /** It comes from another node. */
     ARRIVING(Local.STARTING),
-    /** It handles messages. */
     RUNNING(Local.RUNNING),
-    /** It goes to another node. */
     LEAVING(Local.ENDING),
-    /** It was told to end, or ends because it cannot run here. */
     STOPPING(Local.ENDING);
 
     final Local local;
 
-    Phase(Local local) {
+    State(Local local) {
       this.local = local;
     }
   }
 
-  final DesiredWorker wish;
+  final ProcessName name;
+  final DesiredWorker desired;
   final WorkerType<?, ?, ?> type;
-  final WorkerProcess<?, ?> process;
+  final WorkerProcess<?, ?, ?> process;
   final Pid pid;
-  Phase phase;
+  State state = State.STARTING;
+  String notMovedReason = "the move had not started";
 
   /** Whether it has run here and has not moved away. */
   boolean isResident;
 
-  /** The other node of its move; this one if it does not move. */
-  NodeName other;
-
-  /** When its move began. */
-  long movingNanos;
-
-  /** Why it has not moved, for people. */
-  String whyHere = "its turn had not come";
-
   LocalWorker(
-      DesiredWorker wish,
-      WorkerType<?, ?, ?> type,
-      WorkerProcess<?, ?> process,
-      Pid pid,
-      Phase phase) {
-    this.wish = wish;
+      DesiredWorker desired, WorkerType<?, ?, ?> type, WorkerProcess<?, ?, ?> process, Pid pid) {
+    this.name = desired.name();
+    this.desired = desired;
     this.type = type;
     this.process = process;
     this.pid = pid;
-    this.phase = phase;
-    this.other = pid.nodeName();
   }
 
-  ProcessName name() {
-    return wish.name();
+  void send(WorkerInput input) {
+    process.send(pid, input);
   }
 
-  void moves(NodeName other, long nowNanos) {
-    this.other = other;
-    this.movingNanos = nowNanos;
+  void stop(ExitReason reason, boolean isFinal) {
+    state = State.STOPPING;
+    send(new WorkerInput.Stop(reason, isFinal));
   }
 }

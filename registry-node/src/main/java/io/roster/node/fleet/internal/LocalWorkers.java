@@ -5,9 +5,10 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.StartOptions;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.fleet.Durability;
+import io.roster.core.time.HybridClock;
+import io.roster.node.fleet.FleetStats;
 import io.roster.node.fleet.WorkerType;
-import io.roster.node.fleet.internal.LocalWorker.Phase;
+import io.roster.node.fleet.internal.LocalWorker.State;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
@@ -15,402 +16,299 @@ import io.roster.node.fleet.internal.protocol.MoveMessage;
 import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
 import io.roster.node.fleet.internal.protocol.WorkerInput;
 import io.roster.node.fleet.internal.protocol.WorkerSetup;
+import io.roster.node.fleet.internal.protocol.WorkerSetup.Epochs;
+import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The workers' processes of this node: starts them, tells them what concerns them, and notes in the
- * table of wishes what becomes of them. Confined to the fleet's thread, but for {@link #receive},
- * {@link #joined} and {@link #nameTaken}.
+ * Starts the worker processes of this node and handles their events and exits. Confined to the
+ * fleet's part, except for {@link #find}, {@link #all}, {@link #send} and {@link
+ * #checkBranchesLater}.
  */
 final class LocalWorkers {
-
   private static final Logger LOG = LoggerFactory.getLogger(LocalWorkers.class);
 
-  private static final Duration CLOSE_AGAIN = Duration.ofSeconds(1);
+  /** Merging the stores after a split takes seconds. */
+  private static final Duration MERGE_DELAY = Duration.ofSeconds(10);
 
-  /** Merging the stores takes seconds after a split. */
-  private static final Duration BRANCHES_MAX = Duration.ofSeconds(10);
+  /** A node that reconnects has an up-to-date table after this time. */
+  private static final Duration SYNC_DELAY = Duration.ofSeconds(3);
 
-  /** Within this time a node that was away has heard what others wish. */
-  private static final Duration NEWS_MAX = Duration.ofSeconds(3);
-
-  private final FleetContext parts;
-  private final Moves moves;
-
-  /** Has a worker's wish compared with its facts soon. */
-  private final Consumer<ProcessName> wake;
-
-  private final WorkerProcess.Home home;
+  final Moves moves;
+  final BackOff backOff = new BackOff(Duration.ofSeconds(30));
+  private final FleetContext fleet;
+  private final DesiredSync sync;
+  private final PendingStarts starts;
+  private final Consumer<ProcessName> reconcile;
   private final Epochs epochs;
-
-  /** Changed by the fleet's thread alone. */
-  private final ConcurrentHashMap<ProcessName, LocalWorker> byName = new ConcurrentHashMap<>();
-
+  private final Map<ProcessName, LocalWorker> byName = new ConcurrentHashMap<>();
   private long started;
-  private int leftBehind;
+  private int notMoved;
 
-  LocalWorkers(FleetContext parts, Moves moves, Consumer<ProcessName> wake) {
-    this.parts = parts;
-    this.moves = moves;
-    this.wake = wake;
-    this.home = new WorkerProcess.Home(parts.ports(), parts.links(), this::isDesired, this::told);
-    this.epochs = new Epochs(parts.self());
+  LocalWorkers(
+      FleetContext fleet, DesiredSync sync, PendingStarts starts, Consumer<ProcessName> reconcile) {
+    this.fleet = fleet;
+    this.sync = sync;
+    this.starts = starts;
+    this.reconcile = reconcile;
+    moves = new Moves(fleet);
+    epochs = Epochs.of(fleet.system.node(), HybridClock.system());
   }
 
   Optional<LocalWorker> find(ProcessName name) {
     return Optional.ofNullable(byName.get(name));
   }
 
-  Collection<LocalWorker> all() {
+  List<LocalWorker> all() {
     return List.copyOf(byName.values());
   }
 
-  /** How many workers have begun to act here without having moved. */
-  long started() {
-    return started;
+  void send(ProcessName name, WorkerInput input) {
+    find(name).ifPresent(worker -> worker.send(input));
   }
 
-  /** How many workers ended because this node leaves. */
-  int leftBehind() {
-    return leftBehind;
+  FleetStats stats(long framesRefused) {
+    long running = all().stream().filter(worker -> worker.state == State.RUNNING).count();
+    return moves.stats((int) running, started, framesRefused);
   }
 
-  void tell(LocalWorker worker, WorkerInput input) {
-    WorkerProcess.tell(parts.ports().processes(), worker.pid, input);
+  /** The number of workers that stopped without a complete move while this node was leaving. */
+  int notMoved() {
+    return notMoved;
   }
 
-  // Starts
-
-  /** Starts a worker, which acts once its record is open and its name leads to it. */
-  void start(DesiredWorker wish) {
-    WorkerType<?, ?, ?> type = parts.types().get(wish.workerType());
+  void start(DesiredWorker desired) {
+    var type = fleet.types.get(desired.workerType());
     if (type != null) {
-      byName.put(wish.name(), spawn(wish, type, Optional.empty()));
+      spawn(desired, type, Optional.empty());
     }
-  }
-
-  private <S, M, A> LocalWorker spawn(
-      DesiredWorker wish, WorkerType<S, M, A> type, Optional<MoveMessage.Offer> offer) {
-    var process = new WorkerProcess<>(wish, type, pid -> setup(wish, type, pid, offer), home);
-    var options = StartOptions.DEFAULT.withMailboxMax(type.mailboxMax());
-    // No supervisor: the fleet itself decides where a worker that ended starts again.
-    Pid pid = process.begin(parts.ports().processes(), options).pid();
-    parts
-        .ports()
-        .processes()
-        .whenExited(
-            pid,
-            reason -> parts.post(() -> find(wish.name(), pid).ifPresent(w -> exited(w, reason))));
-    return new LocalWorker(wish, type, process, pid, Phase.STARTING);
-  }
-
-  private WorkerSetup setup(
-      DesiredWorker wish, WorkerType<?, ?, ?> type, Pid pid, Optional<MoveMessage.Offer> offer) {
-    boolean keepsState =
-        type.durability() instanceof Durability.EachAnswer
-            || type.durability() instanceof Durability.Interval;
-    return new WorkerSetup(
-        wish.name(),
-        pid,
-        wish.generation(),
-        wish.isNew() || !keepsState,
-        type.durability(),
-        epochs,
-        this::canOtherStore,
-        offer);
-  }
-
-  /** Any thread may ask. */
-  private boolean isDesired(DesiredWorker worker) {
-    return parts
-        .table()
-        .find(worker.name())
-        .filter(wish -> wish.isDesired() && wish.generation() == worker.generation())
-        .isPresent();
-  }
-
-  /** Any thread may ask. */
-  private boolean canOtherStore(NodeId node) {
-    return !node.equals(parts.self()) && parts.canStore(node);
-  }
-
-  private Optional<LocalWorker> find(ProcessName name, Pid pid) {
-    return find(name).filter(worker -> worker.pid.equals(pid));
-  }
-
-  // Moves
-
-  /** Has a worker move. */
-  void move(LocalWorker worker, NodeId to) {
-    if (worker.phase == Phase.UNREACHABLE) {
-      // It has nothing to hand over.
-      stop(worker, new ExitReason.Shutdown("belongs on node " + to), false);
-      return;
-    }
-    worker.phase = Phase.LEAVING;
-    worker.whyHere = "its move to " + to + " was not over";
-    moves.leaves(worker, to.name(), parts.now());
-    tell(worker, new WorkerInput.MoveTo(to));
-  }
-
-  /** Takes what the other node of a move says. Any thread may call. */
-  void receive(NodeId from, MoveMessage message) {
-    if (message instanceof MoveMessage.Offer offer) {
-      parts.post(() -> offered(from, offer));
-    } else {
-      find(message.name()).ifPresent(worker -> tell(worker, new WorkerInput.Heard(from, message)));
-    }
-  }
-
-  private void offered(NodeId from, MoveMessage.Offer offer) {
-    Optional<LocalWorker> present = find(offer.name());
-    if (present.isPresent()) {
-      // Either it comes by this very offer, or it is about to end: the offer is repeated.
-      tell(present.get(), new WorkerInput.Heard(from, offer));
-      return;
-    }
-    Optional<DesiredWorker> wish =
-        parts.table().find(offer.name()).filter(w -> w.continues(offer.generation()));
-    WorkerType<?, ?, ?> type = wish.map(w -> parts.types().get(w.workerType())).orElse(null);
-    if (type == null || parts.view().isLeaving()) {
-      String reason = "node " + parts.selfName() + " cannot run it now";
-      var refusal = new MoveMessage.Refused(offer.name(), offer.epoch(), reason);
-      var _ = parts.links().send(from.name(), refusal);
-      return;
-    }
-    LocalWorker worker = spawn(wish.get(), type, Optional.of(offer));
-    worker.phase = Phase.ARRIVING;
-    moves.arrives(worker, from.name(), parts.now());
-    byName.put(worker.name(), worker);
-  }
-
-  void nodeDown(NodeId node) {
-    for (LocalWorker worker : moves.underWay()) {
-      if (worker.other.equals(node.name())) {
-        tell(worker, new WorkerInput.NodeDown(node));
-      }
-    }
-  }
-
-  /** The store may have lost records. */
-  void repaired(Predicate<ProcessName> affected) {
-    byName.values().stream()
-        .filter(worker -> affected.test(worker.name()))
-        .forEach(worker -> tell(worker, new WorkerInput.Repaired()));
-  }
-
-  /** The record was joined with that of another part of the cluster. Any thread may call. */
-  void joined(ProcessName name) {
-    find(name).ifPresent(worker -> tell(worker, new WorkerInput.Repaired()));
   }
 
   /**
-   * Another node is connected again, to this one or to the store: its processes that were replaced
-   * now add their states to the records.
+   * Starts a stopped worker only to delete its state: a failed node may have left the record open.
    */
-  void lookForBranches() {
-    parts.after(
-        BRANCHES_MAX,
-        () ->
-            all().stream()
-                .filter(worker -> !worker.type.durability().holdsAnswers())
-                .forEach(worker -> tell(worker, new WorkerInput.Repaired())));
+  void cleanUpStopped(ProcessName name) {
+    var stopped = fleet.table.find(name).filter(entry -> !entry.isDesired());
+    if (stopped.isPresent() && !byName.containsKey(name)) {
+      start(stopped.get());
+      reconcile.accept(name);
+    }
   }
 
-  /** A name leads to {@code owner} now, or to nobody. Any thread may call. */
-  void nameTaken(ProcessName name, Optional<Pid> owner) {
-    find(name)
-        .filter(worker -> !owner.equals(Optional.of(worker.pid)))
-        .ifPresent(worker -> tell(worker, new WorkerInput.NameLost()));
+  /** The process has no supervisor, because the reconciler decides where a worker restarts. */
+  private LocalWorker spawn(
+      DesiredWorker desired, WorkerType<?, ?, ?> type, Optional<MoveMessage.Offer> offer) {
+    ProcessName name = desired.name();
+    Function<Pid, WorkerSetup> setup =
+        pid -> new WorkerSetup(desired, pid, type.durability(), epochs, this::canPeerStore, offer);
+    BiConsumer<Pid, Event> listener =
+        (pid, event) -> execute(name, pid, worker -> onEvent(worker, event));
+    var process = new WorkerProcess<>(fleet, desired, type, setup, listener);
+    var options = StartOptions.DEFAULT.withMailboxMax(type.mailboxMax());
+    Pid pid = process.begin(fleet.system, options).pid();
+    var local = new LocalWorker(desired, type, process, pid);
+    byName.put(name, local);
+    fleet.system.whenExited(pid, reason -> execute(name, pid, worker -> onExit(worker, reason)));
+    return local;
   }
 
-  // What becomes of them
-
-  /** On the worker's thread. */
-  private void told(ProcessName name, Pid pid, Event event) {
-    parts.post(() -> find(name, pid).ifPresent(worker -> event(worker, event)));
+  /** Runs a task on the part, unless the process has been removed by then. Thread-safe. */
+  private void execute(ProcessName name, Pid pid, Consumer<LocalWorker> task) {
+    fleet.execute(() -> find(name).filter(worker -> worker.pid.equals(pid)).ifPresent(task));
   }
 
-  private void event(LocalWorker worker, Event event) {
+  private boolean canPeerStore(NodeId node) {
+    return !node.equals(fleet.system.node())
+        && fleet.isUp(node)
+        && !fleet.ports.records().isCutOff(node);
+  }
+
+  void onOffer(NodeId from, MoveMessage.Offer offer) {
+    if (byName.containsKey(offer.name())) {
+      // Either this offer started the process, or the process will exit and the source will retry.
+      send(offer.name(), new WorkerInput.FromPeer(from, offer));
+      return;
+    }
+    var desired = fleet.table.find(offer.name()).filter(it -> it.continues(offer.generation()));
+    WorkerType<?, ?, ?> type = desired.map(it -> fleet.types.get(it.workerType())).orElse(null);
+    if (type == null || fleet.view.isLeaving()) {
+      String reason = "node " + fleet.self + " cannot run it now";
+      fleet.send(from.name(), new MoveMessage.Refused(offer.name(), offer.epoch(), reason));
+    } else {
+      moves.accept(spawn(desired.get(), type, Optional.of(offer)), from);
+    }
+  }
+
+  void onRepair(Predicate<ProcessName> affected) {
+    confirmRecords(worker -> affected.test(worker.name));
+  }
+
+  /** After a node reconnects, its replaced processes add their unsaved states as branches. */
+  void checkBranchesLater() {
+    fleet.after(MERGE_DELAY, () -> confirmRecords(it -> !it.type.durability().holdsAnswers()));
+  }
+
+  private void confirmRecords(Predicate<LocalWorker> affected) {
+    all().stream().filter(affected).forEach(worker -> worker.send(new WorkerInput.Repaired()));
+  }
+
+  private void onEvent(LocalWorker worker, Event event) {
     switch (event) {
-      case Event.Running() -> running(worker);
-      case Event.Ignored() -> cannotRun(worker, new FleetMessage.Outcome.Ignored());
+      case Event.Running() -> onRunning(worker);
+      case Event.Ignored() -> onNotStarted(worker, Optional.empty());
       case Event.StateLost() -> {
-        // One that was stopped opens its record only to close it.
-        if (worker.phase == Phase.STARTING && worker.wish.isDesired()) {
-          LOG.warn("worker {}: its state cannot be reached, so it does not start", worker.name());
-          worker.phase = Phase.UNREACHABLE;
+        // A stopped worker opens its record only to close it.
+        if (worker.state == State.STARTING && worker.desired.isDesired()) {
+          LOG.warn("worker {}: cannot start: its state cannot be reached", worker.name);
+          worker.state = State.UNREACHABLE;
         }
       }
-      case Event.Elsewhere _ -> refused(worker);
-      case Event.Finished() -> finished(worker);
+      case Event.Elsewhere _ -> {
+        worker.state = State.STOPPING;
+        retryLater(worker);
+      }
+      case Event.Finished() -> onFinished(worker);
       case Event.Replaced() -> {
-        byName.remove(worker.name(), worker);
-        close(worker, false);
-        countIfLeftBehind(worker);
-        moves.over(worker, "replaced", false, parts.now());
+        remove(worker, "replaced");
+        closeRecord(worker, false);
       }
       case Event.Moved _ -> {
+        worker.state = State.STOPPING;
         worker.isResident = false;
-        worker.phase = Phase.STOPPING;
-        parts.backOff().succeeded(worker.name());
-        moves.over(worker, "moved", true, parts.now());
+        backOff.succeeded(worker.name);
+        moves.complete(worker);
       }
       case Event.Stayed(String reason) -> {
-        worker.phase = Phase.RUNNING;
-        worker.whyHere = reason;
-        backOff(worker);
-        moves.over(worker, "stayed: " + reason, false, parts.now());
+        worker.state = State.RUNNING;
+        worker.notMovedReason = reason;
+        retryLater(worker);
+        moves.abort(worker, "stayed: " + reason);
       }
-      case Event.Opening _ ->
-          throw new IllegalStateException("invariant: kept by the process: " + event);
     }
-    wake.accept(worker.name());
+    reconcile.accept(worker.name);
   }
 
-  private void running(LocalWorker worker) {
-    worker.isResident = true;
-    if (worker.phase == Phase.STARTING || worker.phase == Phase.UNREACHABLE) {
+  private void onRunning(LocalWorker worker) {
+    if (worker.state == State.STARTING || worker.state == State.UNREACHABLE) {
       started++;
     }
-    if (worker.phase != Phase.STOPPING) {
-      worker.phase = Phase.RUNNING;
+    if (worker.state != State.STOPPING) {
+      worker.state = State.RUNNING;
     }
-    moves.over(worker, "moved", true, parts.now());
-    var _ = mark(worker, Status.STARTED);
+    worker.isResident = true;
+    moves.complete(worker);
+    sync.publish(worker.desired.with(Status.STARTED));
   }
 
   /**
-   * Its generation has ended. If it has never been started, either this node has not heard that it
-   * was stopped, or the wish that was stopped is forgotten. Then this one is of a later generation.
+   * The record says that this generation has ended. For a new worker, either the stop has not
+   * reached this node yet, or the stopped entry has expired and the worker needs a higher
+   * generation.
    */
-  private void finished(LocalWorker worker) {
-    if (worker.phase == Phase.STARTING && worker.wish.isNew()) {
-      refused(worker);
-      parts.after(NEWS_MAX, () -> beginAgain(worker.wish));
+  private void onFinished(LocalWorker worker) {
+    if (worker.state == State.STARTING && worker.desired.isNew()) {
+      retryLater(worker);
+      fleet.after(SYNC_DELAY, () -> raiseGeneration(worker.desired));
     } else {
-      worker.phase = Phase.STOPPING;
-      var _ = mark(worker, Status.STOPPED);
+      sync.publish(worker.desired.with(Status.STOPPED));
+    }
+    worker.state = State.STOPPING;
+  }
+
+  private void raiseGeneration(DesiredWorker desired) {
+    ProcessName name = desired.name();
+    if (fleet.table.find(name).equals(Optional.of(desired)) && sync.publish(desired.later())) {
+      backOff.succeeded(name);
+      reconcile.accept(name);
     }
   }
 
-  private void beginAgain(DesiredWorker wish) {
-    if (parts.table().find(wish.name()).equals(Optional.of(wish))
-        && parts.wishes().put(wish.later())) {
-      parts.backOff().succeeded(wish.name());
-      wake.accept(wish.name());
+  private void onNotStarted(LocalWorker worker, Optional<String> failure) {
+    worker.state = State.STOPPING;
+    if (sync.publish(worker.desired.with(Status.STOPPED))) {
+      sync.flush(); // first, because the caller may retry at once on any node
+      if (worker.desired.writer().equals(fleet.self)) {
+        starts.onNotStarted(worker.name, failure);
+      } else {
+        fleet.send(worker.desired.writer(), new FleetMessage.NotStarted(worker.name, failure));
+      }
     }
   }
 
-  private void refused(LocalWorker worker) {
-    worker.phase = Phase.STOPPING;
-    backOff(worker);
-  }
-
-  private void cannotRun(LocalWorker worker, FleetMessage.Outcome outcome) {
-    worker.phase = Phase.STOPPING;
-    if (mark(worker, Status.STOPPED)) {
-      // Who hears of it may wish for the worker again at once, on any node.
-      parts.wishes().flush();
-      parts.firstStarts().tell(worker.wish, outcome);
-    }
-  }
-
-  /** Notes how it stands with the generation of {@code worker}; returns whether that is news. */
-  private boolean mark(LocalWorker worker, Status status) {
-    return parts.wishes().put(worker.wish.with(status));
-  }
-
-  private void exited(LocalWorker worker, ExitReason heard) {
-    // A process that ended before anybody watched it has no reason any more.
+  private void onExit(LocalWorker worker, ExitReason seen) {
+    // The monitor reports NoProcess if the process exited before it was monitored.
     ExitReason reason =
-        heard instanceof ExitReason.NoProcess ? worker.process.end().orElse(heard) : heard;
-    byName.remove(worker.name(), worker);
+        seen instanceof ExitReason.NoProcess ? worker.process.exitReason().orElse(seen) : seen;
     boolean hasNeverRun =
-        worker.phase == Phase.STARTING
-            && worker.wish.status() == Status.WANTED
+        worker.state == State.STARTING
+            && worker.desired.status() == Status.NEW
             && !reason.isRelinquished();
-    boolean isForGood = hasNeverRun || worker.process.isFinal(reason);
-    if (!(reason instanceof ExitReason.Moved)) {
-      close(worker, isForGood);
-    }
+    boolean isFinal = hasNeverRun || worker.process.isFinal(reason);
     if (reason instanceof ExitReason.NodeLeaving) {
-      leftBehind++;
-      parts.view().leave(parts.now());
-    } else {
-      countIfLeftBehind(worker);
+      worker.isResident = true; // the drain also counts a worker that it stopped during its start
+      fleet.view.leave(fleet.now());
     }
-    moves.over(worker, reason.toString(), false, parts.now());
-    switch (worker.phase) {
+    remove(worker, reason.toString());
+    if (!(reason instanceof ExitReason.Moved)) {
+      closeRecord(worker, isFinal);
+    }
+    switch (worker.state) {
       case STARTING, UNREACHABLE -> {
-        LOG.warn("worker {}: cannot start: {}", worker.name(), reason);
-        backOff(worker);
+        LOG.warn("worker {}: cannot start: {}", worker.name, reason);
+        retryLater(worker);
         if (hasNeverRun) {
-          cannotRun(worker, new FleetMessage.Outcome.Failed(reason.toString()));
+          onNotStarted(worker, Optional.of(reason.toString()));
         }
       }
-      case RUNNING, LEAVING -> ended(worker, reason, isForGood);
+      case RUNNING, LEAVING -> {
+        if (isFinal) {
+          sync.publish(worker.desired.with(Status.STOPPED));
+        } else if (!reason.isRelinquished()) {
+          retryLater(worker);
+        }
+      }
       case ARRIVING, STOPPING -> {}
     }
-    wake.accept(worker.name());
+    reconcile.accept(worker.name);
   }
 
-  /**
-   * Makes sure that the record of a process that has ended or makes way is closed: while this node
-   * is up, nobody else could open it.
-   */
-  private void close(LocalWorker worker, boolean isForGood) {
-    worker
-        .process
-        .epoch()
-        .map(epoch -> new RecordOperation.Close(worker.name(), epoch, isForGood))
-        .ifPresent(operation -> close(operation, parts.now()));
-  }
-
-  private void close(RecordOperation.Close operation, long endedNanos) {
-    parts
-        .ports()
-        .records()
-        .submit(
-            operation,
-            answer -> {
-              if (operation.isToRepeat(answer, Duration.ofNanos(parts.now() - endedNanos))) {
-                parts.after(CLOSE_AGAIN, () -> close(operation, endedNanos));
-              }
-            });
-  }
-
-  private void ended(LocalWorker worker, ExitReason reason, boolean isForGood) {
-    if (isForGood) {
-      var _ = mark(worker, Status.STOPPED);
-    } else if (!reason.isRelinquished()) {
-      backOff(worker);
+  private void remove(LocalWorker worker, String reason) {
+    byName.remove(worker.name, worker);
+    moves.abort(worker, reason);
+    if (worker.isResident && fleet.view.isLeaving()) {
+      notMoved++;
     }
   }
 
-  private void countIfLeftBehind(LocalWorker worker) {
-    if (worker.isResident && parts.view().isLeaving()) {
-      leftBehind++;
-    }
+  /** While this node is up, no other node can open a record that it has left open. */
+  private void closeRecord(LocalWorker worker, boolean isFinal) {
+    var close =
+        worker.process.epoch().map(it -> new RecordOperation.Close(worker.name, it, isFinal));
+    close.ifPresent(operation -> submit(operation, fleet.now()));
   }
 
-  private void backOff(LocalWorker worker) {
-    Duration pause = parts.backOff().failed(worker.name(), parts.now());
-    parts.after(pause, () -> wake.accept(worker.name()));
+  private void submit(RecordOperation.Close close, long exitNanos) {
+    Consumer<RecordAnswer> retry =
+        answer -> {
+          if (close.needsRetry(answer, Duration.ofNanos(fleet.now() - exitNanos))) {
+            fleet.after(Duration.ofSeconds(1), () -> submit(close, exitNanos));
+          }
+        };
+    fleet.ports.records().submit(close, retry);
   }
 
-  /** Ends a worker. */
-  void stop(LocalWorker worker, ExitReason reason, boolean isForGood) {
-    worker.phase = Phase.STOPPING;
-    tell(worker, new WorkerInput.Stop(reason, isForGood));
+  private void retryLater(LocalWorker worker) {
+    fleet.after(backOff.failed(worker.name, fleet.now()), () -> reconcile.accept(worker.name));
   }
 }

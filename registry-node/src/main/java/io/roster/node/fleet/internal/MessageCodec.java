@@ -23,17 +23,11 @@ public final class MessageCodec {
     this.replies = replies;
   }
 
-  /** A codec for the messages that {@code types} knows; reply handles use {@code system}. */
   public static MessageCodec of(MessageTypes types, ProcessSystem system) {
     return new MessageCodec(types, to -> ReplyTo.of(system, to));
   }
 
-  /**
-   * A message of any registered type as bytes: the length of the type's alias in one byte, the
-   * alias, the message.
-   *
-   * @throws Exception if its type is not registered or it cannot be written
-   */
+  /** Format: the length of the type's alias in one byte, the alias, the message. */
   public ByteString encode(Object message) throws Exception {
     Encoded encoded = types.encode(message);
     byte[] alias = encoded.type().getBytes(StandardCharsets.US_ASCII);
@@ -42,11 +36,6 @@ public final class MessageCodec {
         .concat(encoded.value());
   }
 
-  /**
-   * The message that was written by {@link #encode}.
-   *
-   * @throws Exception if the bytes cannot be read or the type is not registered here
-   */
   public Object decode(ByteString bytes) throws Exception {
     if (bytes.isEmpty() || bytes.size() < 1 + bytes.byteAt(0) || bytes.byteAt(0) < 1) {
       throw new IllegalArgumentException(

@@ -1,119 +1,119 @@
 package io.roster.node.fleet.internal;
 
+import com.google.common.collect.EvictingQueue;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.core.identity.ProcessName;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.FleetStats;
 import io.roster.node.fleet.MoveView;
+import io.roster.node.fleet.internal.LocalWorker.State;
+import io.roster.node.fleet.internal.protocol.WorkerInput;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.stream.Stream;
 
-/**
- * The moves that this node takes part in, and how many it begins at a time. Confined to the fleet's
- * thread.
- */
+/** Tracks and limits the moves to and from this node. Confined to the fleet's part. */
 final class Moves {
-
   private static final int RECENT_MAX = 256;
+  private static final int LEAVING_MAX = 256;
+  private static final Duration SLOW = Duration.ofMillis(100);
 
-  private final NodeName self;
-  private final FleetOptions.Bounds bounds;
+  /** More than one, so that a few stuck moves do not block all others. */
+  private static final int SLOW_MAX = 8;
 
-  /** Those under way, the oldest first. */
-  private final Map<ProcessName, LocalWorker> leaving = new LinkedHashMap<>();
+  private record Move(LocalWorker worker, NodeName from, NodeName to, long startNanos) {}
 
-  private final Map<ProcessName, LocalWorker> arriving = new LinkedHashMap<>();
-  private final Deque<MoveView> recent = new ArrayDeque<>();
-  private long out;
-  private long in;
-  private long calledOff;
+  private final FleetContext fleet;
+  private final Map<LocalWorker, Move> leaving = new LinkedHashMap<>();
+  private final Map<LocalWorker, Move> arriving = new LinkedHashMap<>();
+  private final Queue<MoveView> recent = EvictingQueue.create(RECENT_MAX);
+  private long movedOut;
+  private long movedIn;
+  private long aborted;
 
-  Moves(NodeName self, FleetOptions.Bounds bounds) {
-    this.self = self;
-    this.bounds = bounds;
+  Moves(FleetContext fleet) {
+    this.fleet = fleet;
   }
 
-  /**
-   * Whether another worker may leave now. The callers of a worker wait while it moves: so more
-   * begin to move only while those under way are quick.
-   */
-  boolean mayBegin(long nowNanos) {
-    long slowNanos = bounds.slowAfter().toNanos();
-    long slow =
-        leaving.values().stream()
-            .limit(bounds.slowMax())
-            .filter(worker -> nowNanos - worker.movingNanos > slowNanos)
-            .count();
-    return leaving.size() < bounds.movesMax() && slow < bounds.slowMax();
+  /** Callers wait while a worker moves, so new moves start only while the oldest are fast. */
+  boolean mayStart(long nowNanos) {
+    var oldest = leaving.values().stream().limit(SLOW_MAX);
+    return leaving.size() < LEAVING_MAX
+        && oldest.filter(move -> nowNanos - move.startNanos > SLOW.toNanos()).count() < SLOW_MAX;
   }
 
-  void leaves(LocalWorker worker, NodeName to, long nowNanos) {
-    worker.moves(to, nowNanos);
-    leaving.put(worker.name(), worker);
-  }
-
-  void arrives(LocalWorker worker, NodeName from, long nowNanos) {
-    worker.moves(from, nowNanos);
-    arriving.put(worker.name(), worker);
-  }
-
-  /** The move of {@code worker} is over, if it moves; {@code how} is for people. */
-  void over(LocalWorker worker, String how, boolean hasMoved, long nowNanos) {
-    boolean hasLeft = leaving.remove(worker.name(), worker);
-    if (!hasLeft && !arriving.remove(worker.name(), worker)) {
+  void start(LocalWorker worker, NodeId to) {
+    if (worker.state == State.UNREACHABLE) { // it has no state to move
+      worker.stop(new ExitReason.Shutdown("belongs on node " + to), false);
       return;
     }
-    if (!hasMoved) {
-      calledOff++;
-    } else if (hasLeft) {
-      out++;
-    } else {
-      in++;
-    }
-    if (recent.size() == RECENT_MAX) {
-      recent.removeFirst();
-    }
-    recent.add(view(worker, hasLeft, how, true, nowNanos));
+    worker.state = State.LEAVING;
+    worker.notMovedReason = "the move to " + to + " had not finished";
+    leaving.put(worker, new Move(worker, fleet.self, to.name(), fleet.now()));
+    worker.send(new WorkerInput.MoveTo(to));
   }
 
-  private MoveView view(
-      LocalWorker worker, boolean isLeaving, String phase, boolean isOver, long nowNanos) {
-    return new MoveView(
-        worker.name(),
-        isLeaving ? self : worker.other,
-        isLeaving ? worker.other : self,
-        phase,
-        isOver,
-        Duration.ofNanos(nowNanos - worker.movingNanos));
+  void accept(LocalWorker worker, NodeId from) {
+    worker.state = State.ARRIVING;
+    arriving.put(worker, new Move(worker, from.name(), fleet.self, fleet.now()));
   }
 
-  /** The latest that are over, then those under way. */
-  List<MoveView> views(long nowNanos) {
+  void complete(LocalWorker worker) {
+    if (finish(leaving, worker, "moved")) {
+      movedOut++;
+    } else if (finish(arriving, worker, "moved")) {
+      movedIn++;
+    }
+  }
+
+  void abort(LocalWorker worker, String reason) {
+    if (finish(leaving, worker, reason) || finish(arriving, worker, reason)) {
+      aborted++;
+    }
+  }
+
+  private boolean finish(Map<LocalWorker, Move> moves, LocalWorker worker, String result) {
+    Move move = moves.remove(worker);
+    return move != null && recent.add(view(move, result, true));
+  }
+
+  void onNodeDown(NodeId node) {
+    active()
+        .filter(move -> move.from.equals(node.name()) || move.to.equals(node.name()))
+        .forEach(move -> move.worker.send(new WorkerInput.NodeDown(node)));
+  }
+
+  private Stream<Move> active() {
+    return Stream.concat(leaving.values().stream(), arriving.values().stream());
+  }
+
+  List<MoveView> views() {
     var views = new ArrayList<>(recent);
-    leaving.values().forEach(worker -> views.add(view(worker, true, "leaving", false, nowNanos)));
-    arriving.values().forEach(w -> views.add(view(w, false, "arriving", false, nowNanos)));
+    leaving.values().forEach(move -> views.add(view(move, "leaving", false)));
+    arriving.values().forEach(move -> views.add(view(move, "arriving", false)));
     return views;
   }
 
-  /** The workers that are on their way, either way. */
-  List<LocalWorker> underWay() {
-    var all = new ArrayList<>(leaving.values());
-    all.addAll(arriving.values());
-    return all;
+  private MoveView view(Move move, String phase, boolean isOver) {
+    return new MoveView(move.worker.name, move.from, move.to, phase, isOver, age(move));
   }
 
-  long out() {
-    return out;
+  private Duration age(Move move) {
+    return Duration.ofNanos(fleet.now() - move.startNanos);
   }
 
-  long in() {
-    return in;
+  long movedOut() {
+    return movedOut;
   }
 
-  long calledOff() {
-    return calledOff;
+  FleetStats stats(int running, long started, long framesRefused) {
+    int active = leaving.size() + arriving.size();
+    Duration oldest = active().map(this::age).max(Duration::compareTo).orElse(Duration.ZERO);
+    return new FleetStats(
+        running, started, movedOut, movedIn, aborted, active, oldest, framesRefused);
   }
 }

@@ -1,89 +1,66 @@
 package io.roster.node.fleet.internal;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
-import io.roster.node.fleet.internal.protocol.FleetMessage;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Who waits for the first start of a worker. Confined to the fleet's thread. */
+/** The callers that wait for a worker's first start. Confined to the fleet's part. */
 final class PendingStarts {
-
   private final NodeName self;
-  private final FleetLinks links;
-  private final Map<ProcessName, List<CompletableFuture<WorkerStart>>> waiting = new HashMap<>();
+  private final ListMultimap<ProcessName, CompletableFuture<WorkerStart>> callers =
+      ArrayListMultimap.create();
 
-  /** The stopped processes that had names of {@link #waiting} when the wait began. */
-  private final Map<ProcessName, Pid> former = new HashMap<>();
+  /** Stopped processes that still owned the name when the new start was requested. */
+  private final Map<ProcessName, Pid> previous = new HashMap<>();
 
-  PendingStarts(NodeName self, FleetLinks links) {
+  PendingStarts(NodeName self) {
     this.self = self;
-    this.links = links;
   }
 
-  void add(ProcessName name, Optional<Pid> stopped, CompletableFuture<WorkerStart> waiter) {
-    waiting.computeIfAbsent(name, _ -> new ArrayList<>()).add(waiter);
-    stopped.ifPresent(pid -> former.put(name, pid));
+  void add(ProcessName name, Optional<Pid> stopped, CompletableFuture<WorkerStart> caller) {
+    callers.put(name, caller);
+    stopped.ifPresent(pid -> previous.put(name, pid));
   }
 
-  boolean isAwaited(ProcessName name) {
-    return waiting.containsKey(name);
+  boolean contains(ProcessName name) {
+    return callers.containsKey(name);
   }
 
-  /**
-   * A worker has started, and {@code owner} has its name as far as this node has heard. If two
-   * nodes wished for it at once, only one wish stands.
-   */
-  void started(DesiredWorker wish, Pid owner) {
-    if (!owner.equals(former.get(wish.name()))) {
-      answer(
-          wish.name(),
-          wish.writer().equals(self)
+  /** If two nodes requested the worker concurrently, only one of them reports {@code Started}. */
+  void onStarted(DesiredWorker desired, Pid owner) {
+    if (!owner.equals(previous.get(desired.name()))) {
+      complete(
+          desired.name(),
+          desired.writer().equals(self)
               ? new WorkerStart.Started(owner)
-              : new WorkerStart.AlreadyDesired(wish.workerType(), Optional.of(owner)));
+              : new WorkerStart.AlreadyDesired(desired.workerType(), Optional.of(owner)));
     }
   }
 
-  /** Tells the node that wished for a worker why it does not run. */
-  void tell(DesiredWorker wish, FleetMessage.Outcome outcome) {
-    if (wish.writer().equals(self)) {
-      answer(wish.name(), outcome);
-    } else {
-      var _ = links.send(wish.writer(), new FleetMessage.FirstStart(wish.name(), outcome));
-    }
-  }
-
-  void answer(ProcessName name, FleetMessage.Outcome outcome) {
-    answer(
+  void onNotStarted(ProcessName name, Optional<String> failure) {
+    complete(
         name,
-        switch (outcome) {
-          case FleetMessage.Outcome.Ignored() -> new WorkerStart.Ignored();
-          case FleetMessage.Outcome.Failed(String reason) -> new WorkerStart.Failed(reason);
-        });
+        failure.isPresent() ? new WorkerStart.Failed(failure.get()) : new WorkerStart.Ignored());
   }
 
-  void answer(ProcessName name, WorkerStart outcome) {
-    former.remove(name);
-    List<CompletableFuture<WorkerStart>> told = waiting.remove(name);
-    if (told != null) {
-      told.forEach(waiter -> waiter.complete(outcome));
-    }
+  private void complete(ProcessName name, WorkerStart result) {
+    previous.remove(name);
+    callers.removeAll(name).forEach(caller -> caller.complete(result));
   }
 
-  /** Ends the wait of one, who has waited long enough. */
-  void giveUp(ProcessName name, CompletableFuture<WorkerStart> waiter, WorkerStart outcome) {
-    waiter.complete(outcome);
-    List<CompletableFuture<WorkerStart>> others = waiting.get(name);
-    if (others != null && others.removeIf(CompletableFuture::isDone) && others.isEmpty()) {
-      waiting.remove(name);
-      former.remove(name);
+  void timeOut(ProcessName name, CompletableFuture<WorkerStart> caller, String reason) {
+    caller.complete(new WorkerStart.Pending(reason));
+    callers.get(name).removeIf(CompletableFuture::isDone);
+    if (!contains(name)) {
+      previous.remove(name);
     }
   }
 }

@@ -1,10 +1,14 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.Labelled;
 import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.machine.Machine;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessReport;
@@ -18,6 +22,8 @@ import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.ExitReason.StateUnreachable;
 import io.roster.core.signal.Signal;
+import io.roster.core.time.Timers;
+import io.roster.node.fleet.WorkerContext;
 import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.WorkerEffect;
@@ -26,260 +32,242 @@ import io.roster.node.fleet.internal.protocol.WorkerInput;
 import io.roster.node.fleet.internal.protocol.WorkerMachine;
 import io.roster.node.fleet.internal.protocol.WorkerSetup;
 import io.roster.node.fleet.internal.record.Epoch;
+import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
-import io.roster.node.names.claim.Claim;
+import io.roster.node.names.GlobalNames;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * The process of one worker: the user's server, and around it a {@link WorkerMachine}, which
- * decides when it may handle messages and when its output may leave. Confined to its process, but
- * for {@link #epoch} and {@link #end}.
+ * The process of one worker. It wraps the user's server in a {@link WorkerMachine}, which decides
+ * when the server handles messages and when its output is sent. The package-private methods are
+ * thread-safe.
+ *
+ * <p>It runs the machine without a {@code Host}: results of the store must overtake the mailbox,
+ * and timers must not be reset for every message.
  */
-final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
+@SuppressWarnings("NullAway.Init") // init sets self and machine
+final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelled {
+  static final ExitReason NOT_DESIRED = new ExitReason.Shutdown("no longer desired");
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
+  private static final String MDC_KEY = "worker";
+  private static final long TIMER_MIN_NANOS = 1_000_000;
 
-  /** The key of the worker's name in log lines of its server. */
-  private static final String LOG_KEY = "worker";
-
-  /** No timer is finer than that. */
-  private static final long TICK_NANOS = 1_000_000;
-
-  private static final long NEVER = Long.MAX_VALUE;
-
-  /**
-   * What a worker needs of its node. Thread-safe.
-   *
-   * @param ports where its record is stored, and its name and messages are known
-   * @param links the way to the other node of a move
-   * @param isDesired whether a generation of a worker is still to run
-   * @param listener hears of events
-   */
-  record Home(
-      FleetPorts ports, FleetLinks links, Predicate<DesiredWorker> isDesired, Listener listener) {}
-
-  /** Hears of what becomes of a worker, in the worker's process. */
-  @FunctionalInterface
-  interface Listener {
-
-    /** Must not block. */
-    void on(ProcessName worker, Pid process, Event event);
-  }
-
-  /** Says that an answer waits, which is not to wait for the messages in the mailbox. */
   private enum Wake {
-    UP
+    RESULT,
+    TICK
   }
 
-  private final DesiredWorker wish;
-  private final WorkerType<S, M, ?> type;
+  private final FleetContext fleet;
+  private final ProcessSystem system;
+  private final MessageCodec codec;
+  private final ProcessName name;
+  private final DesiredWorker desired;
+  private final WorkerType<S, M, A> type;
   private final Function<Pid, WorkerSetup> setup;
-  private final Home home;
-
-  /** Of the store and the names; any thread adds. */
-  private final Queue<WorkerInput> answers = new ConcurrentLinkedQueue<>();
-
-  /** What the machine has yet to hear, in order. */
-  private final Queue<WorkerInput> inputs = new ArrayDeque<>();
-
+  private final BiConsumer<Pid, Event> listener;
+  private final HeldMessages held;
   private final HeldOutput output = new HeldOutput();
-  private @Nullable ProcessContext context;
-  private @Nullable WorkerMachine machine;
-  private @Nullable HeldMessages held;
+
+  /** Results of the store and the names, added by any thread. */
+  private final Queue<WorkerInput> asyncResults = new ConcurrentLinkedQueue<>();
+
+  /** Immediate results of effects. */
+  private final Queue<WorkerInput> results = new ArrayDeque<>();
+
+  private ProcessContext self;
+  private WorkerMachine machine;
   private @Nullable GenServer<S, M> server;
   private @Nullable S state;
-  private boolean isActing;
+  private boolean isServing;
   private boolean isRefusing;
   private long handled;
   private int postponed;
+  private long idleTimeoutNanos = Machine.NEVER;
+  private long tickNanos = Machine.NEVER;
 
-  /** When the server is to get its {@code IdleTimeout}. */
-  private long idleNanos = NEVER;
-
-  /** When the next tick comes. */
-  private long tickNanos = NEVER;
-
-  /** What the server threw; the process ends with it once everything before it is stored. */
+  /** Thrown by the server, and rethrown after the preceding state is stored. */
   private @Nullable Throwable failure;
 
-  /** How the process ends, once it may. */
-  private volatile @Nullable ExitReason end;
-
+  private volatile @Nullable ExitReason exitReason;
   private volatile @Nullable Epoch epoch;
 
-  /**
-   * @param setup what its machine starts with
-   */
   WorkerProcess(
-      DesiredWorker wish, WorkerType<S, M, ?> type, Function<Pid, WorkerSetup> setup, Home home) {
-    this.wish = wish;
+      FleetContext fleet,
+      DesiredWorker desired,
+      WorkerType<S, M, A> type,
+      Function<Pid, WorkerSetup> setup,
+      BiConsumer<Pid, Event> listener) {
+    this.fleet = fleet;
+    this.desired = desired;
     this.type = type;
     this.setup = setup;
-    this.home = home;
+    this.listener = listener;
+    system = fleet.system;
+    codec = fleet.ports.messages();
+    name = desired.name();
+    held = new HeldMessages(system, codec);
   }
 
-  /** Tells a worker's process something, behind the messages that wait already. */
-  static void tell(ProcessSystem system, Pid worker, WorkerInput input) {
-    send(system, worker, input);
+  /** The sender is the process itself, so a full mailbox accepts the message. */
+  void send(Pid pid, Object message) {
+    var _ = SignalGateway.of(system).deliver(pid, pid, new Signal.Message(message));
   }
 
-  private static void send(ProcessSystem system, Pid worker, Object item) {
-    // In the process's own name, which a full mailbox does not refuse.
-    var _ = SignalGateway.of(system).deliver(worker, worker, new Signal.Message(item));
+  /** Empty unless the process has decided to exit. */
+  Optional<ExitReason> exitReason() {
+    return Optional.ofNullable(exitReason);
   }
 
-  /** How it has ended, if by itself. */
-  Optional<ExitReason> end() {
-    return Optional.ofNullable(end);
-  }
-
-  /** The latest epoch for which it has tried to open its record. */
+  /** The last epoch with which the process tried to open its record. */
   Optional<Epoch> epoch() {
     return Optional.ofNullable(epoch);
   }
 
+  /** Whether the worker must not restart after this exit. */
+  boolean isFinal(ExitReason reason) {
+    return switch (type.restart()) {
+      case PERMANENT -> false;
+      case TRANSIENT -> reason instanceof ExitReason.Normal;
+      case TEMPORARY -> !reason.isRelinquished();
+    };
+  }
+
+  @Override
+  public String label() {
+    return type.alias();
+  }
+
   @Override
   public Init<Object> init(ProcessContext self) {
-    self.setLabel(name().value());
-    context = self;
-    held = new HeldMessages(self.system(), home.ports().messages());
+    this.self = self;
+    self.setLabel(name.value());
     machine = new WorkerMachine(setup.apply(self.pid()));
-    return Init.<Object>ok(name()).thenContinue(new WorkerInput.Begin());
+    return Init.<Object>ok(name).thenContinue(new WorkerInput.Start());
   }
 
   @Override
-  public Next<Object> handle(Object message, Object shown) throws Exception {
-    return take(
-        message instanceof WorkerInput || message instanceof Wake
-            ? message
-            : self().envelope(message));
+  public Next<Object> handle(Object message, Object unused) throws Exception {
+    boolean isInternal = message instanceof WorkerInput || message instanceof Wake;
+    return receive(isInternal ? message : self.envelope(message));
   }
 
   @Override
-  public Next<Object> handleSignal(ServerSignal signal, Object shown) throws Exception {
+  public Next<Object> handleSignal(ServerSignal signal, Object unused) throws Exception {
     if (signal instanceof ServerSignal.IdleTimeout) {
-      idleNanos = NEVER;
+      idleTimeoutNanos = Machine.NEVER;
     }
-    return take(signal);
+    return receive(signal);
   }
 
   @SuppressWarnings("ReferenceEquality") // two messages may be equal
-  private Next<Object> take(Object item) throws Exception {
-    try (var _ = MDC.putCloseable(LOG_KEY, name().value())) {
-      switch (item) {
-        case Wake _ -> {}
-        case WorkerInput.Tick tick -> {
-          tickNanos = NEVER;
-          feed(tick);
-        }
-        case WorkerInput input -> feed(input);
-        default -> held().add(item);
+  private Next<Object> receive(Object item) throws Exception {
+    try (var _ = MDC.putCloseable(MDC_KEY, name.value())) {
+      if (item == Wake.TICK) {
+        tickNanos = Machine.NEVER;
+        performAll(machine.tick(fleet.now()));
+      } else if (item instanceof WorkerInput input) {
+        feed(input);
+      } else if (item != Wake.RESULT) {
+        held.add(item);
       }
-      hearAnswers();
+      feedAsyncResults();
       if (isRefusing) {
-        held().drain(0).forEach(call -> self().refuse(call, new StateUnreachable(name())));
+        held.drain(0).forEach(call -> self.refuse(call, new StateUnreachable(name)));
       }
-      while (isActing && end == null) {
-        Object next = held().next();
+      while (isServing && exitReason == null) {
+        Object next = held.next();
         if (next == null) {
           break;
         }
-        give(next, next == item);
-        hearAnswers();
+        serve(next, next == item);
+        feedAsyncResults();
       }
     }
     return next();
   }
 
   private Next<Object> next() throws Exception {
-    ExitReason reason = end;
+    Object visibleState = state == null ? name : state;
+    ExitReason reason = exitReason;
     if (reason != null) {
-      throwFailure();
-      return Next.stop(reason, shown());
+      return switch (failure) {
+        case null -> Next.stop(reason, visibleState);
+        case Error error -> throw error;
+        case Exception exception -> throw exception;
+        default -> throw new IllegalStateException(failure);
+      };
     }
-    int kept = held().size() + output.size();
-    if (kept != postponed) {
-      postponed = kept;
-      var _ = self().postponed(kept);
+    if (postponed != held.size() + output.size()) {
+      postponed = held.size() + output.size();
+      var _ = self.postponed(postponed);
     }
-    planTick();
-    // Whatever comes ends the reactor's wait, so it is told anew how long the server still waits.
-    return idleNanos == NEVER
-        ? Next.proceed(shown())
-        : Next.proceed(shown())
-            .withIdleTimeout(Duration.ofNanos(Math.max(0, idleNanos - nowNanos())));
+    scheduleTick();
+    // Internal messages also cancel the idle timeout, so set the remaining time again.
+    return idleTimeoutNanos == Machine.NEVER
+        ? Next.proceed(visibleState)
+        : Next.proceed(visibleState)
+            .withIdleTimeout(Duration.ofNanos(Math.max(0, idleTimeoutNanos - fleet.now())));
   }
 
-  private void throwFailure() throws Exception {
-    switch (failure) {
-      case null -> {}
-      case Error error -> throw error;
-      case Exception exception -> throw exception;
-      default -> throw new IllegalStateException(failure);
+  private void scheduleTick() {
+    long wakeNanos = machine.wakeNanos();
+    if (wakeNanos < tickNanos) {
+      long now = fleet.now();
+      tickNanos = Math.max(wakeNanos, now + TIMER_MIN_NANOS);
+      Pid pid = self.pid();
+      var _ = system.timers().after(Duration.ofNanos(tickNanos - now), () -> send(pid, Wake.TICK));
     }
   }
 
   @Override
-  public void terminate(ExitReason reason, Object shown) throws Exception {
-    GenServer<S, M> present = server;
-    if (present == null || state == null) {
-      return;
-    }
-    if (reason instanceof ExitReason.Moved) {
-      // The callers that it knows of are the next process's by now.
-      self().sendThrough(_ -> {});
-    } else {
-      self().sendThrough(Runnable::run);
-    }
-    try (var _ = MDC.putCloseable(LOG_KEY, name().value())) {
-      present.terminate(reason, state);
+  public void terminate(ExitReason reason, Object unused) throws Exception {
+    if (server != null && state != null) {
+      // After a move, only the new process may reply to the callers in the state.
+      self.sendThrough(reason instanceof ExitReason.Moved ? _ -> {} : Runnable::run);
+      try (var _ = MDC.putCloseable(MDC_KEY, name.value())) {
+        server.terminate(reason, state);
+      }
     }
   }
 
-  // The server
-
-  /**
-   * Handles {@code item}; unless it {@code isFresh} from the mailbox, its span has ended and it
-   * needs another.
-   */
-  private void give(Object item, boolean isFresh) {
+  /** A message that was held is not fresh: its tracing span has ended, so it needs a new one. */
+  private void serve(Object item, boolean isFresh) {
     output.begin(handled + 1);
     Next<S> next;
     try {
       next =
           !isFresh && item instanceof Signal.Message late && late.isTraced()
-              ? self()
-                  .system()
-                  .tracing()
-                  .handle(late.body(), late.traceparent(), () -> react(item, state()))
-              : react(item, state());
+              ? system.tracing().handle(late.body(), late.traceparent(), () -> dispatch(item))
+              : dispatch(item);
       while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
-          && self().system().isAlive(self().pid())) {
+          && system.isAlive(self.pid())) {
         state = after;
-        next = react(new Signal.Message(more), after);
+        next = dispatch(new Signal.Message(more));
       }
       state = next.state();
-    } catch (Throwable thrown) {
-      failed(thrown);
+    } catch (Throwable thrown) { // the output of this message is never released
+      failure = thrown;
+      feed(stop(new ExitReason.Crashed(String.valueOf(thrown))));
       return;
     }
-    handled++;
     if (item instanceof Signal.Message message && type.durability().holdsAnswers()) {
       output.remember(message);
     }
-    feed(new WorkerInput.Handled(handled));
+    feed(new WorkerInput.Handled(++handled));
     switch (next) {
       case Next.Proceed<S>(S _, Follow follow) -> follow(follow);
       case Next.Unhandled<S> _ -> reportUnhandled(item);
@@ -287,128 +275,117 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     }
   }
 
-  private Next<S> react(Object item, S present) throws Exception {
-    GenServer<S, M> known = server;
-    if (known == null) {
-      throw new IllegalStateException("invariant: a worker that acts has a server");
+  private Next<S> dispatch(Object item) throws Exception {
+    GenServer<S, M> loaded = requireNonNull(server);
+    S current = requireNonNull(state);
+    if (!(item instanceof Signal.Message message)) {
+      return loaded.handleSignal((ServerSignal) item, current);
     }
-    return switch (item) {
-      case Signal.Message(Object body, long _, var _, var _)
-          when type.messages().isInstance(body) ->
-          known.handle(type.messages().cast(body), present);
-      case Signal.Message(Object body, long _, var _, var _) ->
-          known.handleSignal(new ServerSignal.Stray(body), present);
-      case ServerSignal signal -> known.handleSignal(signal, present);
-      default -> throw new IllegalStateException("invariant: not a message or signal: " + item);
-    };
+    return type.messages().isInstance(message.body())
+        ? loaded.handle(type.messages().cast(message.body()), current)
+        : loaded.handleSignal(new ServerSignal.Stray(message.body()), current);
   }
 
   private void follow(Follow follow) {
     switch (follow) {
-      case Follow.IdleAfter(Duration timeout) -> idleNanos = nowNanos() + timeout.toNanos();
-      case Follow.Nothing _ -> idleNanos = NEVER;
-      case Follow.Continue(Object message) -> held().addFirst(message);
+      case Follow.IdleAfter(Duration timeout) -> idleTimeoutNanos = fleet.now() + timeout.toNanos();
+      case Follow.Nothing _ -> idleTimeoutNanos = Machine.NEVER;
+      case Follow.Continue(Object message) -> held.addFirst(message);
     }
   }
 
   private void reportUnhandled(Object item) {
-    idleNanos = NEVER;
-    Object shown =
+    idleTimeoutNanos = Machine.NEVER;
+    Object body =
         switch (item) {
           case Signal.Message message -> message.body();
           case ServerSignal.Stray(Object message) -> message;
           default -> item;
         };
-    self()
-        .system()
-        .report(new ProcessReport.UnexpectedMessage(self().pid(), self().label(), shown));
-  }
-
-  /** What the server said meanwhile is dropped with the state that it belongs to. */
-  private void failed(Throwable thrown) {
-    failure = thrown;
-    feed(stop(new ExitReason.Crashed(String.valueOf(thrown))));
+    system.report(new ProcessReport.UnexpectedMessage(self.pid(), self.label(), body));
   }
 
   private WorkerInput stop(ExitReason reason) {
     return new WorkerInput.Stop(reason, isFinal(reason));
   }
 
-  // The machine
+  private void addAsyncResult(WorkerInput result) {
+    asyncResults.add(result);
+    send(self.pid(), Wake.RESULT);
+  }
 
-  private void hearAnswers() {
-    for (WorkerInput answer = answers.poll(); answer != null; answer = answers.poll()) {
-      feed(answer);
+  private void feedAsyncResults() {
+    for (var result = asyncResults.poll(); result != null; result = asyncResults.poll()) {
+      feed(result);
     }
   }
 
-  private void feed(WorkerInput first) {
-    WorkerMachine present = machine;
-    if (present == null) {
-      throw new IllegalStateException("invariant: a worker that runs has a machine");
-    }
-    inputs.add(first);
-    for (WorkerInput input = inputs.poll(); input != null; input = inputs.poll()) {
-      present.handle(input, nowNanos()).forEach(this::perform);
+  private void feed(WorkerInput input) {
+    performAll(machine.handle(input, fleet.now()));
+  }
+
+  private void performAll(List<WorkerEffect> effects) {
+    effects.forEach(this::perform);
+    if (!results.isEmpty()) {
+      feed(results.remove());
     }
   }
 
   private void perform(WorkerEffect effect) {
     switch (effect) {
-      case WorkerEffect.Submit(var operation) ->
-          home.ports()
-              .records()
-              .submit(operation, answer -> answer(new WorkerInput.Answered(answer)));
+      case WorkerEffect.Submit(var operation) -> submit(operation);
       case WorkerEffect.Refuse() -> {
         isRefusing = true;
-        self().setLabel(name() + ", state cannot be reached");
+        self.setLabel(name + ", state cannot be reached");
       }
-      case WorkerEffect.Load(var stored) -> {
-        isRefusing = false;
-        self().setLabel(name().value());
-        inputs.add(load(stored));
-      }
-      case WorkerEffect.TakeName(Epoch by) -> takeName(by);
-      case WorkerEffect.Act() -> isActing = true;
-      case WorkerEffect.Hold() -> isActing = false;
-      case WorkerEffect.Encode() -> inputs.add(encode());
+      case WorkerEffect.Load(var stored) -> results.add(load(stored));
+      case WorkerEffect.RegisterName(Epoch by) -> registerName(by);
+      case WorkerEffect.Resume() -> isServing = true;
+      case WorkerEffect.Suspend() -> isServing = false;
+      case WorkerEffect.Encode() -> results.add(encode());
       case WorkerEffect.Release(long count) -> output.release(count);
-      case WorkerEffect.Merge(List<Branch> branches) -> inputs.add(merge(branches));
-      case WorkerEffect.Tell(var to, var message) -> {
-        var _ = home.links().send(to.name(), message);
+      case WorkerEffect.Merge(var branches) -> results.add(merge(branches));
+      case WorkerEffect.Send(var to, var message) -> fleet.send(to.name(), message);
+      case WorkerEffect.EncodeBacklog() ->
+          results.add(new WorkerInput.BacklogEncoded(held.encode()));
+      case WorkerEffect.AddBacklog(var messages) -> held.addBacklog(messages);
+      case WorkerEffect.FindOwner(Epoch own) -> findOwner(own);
+      case WorkerEffect.Forward(Pid to, int skipped) -> forward(to, skipped);
+      case WorkerEffect.Exit(ExitReason reason) -> exitReason = reason;
+      case Event event -> {
+        LOG.debug("worker {} {}: {}", name, self.pid(), event);
+        listener.accept(self.pid(), event);
       }
-      case WorkerEffect.GiveBacklog() -> inputs.add(new WorkerInput.Waiting(held().encode()));
-      case WorkerEffect.TakeBacklog(var messages) -> held().takeBacklog(messages);
-      case WorkerEffect.FindOwner(Epoch mine) -> findOwner(mine);
-      case WorkerEffect.PassOn(Pid to, int skipped) -> passOn(to, skipped);
-      case WorkerEffect.Report(Event event) -> report(event);
-      case WorkerEffect.End(ExitReason reason) -> end = reason;
     }
   }
 
-  private void report(Event event) {
-    LOG.debug("worker {} {}: {}", name(), self().pid(), event);
-    if (event instanceof Event.Opening(Epoch next)) {
-      epoch = next;
-    } else {
-      home.listener().on(name(), self().pid(), event);
+  private void submit(RecordOperation operation) {
+    if (operation instanceof RecordOperation.Open open) {
+      epoch = open.epoch();
     }
+    fleet.ports.records().submit(operation, it -> addAsyncResult(new WorkerInput.Answered(it)));
   }
 
   private WorkerInput load(Optional<ByteString> stored) {
+    isRefusing = false;
+    self.setLabel(name.value());
     try {
-      GenServer<S, M> made = create(type);
-      return switch (made.init(self())) {
+      A args = type.args().cast(codec.decodeValue(type.args(), desired.args()));
+      var context =
+          new Context(
+              name, fleet.self, fleet.ports.names(), system.timers(), fleet.ports.provided());
+      GenServer<S, M> created = type.factory().create(context, args);
+      return switch (created.init(self)) {
         case Init.Ok<S>(S first, Follow follow) -> {
-          server = made;
-          Optional<ByteString> initial = stored.isPresent() ? stored : storable(first);
-          state = stored.isPresent() ? codec().decodeState(type, stored.get()) : first;
-          // What init continues with belongs to the state that it made.
+          server = created;
+          Optional<ByteString> initial = stored.or(() -> encodeInitial(first));
+          state = stored.isPresent() ? codec.decodeState(type, stored.get()) : first;
+          // A continuation applies only to the state that init created.
           if (stored.isEmpty() || follow instanceof Follow.IdleAfter) {
             follow(follow);
           }
           if (type.durability().holdsAnswers()) {
-            self().sendThrough(output);
+            self.sendThrough(output);
           }
           yield new WorkerInput.Loaded(initial);
         }
@@ -422,12 +399,10 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     }
   }
 
-  /**
-   * A worker whose state cannot be stored is not to start, rather than fail at its first answer.
-   */
-  private Optional<ByteString> storable(S first) {
+  /** A state that cannot be stored fails the start instead of the first reply. */
+  private Optional<ByteString> encodeInitial(S first) {
     try {
-      return type.isMovable() ? Optional.of(codec().encodeState(type, first)) : Optional.empty();
+      return type.isMovable() ? Optional.of(codec.encodeState(type, first)) : Optional.empty();
     } catch (Exception e) {
       throw new IllegalStateException("its state cannot be stored: " + e.getMessage(), e);
     }
@@ -435,9 +410,9 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
 
   private WorkerInput encode() {
     try {
-      return new WorkerInput.Encoded(codec().encodeState(type, state()));
+      return new WorkerInput.Encoded(codec.encodeState(type, requireNonNull(state)));
     } catch (Exception e) {
-      LOG.error("worker {}: its state cannot be stored", name(), e);
+      LOG.error("worker {}: its state cannot be stored", name, e);
       return stop(new ExitReason.Crashed("its state cannot be stored: " + e));
     }
   }
@@ -448,138 +423,69 @@ final class WorkerProcess<S, M> implements GenServer<Object, Object>, Labelled {
     for (Branch branch : branches) {
       try {
         if (type.merge().isPresent()) {
-          state = type.merge().get().apply(state(), codec().decodeState(type, branch.state()));
+          S other = codec.decodeState(type, branch.state());
+          state = type.merge().get().apply(requireNonNull(state), other);
           merged.add(branch.epoch());
           continue;
         }
       } catch (Exception e) {
-        LOG.warn("worker {}: a state of another part of the cluster cannot be merged", name(), e);
+        LOG.warn("worker {}: cannot merge the state from the other side of a split", name, e);
       }
       kept.add(branch.epoch());
     }
     return new WorkerInput.Merged(merged, kept);
   }
 
-  private void takeName(Epoch by) {
+  private void registerName(Epoch by) {
+    var registration = fleet.ports.names().supersedeAsync(name, self.pid(), by.toText());
     var _ =
-        home.ports()
-            .names()
-            .supersedeAsync(name(), self().pid(), by.toText())
-            .thenAccept(
-                outcome ->
-                    answer(
-                        outcome instanceof Registration.Registered
-                            ? new WorkerInput.Named()
-                            : new WorkerInput.NotNamed()));
+        registration.thenAccept(
+            result ->
+                addAsyncResult(
+                    result instanceof Registration.Registered
+                        ? new WorkerInput.NameRegistered()
+                        : new WorkerInput.NameLost()));
   }
 
-  private void findOwner(Epoch mine) {
-    Optional<Pid> owner =
-        home.ports()
-            .names()
-            .claim(name())
-            .filter(claim -> claim.isFencing(mine.toText()))
-            .map(Claim::owner);
-    if (owner.isPresent()) {
-      inputs.add(new WorkerInput.OwnerFound(owner.get()));
-    } else if (!home.isDesired().test(wish)) {
-      inputs.add(new WorkerInput.Stop(new ExitReason.Shutdown("no longer wanted"), true));
+  private void findOwner(Epoch own) {
+    var later = fleet.ports.names().claim(name).filter(claim -> claim.isFencing(own.toText()));
+    if (later.isPresent()) {
+      results.add(new WorkerInput.OwnerFound(later.get().owner()));
+    } else if (!fleet.table.isDesired(name, desired.generation())) {
+      results.add(new WorkerInput.Stop(NOT_DESIRED, true));
     }
   }
 
-  private void passOn(Pid to, int skipped) {
-    List<Signal.Message> messages = new ArrayList<>(output.drop());
-    messages.addAll(held().drain(skipped));
-    self().sendThrough(Runnable::run);
-    ProcessSystem system = self().system();
+  private void forward(Pid to, int skipped) {
+    var messages = new ArrayList<>(output.drop());
+    messages.addAll(held.drain(skipped));
+    self.sendThrough(Runnable::run);
     for (Signal.Message message : messages) {
-      // Whoever has given up may have repeated the call, and been answered by the other process.
+      // A caller that timed out may already have retried the call on the new process.
       if (!system.dropIfExpired(message)
-          && !(SignalGateway.of(system).deliver(self().pid(), to, message)
+          && !(SignalGateway.of(system).deliver(self.pid(), to, message)
               instanceof SendResult.Delivered)) {
-        self().refuse(message, new ExitReason.NoConnection(to.nodeName()));
+        self.refuse(message, new ExitReason.NoConnection(to.nodeName()));
       }
     }
   }
 
-  /** Any thread may. */
-  private void answer(WorkerInput input) {
-    answers.add(input);
-    send(self().system(), self().pid(), Wake.UP);
-  }
-
-  private void planTick() {
-    WorkerMachine present = machine;
-    long wake = present == null ? NEVER : present.wakeNanos();
-    if (wake < tickNanos) {
-      tickNanos = Math.max(wake, nowNanos() + TICK_NANOS);
-      ProcessSystem system = self().system();
-      Pid pid = self().pid();
-      var _ =
-          system
-              .timers()
-              .after(
-                  Duration.ofNanos(tickNanos - nowNanos()),
-                  () -> tell(system, pid, new WorkerInput.Tick()));
+  private record Context(
+      ProcessName name,
+      NodeName node,
+      GlobalNames names,
+      Timers timers,
+      Map<Class<?>, Object> objects)
+      implements WorkerContext {
+    @Override
+    public <T> T provided(Class<T> type) {
+      Object found = objects.get(type);
+      if (found == null) {
+        throw new IllegalArgumentException(
+            "worker %s: expected a module that provides a %s, got: %s"
+                .formatted(name, type.getName(), objects.keySet()));
+      }
+      return type.cast(found);
     }
-  }
-
-  private long nowNanos() {
-    return self().system().ticker().nowNanos();
-  }
-
-  private MessageCodec codec() {
-    return home.ports().messages();
-  }
-
-  private <A> GenServer<S, M> create(WorkerType<S, M, A> typed) throws Exception {
-    var args = typed.args().cast(codec().decodeValue(typed.args(), wish.args()));
-    return typed.factory().create(new PortsContext(name(), home.ports()), args);
-  }
-
-  boolean isFinal(ExitReason reason) {
-    return switch (type.restart()) {
-      case PERMANENT -> false;
-      case TRANSIENT -> reason instanceof ExitReason.Normal;
-      case TEMPORARY -> !reason.isRelinquished();
-    };
-  }
-
-  private ProcessName name() {
-    return wish.name();
-  }
-
-  private Object shown() {
-    S present = state;
-    return present == null ? name() : present;
-  }
-
-  private S state() {
-    S present = state;
-    if (present == null) {
-      throw new IllegalStateException("invariant: a worker that acts has a state");
-    }
-    return present;
-  }
-
-  private HeldMessages held() {
-    HeldMessages present = held;
-    if (present == null) {
-      throw new IllegalStateException("invariant: a worker that runs holds messages");
-    }
-    return present;
-  }
-
-  private ProcessContext self() {
-    ProcessContext present = context;
-    if (present == null) {
-      throw new IllegalStateException("invariant: a worker that runs has a context");
-    }
-    return present;
-  }
-
-  @Override
-  public String label() {
-    return type.alias();
   }
 }

@@ -13,7 +13,7 @@ final class BackOffTest {
   private long nowNanos;
 
   @Test
-  void the_first_failure_costs_no_pause_and_the_next_ones_twice_the_one_before() {
+  void the_first_retry_is_immediate_and_then_the_delay_doubles() {
     assertThat(pauseMillisAfterFailure()).isZero();
     assertThat(pauseMillisAfterFailure()).isEqualTo(200);
     assertThat(pauseMillisAfterFailure()).isEqualTo(400);
@@ -23,7 +23,7 @@ final class BackOffTest {
   }
 
   @Test
-  void what_went_well_for_long_or_succeeded_begins_anew() {
+  void the_delay_resets_after_a_success_or_a_long_time_without_failure() {
     pauseMillisAfterFailure();
     pauseMillisAfterFailure();
     nowNanos += Duration.ofSeconds(40).toNanos();

@@ -19,7 +19,7 @@ final class DrainIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Test
-  void workers_that_are_left_when_a_drain_is_ended_are_counted() {
+  void workers_that_remain_after_a_drain_timeout_are_counted() {
     try (var tallies = new TallyFleet()) {
       tallies.cluster.start("a");
       Node b = tallies.cluster.start("b");

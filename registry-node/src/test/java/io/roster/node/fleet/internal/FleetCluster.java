@@ -8,6 +8,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.RemoteRouter;
 import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
@@ -54,20 +55,23 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Nodes in one JVM with real processes, names and fleets. Links keep their order, user messages
- * cross them as bytes, and a node that was killed hears and says nothing more.
+ * Nodes in one JVM with real processes, names and fleets. Links are ordered and carry user messages
+ * as bytes. A killed node neither sends nor receives.
  */
 final class FleetCluster implements AutoCloseable {
 
   private final Map<NodeName, Node> nodes = new ConcurrentHashMap<>();
   volatile boolean isStoreRebalancing;
 
+  /** Runs in every tick of a fleet. */
+  volatile Runnable onRebalancingCheck = () -> {};
+
   private final InMemoryNameStore store = new InMemoryNameStore();
   final InMemoryRecordStore records = new InMemoryRecordStore();
   private final List<Runnable> repairs = new CopyOnWriteArrayList<>();
 
-  /** The nodes beyond the cut, and their stores. */
-  private volatile Set<Node> beyond = Set.of();
+  /** The nodes on the other side of a split, and their stores. */
+  private volatile Set<Node> otherSide = Set.of();
 
   private volatile InMemoryNameStore otherStore = store;
   private volatile InMemoryRecordStore otherRecords = records;
@@ -75,10 +79,10 @@ final class FleetCluster implements AutoCloseable {
   private final FleetOptions options;
   private final Consumer<Fleet> setUp;
 
-  /** Asked of every frame, by its sender's thread, whether it is lost. */
+  /** Selects the frames to drop. Runs on the sender's thread. */
   volatile BiPredicate<Node, Frame> loses = (_, _) -> false;
 
-  /** Asked of every operation on a record whether the store does not answer for now. */
+  /** Selects the record operations that fail as unavailable. */
   volatile BiPredicate<Node, RecordOperation> delays = (_, _) -> false;
 
   FleetCluster(MessageTypes types, FleetOptions options, Consumer<Fleet> setUp) {
@@ -98,15 +102,14 @@ final class FleetCluster implements AutoCloseable {
     node.join();
     setUp.accept(node.fleet);
     for (Node other : others(node)) {
-      other.hear(new MemberEvent.Up(node.as(MemberState.ALIVE)));
-      node.hear(new MemberEvent.Up(other.as(MemberState.ALIVE)));
+      other.publish(new MemberEvent.Up(node.as(MemberState.ALIVE)));
+      node.publish(new MemberEvent.Up(other.as(MemberState.ALIVE)));
       other.linkUp(node.id);
       node.linkUp(other.id);
     }
     return node;
   }
 
-  /** The node is gone without a word; the others learn of it. */
   void kill(Node node) {
     if (!node.isUp) {
       return;
@@ -116,7 +119,6 @@ final class FleetCluster implements AutoCloseable {
     node.fleet.close();
   }
 
-  /** The node says goodbye. */
   void leave(Node node) {
     node.fleet.close();
     node.names.close();
@@ -124,33 +126,32 @@ final class FleetCluster implements AutoCloseable {
     node.processes.close();
   }
 
-  /** Parts {@code some} from the others, who take each other for dead. */
+  /** Splits {@code some} from the others. Each side declares the other dead. */
   void cut(Node... some) {
     otherStore = new InMemoryNameStore();
     otherStore.merge(store);
     otherRecords = records.split();
-    beyond = Set.of(some);
+    otherSide = Set.of(some);
     acrossTheCut(
         (node, other) -> {
           node.linkDown(other.id);
-          node.hear(new MemberEvent.Down(other.as(MemberState.DEAD)));
+          node.publish(new MemberEvent.Down(other.as(MemberState.DEAD)));
         });
   }
 
-  /** Joins both parts again. */
   void heal() {
-    var parted = beyond;
+    var separated = otherSide;
     store.merge(otherStore);
     otherStore = store;
     records.merge(otherRecords);
     otherRecords = records;
-    beyond = Set.of();
+    otherSide = Set.of();
     repairs.forEach(Runnable::run);
-    for (Node node : parted) {
+    for (Node node : separated) {
       for (Node other : others(node)) {
-        if (!parted.contains(other)) {
-          node.hear(new MemberEvent.Up(other.as(MemberState.ALIVE)));
-          other.hear(new MemberEvent.Up(node.as(MemberState.ALIVE)));
+        if (!separated.contains(other)) {
+          node.publish(new MemberEvent.Up(other.as(MemberState.ALIVE)));
+          other.publish(new MemberEvent.Up(node.as(MemberState.ALIVE)));
           node.linkUp(other.id);
           other.linkUp(node.id);
         }
@@ -164,13 +165,13 @@ final class FleetCluster implements AutoCloseable {
   }
 
   private InMemoryRecordStore recordsOf(Node node) {
-    return beyond.contains(node) ? otherRecords : records;
+    return otherSide.contains(node) ? otherRecords : records;
   }
 
   private void acrossTheCut(BiConsumer<Node, Node> action) {
     for (Node node : nodes()) {
       others(node).stream()
-          .filter(other -> beyond.contains(node) != beyond.contains(other))
+          .filter(other -> otherSide.contains(node) != otherSide.contains(other))
           .forEach(other -> action.accept(node, other));
     }
   }
@@ -180,7 +181,7 @@ final class FleetCluster implements AutoCloseable {
     nodes.remove(node.id.name());
     for (Node other : nodes.values()) {
       other.linkDown(node.id);
-      other.hear(new MemberEvent.Down(node.as(state)));
+      other.publish(new MemberEvent.Down(node.as(state)));
     }
   }
 
@@ -206,7 +207,6 @@ final class FleetCluster implements AutoCloseable {
             });
   }
 
-  /** One node. */
   final class Node {
     final NodeId id;
     final ProcessSystem processes;
@@ -248,8 +248,17 @@ final class FleetCluster implements AutoCloseable {
               options);
     }
 
+    /** All processes except the node's parts and their supervisor. */
+    List<Pid> userProcesses() {
+      Pid root = Part.supervisor(processes);
+      return processes.processes().stream()
+          .filter(pid -> !pid.equals(root))
+          .filter(pid -> processes.info(pid).filter(it -> it.ancestors().isEmpty()).isPresent())
+          .toList();
+    }
+
     private void join() {
-      hear(new MemberEvent.Up(as(MemberState.ALIVE)));
+      publish(new MemberEvent.Up(as(MemberState.ALIVE)));
     }
 
     private ExecutorService thread(String role) {
@@ -268,7 +277,7 @@ final class FleetCluster implements AutoCloseable {
       }
     }
 
-    void hear(MemberEvent event) {
+    void publish(MemberEvent event) {
       later(gossip, () -> members.forEach(listener -> listener.on(event)));
     }
 
@@ -300,7 +309,7 @@ final class FleetCluster implements AutoCloseable {
       public Set<NodeId> peers() {
         return isUp
             ? others(Node.this).stream()
-                .filter(n -> beyond.contains(n) == beyond.contains(Node.this))
+                .filter(n -> otherSide.contains(n) == otherSide.contains(Node.this))
                 .map(n -> n.id)
                 .collect(Collectors.toSet())
             : Set.of();
@@ -346,7 +355,7 @@ final class FleetCluster implements AutoCloseable {
       @Override
       public List<Member> members() {
         return FleetCluster.this.nodes().stream()
-            .filter(n -> beyond.contains(n) == beyond.contains(Node.this))
+            .filter(n -> otherSide.contains(n) == otherSide.contains(Node.this))
             .map(n -> n.as(MemberState.ALIVE))
             .toList();
       }
@@ -369,7 +378,7 @@ final class FleetCluster implements AutoCloseable {
       @Override
       public void updateMetadata(UnaryOperator<NodeMetadata> change) {
         metadata = change.apply(metadata);
-        nodes().forEach(n -> n.hear(new MemberEvent.Updated(Node.this.as(MemberState.ALIVE))));
+        nodes().forEach(n -> n.publish(new MemberEvent.Updated(Node.this.as(MemberState.ALIVE))));
       }
     }
 
@@ -432,7 +441,7 @@ final class FleetCluster implements AutoCloseable {
     }
   }
 
-  /** The arbiter of names, which outlives every node. */
+  /** A node's access to the name store, which outlives all nodes. */
   private final class SharedStore implements NameStore {
     private final Node node;
 
@@ -441,7 +450,7 @@ final class FleetCluster implements AutoCloseable {
     }
 
     private InMemoryNameStore mine() {
-      return beyond.contains(node) ? otherStore : store;
+      return otherSide.contains(node) ? otherStore : store;
     }
 
     @Override
@@ -463,7 +472,7 @@ final class FleetCluster implements AutoCloseable {
     public void close() {}
   }
 
-  /** The records, which outlive every node but answer none that is gone. */
+  /** A node's access to the record store. It fails after the node is down. */
   private final class SharedRecords implements RecordStore {
     private final Node node;
 
@@ -487,6 +496,7 @@ final class FleetCluster implements AutoCloseable {
 
     @Override
     public boolean isRebalancing() {
+      onRebalancingCheck.run();
       return isStoreRebalancing;
     }
 

@@ -32,11 +32,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ends of moves that die, and frames that are lost, under load. */
+/** Node crashes, lost frames and splits while workers run or move. */
 @Timeout(120)
 final class FleetFaultIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final TallyFleet tallies = new TallyFleet();
   private final FleetCluster cluster = tallies.cluster;
@@ -46,31 +46,31 @@ final class FleetFaultIT {
     tallies.close();
   }
 
-  @ParameterizedTest(name = "instead of saying {0}")
+  @ParameterizedTest(name = "before sending {0}")
   @ValueSource(classes = {MoveMessage.Taken.class, MoveMessage.Received.class})
-  void a_target_that_dies_leaves_every_worker_once_with_all_that_was_answered(
+  void a_crash_of_the_target_loses_no_worker_and_no_acknowledged_write(
       Class<? extends MoveMessage> last) {
-    diesInsteadOfSaying(last);
+    crashBeforeSending(last);
   }
 
-  @ParameterizedTest(name = "instead of saying {0}")
+  @ParameterizedTest(name = "before sending {0}")
   @ValueSource(classes = {MoveMessage.Offer.class, MoveMessage.Backlog.class})
-  void a_source_that_dies_leaves_every_worker_once_with_all_that_was_answered(
+  void a_crash_of_the_source_loses_no_worker_and_no_acknowledged_write(
       Class<? extends MoveMessage> last) {
-    diesInsteadOfSaying(last);
+    crashBeforeSending(last);
   }
 
-  private void diesInsteadOfSaying(Class<? extends MoveMessage> last) {
+  private void crashBeforeSending(Class<? extends MoveMessage> last) {
     Node clients = cluster.start("clients", 0);
     cluster.start("a");
     cluster.start("b");
     List<ProcessName> names = tallies.startAll(clients, 40);
     try (var load = new TallyLoad(clients, names, true)) {
-      await().atMost(PATIENCE).until(() -> load.acknowledged() > 200);
+      await().atMost(TIMEOUT).until(() -> load.acknowledged() > 200);
       var victim = new AtomicReference<Optional<Node>>(Optional.empty());
       cluster.loses =
           (sender, frame) -> {
-            if (isSaid(frame, last)
+            if (contains(frame, last)
                 && victim.compareAndSet(Optional.empty(), Optional.of(sender))) {
               var _ = Thread.ofPlatform().start(() -> cluster.kill(sender));
             }
@@ -79,14 +79,14 @@ final class FleetFaultIT {
 
       cluster.start("c");
 
-      await().atMost(PATIENCE).until(() -> victim.get().isPresent());
-      await().atMost(PATIENCE).until(() -> cluster.nodes().size() == 3);
+      await().atMost(TIMEOUT).until(() -> victim.get().isPresent());
+      await().atMost(TIMEOUT).until(() -> cluster.nodes().size() == 3);
       await()
-          .atMost(PATIENCE)
-          .untilAsserted(() -> assertThat(running()).as(this::tell).isEqualTo(names.size()));
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertThat(running()).as(this::describe).isEqualTo(names.size()));
       tallies.awaitPlaced(clients, names);
       int before = load.acknowledged();
-      await().atMost(PATIENCE).until(() -> load.acknowledged() > before + 200);
+      await().atMost(TIMEOUT).until(() -> load.acknowledged() > before + 200);
       load.finish();
       assertThat(running()).isEqualTo(names.size());
       for (ProcessName name : names) {
@@ -106,13 +106,13 @@ final class FleetFaultIT {
     cluster.start("b");
     List<ProcessName> names = tallies.startAll(clients, 40);
     try (var load = new TallyLoad(clients, names, false)) {
-      await().atMost(PATIENCE).until(() -> load.acknowledged() > 200);
+      await().atMost(TIMEOUT).until(() -> load.acknowledged() > 200);
       cluster.loses =
           (_, frame) ->
-              isSaid(frame, MoveMessage.class) && ThreadLocalRandom.current().nextInt(5) == 0;
+              contains(frame, MoveMessage.class) && ThreadLocalRandom.current().nextInt(5) == 0;
 
       Node c = cluster.start("c");
-      await().atMost(PATIENCE).until(() -> c.fleet.stats().movedIn() > 0);
+      await().atMost(TIMEOUT).until(() -> c.fleet.stats().movedIn() > 0);
       tallies.awaitPlaced(clients, names);
 
       load.finish();
@@ -124,7 +124,7 @@ final class FleetFaultIT {
   }
 
   @Test
-  void after_a_split_each_worker_is_there_once_and_knows_what_both_sides_were_told() {
+  void after_a_split_each_worker_runs_once_with_the_writes_of_both_sides() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     Node c = cluster.start("c");
@@ -141,13 +141,13 @@ final class FleetFaultIT {
     for (Node node : List.of(a, b, c)) {
       tallies.awaitPlaced(node, names);
     }
-    await().atMost(PATIENCE).until(() -> running() == names.size());
+    await().atMost(TIMEOUT).until(() -> running() == names.size());
     for (ProcessName name : names) {
       assertThat(Set.of(a, b, c))
           .extracting(n -> n.names.whereis(name))
           .containsOnly(a.names.whereis(name));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(TallyLoad.numbers(b, name)).contains(2L, 3L).doesNotHaveDuplicates());
@@ -155,7 +155,7 @@ final class FleetFaultIT {
   }
 
   @Test
-  void a_call_that_cannot_be_sent_to_the_later_process_fails_before_its_time_is_up() {
+  void a_call_that_cannot_be_forwarded_fails_before_its_timeout() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     ProcessName name =
@@ -167,19 +167,19 @@ final class FleetFaultIT {
     var call =
         ServerRef.<Object>of(a.processes, new Via(a.names, name)).<Object>ask(_ -> new Object());
     cluster.cut(b);
-    await().atMost(PATIENCE).until(() -> TallyFleet.isPlaced(b, name));
+    await().atMost(TIMEOUT).until(() -> TallyFleet.isPlaced(b, name));
     // The later process stays where it is.
-    cluster.loses = (_, frame) -> isSaid(frame, MoveMessage.Offer.class);
+    cluster.loses = (_, frame) -> contains(frame, MoveMessage.Offer.class);
     cluster.heal();
 
     cluster.delays = (_, _) -> false;
 
-    assertThat(call.await(PATIENCE))
+    assertThat(call.await(TIMEOUT))
         .isEqualTo(CallResult.failed(new CallFailure.ConnectionLost(b.id.name())));
   }
 
   @Test
-  void the_record_of_a_replaced_process_is_closed_even_if_the_process_ends_first() {
+  void the_record_of_a_replaced_process_is_closed_even_if_the_process_exits_first() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     ProcessName name = tallies.startAll(a, 1).getFirst();
@@ -206,13 +206,13 @@ final class FleetFaultIT {
     cluster.heal();
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> home.names.whereis(name).filter(home.processes::isAlive).isPresent());
     assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
   }
 
   @Test
-  void a_worker_that_was_stopped_on_one_side_of_a_split_ends_as_soon_as_the_other_side_hears() {
+  void a_worker_stopped_on_one_side_of_a_split_exits_after_the_heal() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     ProcessName name = tallies.startAll(a, 1).getFirst();
@@ -222,15 +222,15 @@ final class FleetFaultIT {
     cluster.cut(other);
     tallies.awaitPlaced(other, List.of(name));
     assertThat(other.fleet.stop(name)).isTrue();
-    await().atMost(PATIENCE).until(() -> other.names.whereis(name).isEmpty());
+    await().atMost(TIMEOUT).until(() -> other.names.whereis(name).isEmpty());
     var ended = new CompletableFuture<ExitReason>();
     home.processes.whenExited(worker, ended::complete);
 
     cluster.heal();
 
     assertThat(ended)
-        .succeedsWithin(PATIENCE)
-        .isEqualTo(new ExitReason.Shutdown("no longer wanted"));
+        .succeedsWithin(TIMEOUT)
+        .isEqualTo(new ExitReason.Shutdown("no longer desired"));
   }
 
   @Test
@@ -250,7 +250,7 @@ final class FleetFaultIT {
     cluster.heal();
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> assertThat(TallyLoad.numbers(a, name)).containsExactly(1L, 2L, 3L));
   }
@@ -271,13 +271,12 @@ final class FleetFaultIT {
 
     cluster.heal();
 
-    await().atMost(PATIENCE).until(() -> !home.processes.isAlive(worker));
+    await().atMost(TIMEOUT).until(() -> !home.processes.isAlive(worker));
     assertThat(cluster.records.read(name).orElseThrow().branches()).isEmpty();
     assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
   }
 
-  /** What each node says of its part, for a failure. */
-  private String tell() {
+  private String describe() {
     return cluster.nodes().stream()
         .map(n -> "%s: %s, %s%n".formatted(n.id, n.fleet.stats(), n.fleet.moves()))
         .collect(Collectors.joining());
@@ -294,15 +293,14 @@ final class FleetFaultIT {
             .orElseThrow();
   }
 
-  private static boolean isSaid(Frame frame, Class<? extends MoveMessage> type) {
+  private static boolean contains(Frame frame, Class<? extends MoveMessage> type) {
     if (frame.feature() != Feature.FLEET) {
       return false;
     }
     try {
-      return FleetWire.decode(frame.payload()) instanceof FleetWire.Said.OfMove(MoveMessage message)
-          && type.isInstance(message);
+      return type.isInstance(FleetWire.decode(frame.payload()));
     } catch (WireException e) {
-      throw new IllegalStateException("a node sent what cannot be read", e);
+      throw new IllegalStateException("a node sent an invalid frame", e);
     }
   }
 }

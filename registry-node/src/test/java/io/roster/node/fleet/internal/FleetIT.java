@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class FleetIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final TallyFleet tallies = new TallyFleet();
   private final FleetCluster cluster = tallies.cluster;
@@ -41,7 +41,7 @@ final class FleetIT {
   }
 
   @Test
-  void a_worker_runs_where_the_ring_says_and_answers_from_every_node() {
+  void a_worker_runs_on_its_ring_node_and_is_reachable_from_every_node() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     Node c = cluster.start("c");
@@ -68,19 +68,19 @@ final class FleetIT {
     for (ProcessName name : names) {
       var _ = b.fleet.startAsync(name, "tally", "");
     }
-    await().atMost(PATIENCE).until(() -> names.stream().allMatch(b.fleet::isDesired));
-    await().atMost(PATIENCE).until(() -> !a.processes.processes().isEmpty());
+    await().atMost(TIMEOUT).until(() -> names.stream().allMatch(b.fleet::isDesired));
+    await().atMost(TIMEOUT).until(() -> !a.userProcesses().isEmpty());
 
     var leaving = new ExitReason.NodeLeaving(a.id.name());
-    a.processes.processes().forEach(worker -> a.processes.exit(worker, leaving));
-    await().atMost(PATIENCE).until(() -> a.processes.processes().isEmpty());
+    a.userProcesses().forEach(worker -> a.processes.exit(worker, leaving));
+    await().atMost(TIMEOUT).until(() -> a.userProcesses().isEmpty());
     cluster.leave(a);
 
     tallies.awaitPlaced(b, names);
   }
 
   @Test
-  void calls_that_timed_out_do_not_hold_up_the_next_caller() throws Exception {
+  void expired_calls_do_not_delay_the_next_caller() throws Exception {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     ProcessName name = tallies.startAll(a, 1).getFirst();
@@ -95,11 +95,11 @@ final class FleetIT {
         given.add(tally.ask(to -> new Tally.Add(number, to), Duration.ofSeconds(1)));
       }
     }
-    given.forEach(call -> assertThat(call.await(PATIENCE)).isInstanceOf(CallResult.Failed.class));
+    given.forEach(call -> assertThat(call.await(TIMEOUT)).isInstanceOf(CallResult.Failed.class));
 
     home.processes.resume(worker);
 
-    // None of the others was handled: this number is the first.
+    // The expired calls were not handled, so this number is the first.
     assertThat(add(a, name, -1)).isOne();
     assertThat(home.processes.stats().expiredCalls()).isEqualTo(given.size());
   }
@@ -111,18 +111,18 @@ final class FleetIT {
     cluster.isStoreRebalancing = true;
 
     Node b = cluster.start("b");
-    await().during(Duration.ofSeconds(1)).atMost(PATIENCE).until(() -> a.fleet.moves().isEmpty());
+    await().during(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> a.fleet.moves().isEmpty());
 
     cluster.isStoreRebalancing = false;
     tallies.awaitPlaced(b, names);
     assertThat(perNode(b, names)).hasSize(2);
 
     cluster.isStoreRebalancing = true;
-    assertThat(a.fleet.drain()).succeedsWithin(PATIENCE.dividedBy(2));
+    assertThat(a.fleet.drain()).succeedsWithin(TIMEOUT.dividedBy(2));
   }
 
   @Test
-  void a_worker_is_wanted_once() {
+  void a_second_start_returns_already_desired() {
     Node a = cluster.start("a");
     ProcessName name = new ProcessName("one");
     Pid pid = a.fleet.start(name, "tally", "").orElseThrow();
@@ -132,13 +132,13 @@ final class FleetIT {
   }
 
   @Test
-  void an_init_that_ignores_refuses_or_throws_leaves_no_wish() {
+  void a_worker_is_not_desired_after_init_ignores_stops_or_throws() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     ProcessName name = new ProcessName("one");
 
     for (Node node : List.of(a, b)) {
-      await().atMost(PATIENCE).until(() -> node.fleet.workers().isEmpty());
+      await().atMost(TIMEOUT).until(() -> node.fleet.workers().isEmpty());
       assertThat(node.fleet.start(name, "tally", "ignore")).isEqualTo(new WorkerStart.Ignored());
       assertThat(node.fleet.start(name, "tally", "refuse"))
           .isInstanceOfSatisfying(
@@ -148,12 +148,12 @@ final class FleetIT {
               WorkerStart.Failed.class, f -> assertThat(f.reason()).contains("init is broken"));
     }
 
-    await().atMost(PATIENCE).until(() -> b.fleet.workers().isEmpty());
+    await().atMost(TIMEOUT).until(() -> b.fleet.workers().isEmpty());
     assertThat(a.fleet.start(name, "tally", "")).isInstanceOf(WorkerStart.Started.class);
   }
 
   @Test
-  void bad_input_is_told_and_changes_nothing() {
+  void invalid_input_is_reported_and_changes_nothing() {
     Node a = cluster.start("a");
     ProcessName name = new ProcessName("one");
 
@@ -166,7 +166,7 @@ final class FleetIT {
   }
 
   @Test
-  void workers_of_a_dead_node_run_elsewhere_each_once() {
+  void each_worker_of_a_dead_node_restarts_once_elsewhere() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
     Node c = cluster.start("c");
@@ -178,7 +178,7 @@ final class FleetIT {
     tallies.awaitPlaced(b, names);
     assertThat(perNode(a, names)).hasSize(2);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(a.fleet.stats().running() + b.fleet.stats().running()).isEqualTo(200));
     names.forEach(name -> assertThat(add(a, name, 7)).isPositive());
@@ -196,9 +196,9 @@ final class FleetIT {
     TallyLoad.server(a, finishing).cast(new Tally.Finish());
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> a.names.whereis(crashing).filter(p -> !p.equals(before)).isPresent());
-    await().atMost(PATIENCE).until(() -> a.fleet.workers().size() == 1);
+    await().atMost(TIMEOUT).until(() -> a.fleet.workers().size() == 1);
     assertThat(a.names.whereis(finishing)).isEmpty();
   }
 
@@ -210,14 +210,14 @@ final class FleetIT {
 
     names.forEach(name -> assertThat(b.fleet.stop(name)).isTrue());
 
-    await().atMost(PATIENCE).until(() -> names.stream().allMatch(n -> absent(a, n)));
+    await().atMost(TIMEOUT).until(() -> names.stream().allMatch(n -> absent(a, n)));
     assertThat(a.fleet.workers()).isEmpty();
     assertThat(a.fleet.start(names.getFirst(), "tally", ""))
         .isInstanceOf(WorkerStart.Started.class);
   }
 
   @Test
-  void watchers_of_the_old_process_learn_where_it_went() {
+  void monitors_of_a_moved_process_receive_the_new_pid() {
     Node a = cluster.start("a");
     List<ProcessName> names = tallies.startAll(a, 20);
     Map<ProcessName, Pid> before = pids(a, names);
@@ -226,7 +226,7 @@ final class FleetIT {
 
     Node b = cluster.start("b");
 
-    await().atMost(PATIENCE).until(() -> b.fleet.stats().movedIn() > 0);
+    await().atMost(TIMEOUT).until(() -> b.fleet.stats().movedIn() > 0);
     tallies.awaitPlaced(a, names);
     Map<ProcessName, ExitReason> expected = new HashMap<>();
     pids(a, names)
@@ -237,7 +237,7 @@ final class FleetIT {
               }
             });
     assertThat(expected).isNotEmpty();
-    await().atMost(PATIENCE).until(() -> ends.equals(expected));
+    await().atMost(TIMEOUT).until(() -> ends.equals(expected));
   }
 
   @Test
@@ -246,19 +246,19 @@ final class FleetIT {
     Node b = cluster.start("b");
     List<ProcessName> names = tallies.startAll(a, 60);
     try (var load = new TallyLoad(a, names, false)) {
-      await().atMost(PATIENCE).until(() -> load.acknowledged() > 500);
+      await().atMost(TIMEOUT).until(() -> load.acknowledged() > 500);
 
       Node c = cluster.start("c");
-      await().atMost(PATIENCE).until(() -> c.fleet.stats().movedIn() > 0);
+      await().atMost(TIMEOUT).until(() -> c.fleet.stats().movedIn() > 0);
       tallies.awaitPlaced(a, names);
-      await().atMost(PATIENCE).until(() -> b.fleet.stats().movesRunning() == 0);
+      await().atMost(TIMEOUT).until(() -> b.fleet.stats().movesRunning() == 0);
       int afterJoin = load.acknowledged();
-      await().atMost(PATIENCE).until(() -> load.acknowledged() > afterJoin + 500);
+      await().atMost(TIMEOUT).until(() -> load.acknowledged() > afterJoin + 500);
 
       assertThat(b.fleet.drainProgress()).isEqualTo(new DrainReport(0, 0));
       var drain = b.fleet.drain();
-      // What a caller whose patience ends early is told.
-      await().atMost(PATIENCE).until(() -> b.fleet.drainProgress().moved() > 0);
+      // Progress is visible before the drain completes.
+      await().atMost(TIMEOUT).until(() -> b.fleet.drainProgress().moved() > 0);
       DrainReport drained = drain.orTimeout(60, TimeUnit.SECONDS).join();
       assertThat(b.fleet.drainProgress()).isEqualTo(drained);
       cluster.leave(b);
@@ -266,7 +266,7 @@ final class FleetIT {
       assertThat(drained.moved()).isPositive();
       tallies.awaitPlaced(a, names);
       int afterLeave = load.acknowledged();
-      await().atMost(PATIENCE).until(() -> load.acknowledged() > afterLeave + 500);
+      await().atMost(TIMEOUT).until(() -> load.acknowledged() > afterLeave + 500);
 
       load.finish();
       assertThat(load.failures()).isEmpty();

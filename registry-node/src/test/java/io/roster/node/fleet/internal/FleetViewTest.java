@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** This node is {@code a}; starts wait for 1 s without news, moves for 2 s. */
+/** This node is {@code a}. The start delay is 1 s and the move delay is 2 s. */
 final class FleetViewTest {
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -31,126 +31,126 @@ final class FleetViewTest {
   private final FleetView view =
       new FleetView(
           member("a", 1, MemberState.ALIVE, false),
-          FleetOptions.DEFAULT.withSettling(Duration.ofSeconds(1), Duration.ofSeconds(2)),
+          FleetOptions.DEFAULT.withDelays(Duration.ofSeconds(1), Duration.ofSeconds(2)),
           node -> cutOff.contains(node.name().value()),
           0);
 
   FleetViewTest() {
-    view.types(new NodeName("a"), ROOM, 0);
+    view.updateTypes(new NodeName("a"), ROOM, 0);
   }
 
   @Test
   void workers_belong_on_nodes_that_are_up_and_know_their_type() {
-    view.member(member("b", 1, MemberState.ALIVE, false), 0);
-    view.member(member("c", 1, MemberState.ALIVE, false), 0);
-    view.types(new NodeName("b"), ROOM, 0);
-    view.types(new NodeName("c"), Set.of("lobby"), 0);
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
+    view.updateMember(member("c", 1, MemberState.ALIVE, false), 0);
+    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateTypes(new NodeName("c"), Set.of("lobby"), 0);
     assertThat(places()).containsExactlyInAnyOrder("a", "b");
 
-    view.member(member("b", 1, MemberState.DEAD, false), 0);
+    view.updateMember(member("b", 1, MemberState.DEAD, false), 0);
     assertThat(places()).containsExactly("a");
     assertThat(view.place("unknown", new ProcessName("w"))).isEmpty();
   }
 
   @Test
-  void nothing_belongs_on_a_node_that_leaves_this_one_or_another() {
-    view.member(member("b", 1, MemberState.ALIVE, false), 0);
-    view.types(new NodeName("b"), ROOM, 0);
-    view.member(member("b", 1, MemberState.ALIVE, true), 0);
+  void no_worker_is_placed_on_a_leaving_node() {
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
+    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateMember(member("b", 1, MemberState.ALIVE, true), 0);
     assertThat(places()).containsExactly("a");
 
-    view.member(member("b", 1, MemberState.ALIVE, false), 0);
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
     view.leave(0);
     assertThat(places()).containsExactly("b");
   }
 
   @Test
-  void a_restarted_node_must_say_anew_what_it_can_run() {
-    view.member(member("b", 1, MemberState.ALIVE, false), 0);
-    view.types(new NodeName("b"), ROOM, 0);
+  void a_restarted_node_must_announce_its_types_again() {
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
+    view.updateTypes(new NodeName("b"), ROOM, 0);
 
-    view.member(member("b", 2, MemberState.ALIVE, false), 0);
+    view.updateMember(member("b", 2, MemberState.ALIVE, false), 0);
     assertThat(places()).containsExactly("a");
-    view.member(member("b", 1, MemberState.DEAD, false), 0);
-    view.types(new NodeName("b"), ROOM, 0);
+    view.updateMember(member("b", 1, MemberState.DEAD, false), 0);
+    view.updateTypes(new NodeName("b"), ROOM, 0);
     assertThat(places()).containsExactlyInAnyOrder("a", "b");
   }
 
   @Test
-  void starts_and_moves_wait_for_a_view_that_stays_the_same() {
-    assertThat(view.mayStart(SECOND - 1)).isFalse();
-    assertThat(view.mayStart(SECOND)).isTrue();
-    assertThat(view.mayMove(SECOND)).isFalse();
-    assertThat(view.mayMove(2 * SECOND)).isTrue();
+  void starts_and_moves_wait_for_a_stable_view() {
+    assertThat(view.snapshot(SECOND - 1).mayStart()).isFalse();
+    assertThat(view.snapshot(SECOND).mayStart()).isTrue();
+    assertThat(view.snapshot(SECOND).mayMove()).isFalse();
+    assertThat(view.snapshot(2 * SECOND).mayMove()).isTrue();
 
-    view.member(member("b", 1, MemberState.ALIVE, false), 3 * SECOND);
-    view.types(new NodeName("b"), ROOM, 3 * SECOND);
-    assertThat(view.mayStart(3 * SECOND)).isFalse();
-    assertThat(view.mayStart(4 * SECOND)).isTrue();
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 3 * SECOND);
+    view.updateTypes(new NodeName("b"), ROOM, 3 * SECOND);
+    assertThat(view.snapshot(3 * SECOND).mayStart()).isFalse();
+    assertThat(view.snapshot(4 * SECOND).mayStart()).isTrue();
   }
 
   @Test
-  void what_a_dead_node_ran_may_start_at_once() {
-    view.member(member("b", 1, MemberState.ALIVE, false), 0);
-    view.types(new NodeName("b"), ROOM, 0);
+  void workers_of_a_dead_node_start_without_delay() {
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
+    view.updateTypes(new NodeName("b"), ROOM, 0);
 
-    view.member(member("b", 1, MemberState.DEAD, false), 9 * SECOND);
+    view.updateMember(member("b", 1, MemberState.DEAD, false), 9 * SECOND);
 
     assertThat(places()).containsExactly("a");
-    assertThat(view.mayStart(9 * SECOND)).isTrue();
-    assertThat(view.mayMove(9 * SECOND)).isFalse();
+    assertThat(view.snapshot(9 * SECOND).mayStart()).isTrue();
+    assertThat(view.snapshot(9 * SECOND).mayMove()).isFalse();
   }
 
   @Test
-  void nothing_belongs_on_a_node_whose_store_is_not_ready() {
+  void no_worker_is_placed_on_a_node_whose_store_is_not_ready() {
     Member ready = member("b", 1, MemberState.ALIVE, false);
-    view.member(
+    view.updateMember(
         new Member(
             ready.id(), ready.gossipAddress(), ready.state(), 1, READY.withArbiterReady(false)),
         0);
-    view.types(new NodeName("b"), ROOM, 0);
+    view.updateTypes(new NodeName("b"), ROOM, 0);
     assertThat(places()).containsExactly("a");
 
-    view.member(ready, 0);
+    view.updateMember(ready, 0);
     assertThat(places()).containsExactlyInAnyOrder("a", "b");
   }
 
   @Test
-  void what_an_expelled_node_ran_may_start_at_once_and_returns_when_it_is_back() {
-    view.member(member("b", 1, MemberState.ALIVE, false), 0);
-    view.types(new NodeName("b"), ROOM, 0);
-    view.member(member("b", 1, MemberState.DEAD, false), 9 * SECOND);
+  void workers_of_an_expelled_node_start_without_delay_and_return_when_it_rejoins() {
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
+    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateMember(member("b", 1, MemberState.DEAD, false), 9 * SECOND);
     cutOff.add("b");
 
-    view.member(member("b", 1, MemberState.ALIVE, false), 9 * SECOND);
-    assertThat(view.mayStart(9 * SECOND)).isTrue();
-    view.types(new NodeName("b"), ROOM, 9 * SECOND);
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 9 * SECOND);
+    assertThat(view.snapshot(9 * SECOND).mayStart()).isTrue();
+    view.updateTypes(new NodeName("b"), ROOM, 9 * SECOND);
     assertThat(places()).containsExactly("a");
-    assertThat(view.store(10 * SECOND)).isTrue();
+    assertThat(view.updateCutOff(10 * SECOND)).isTrue();
 
     cutOff.clear();
-    assertThat(view.store(11 * SECOND)).isFalse();
+    assertThat(view.updateCutOff(11 * SECOND)).isFalse();
     assertThat(places()).containsExactlyInAnyOrder("a", "b");
-    assertThat(view.mayStart(11 * SECOND)).isFalse();
+    assertThat(view.snapshot(11 * SECOND).mayStart()).isFalse();
   }
 
   @Test
-  void a_suspicion_holds_moves_up_and_starts_not() {
-    view.member(member("b", 1, MemberState.ALIVE, false), 0);
-    view.types(new NodeName("b"), ROOM, 0);
-    view.member(member("b", 1, MemberState.SUSPECT, false), 0);
-    assertThat(view.mayMove(10 * SECOND)).isFalse();
-    assertThat(view.mayStart(10 * SECOND)).isTrue();
+  void a_suspicion_delays_moves_but_not_starts() {
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
+    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateMember(member("b", 1, MemberState.SUSPECT, false), 0);
+    assertThat(view.snapshot(10 * SECOND).mayMove()).isFalse();
+    assertThat(view.snapshot(10 * SECOND).mayStart()).isTrue();
 
-    view.member(member("b", 1, MemberState.ALIVE, false), 10 * SECOND);
-    assertThat(view.mayMove(10 * SECOND)).isTrue();
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 10 * SECOND);
+    assertThat(view.snapshot(10 * SECOND).mayMove()).isTrue();
   }
 
   @Test
-  void a_member_that_has_not_said_what_it_can_run_is_waited_for_but_not_for_ever() {
-    view.member(member("b", 1, MemberState.ALIVE, false), 0);
-    assertThat(view.mayStart(4 * SECOND)).isFalse();
-    assertThat(view.mayStart(6 * SECOND)).isTrue();
+  void starts_wait_a_limited_time_for_the_types_of_a_new_member() {
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
+    assertThat(view.snapshot(4 * SECOND).mayStart()).isFalse();
+    assertThat(view.snapshot(6 * SECOND).mayStart()).isTrue();
   }
 
   private Set<String> places() {

@@ -26,7 +26,7 @@ final class HeldOutputTest {
   }
 
   @Test
-  void what_another_thread_says_waits_for_the_latest_message() throws InterruptedException {
+  void output_of_another_thread_waits_for_the_current_message() throws InterruptedException {
     output.begin(1);
     sayOnAnotherThread("result");
     assertThat(sent).isEmpty();

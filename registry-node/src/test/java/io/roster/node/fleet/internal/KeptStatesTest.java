@@ -72,7 +72,7 @@ class KeptStatesTest {
   }
 
   @Test
-  void a_node_without_the_type_says_that_it_cannot_read_the_state() {
+  void a_node_without_the_type_cannot_read_the_state() {
     var id = kept.list().getFirst().id();
 
     assertThatThrownBy(() -> keptStates(List.of()).read(NAME, id))

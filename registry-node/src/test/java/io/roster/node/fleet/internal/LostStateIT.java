@@ -19,11 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A worker whose state no node of this part of the cluster has. */
+/** A worker whose record is on no reachable node. */
 @Timeout(120)
 final class LostStateIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final TallyFleet tallies = new TallyFleet();
   private final FleetCluster cluster = tallies.cluster;
@@ -37,7 +37,7 @@ final class LostStateIT {
   }
 
   @Test
-  void callers_on_every_node_hear_it_until_the_worker_is_started_anew() {
+  void calls_from_every_node_fail_until_the_worker_is_stopped_and_started() {
     ProcessName name = tallies.startAll(a, 1).getFirst();
     loseWithItsNode(name);
 
@@ -51,7 +51,7 @@ final class LostStateIT {
 
     Node node = cluster.nodes().getFirst();
     node.fleet.stop(name);
-    await().atMost(PATIENCE).until(() -> node.names.whereis(name).isEmpty());
+    await().atMost(TIMEOUT).until(() -> node.names.whereis(name).isEmpty());
     node.fleet.start(name, "tally", "").orElseThrow();
     assertThat(TallyLoad.numbers(node, name)).isEmpty();
   }
@@ -72,14 +72,12 @@ final class LostStateIT {
     assertThat(add(a, name, 7)).isEqualTo(new CallResult.Replied<>(1));
     cluster.heal();
 
-    await().atMost(PATIENCE).until(() -> add(c, name, 8), new CallResult.Replied<>(2)::equals);
-    await()
-        .atMost(PATIENCE)
-        .until(() -> c.fleet.workers().stream().noneMatch(w -> w.isStateLost()));
+    await().atMost(TIMEOUT).until(() -> add(c, name, 8), new CallResult.Replied<>(2)::equals);
+    await().atMost(TIMEOUT).until(() -> c.fleet.workers().stream().noneMatch(w -> w.isStateLost()));
   }
 
   @Test
-  void a_node_that_leaves_lets_another_refuse_the_calls() {
+  void another_node_refuses_the_calls_after_a_drain() {
     ProcessName name = tallies.startAll(a, 1).getFirst();
     loseWithItsNode(name);
     awaitRefusal(cluster.nodes().getFirst(), name);
@@ -90,7 +88,7 @@ final class LostStateIT {
     assertThat(report).isEqualTo(new DrainReport(0, 0));
     Node last = cluster.nodes().stream().filter(node -> node != first).findFirst().orElseThrow();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> last.names.whereis(name).filter(pid -> pid.node().equals(last.id)).isPresent());
     awaitRefusal(last, name);
@@ -113,7 +111,7 @@ final class LostStateIT {
   private static void awaitRefusal(Node node, ProcessName name) {
     var reason = new ExitReason.StateUnreachable(name);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 add(node, name, 1)

@@ -17,33 +17,33 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Workers whose name was used before, or is used by somebody else. */
+/** Workers whose name was used before, or belongs to another process. */
 @Timeout(60)
 final class NameOfWorkerIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ProcessName NAME = new ProcessName("one");
 
   @Test
-  void a_worker_starts_although_only_its_record_tells_of_an_earlier_one() {
+  void a_worker_starts_although_the_store_has_an_ended_record_for_its_name() {
     try (var tallies = new TallyFleet()) {
       Node a = tallies.cluster.start("a");
       for (int i = 0; i < 2; i++) {
         a.fleet.start(NAME, "tally", "").orElseThrow();
         a.fleet.stop(NAME);
-        await().atMost(PATIENCE).until(() -> a.names.whereis(NAME).isEmpty());
+        await().atMost(TIMEOUT).until(() -> a.names.whereis(NAME).isEmpty());
       }
       tallies.cluster.kill(a);
 
       Node b = tallies.cluster.start("b");
 
       var _ = b.fleet.startAsync(NAME, "tally", "");
-      await().atMost(PATIENCE).until(() -> TallyFleet.isPlaced(b, NAME));
+      await().atMost(TIMEOUT).until(() -> TallyFleet.isPlaced(b, NAME));
     }
   }
 
   @Test
-  void the_record_of_a_worker_that_is_stopped_while_its_node_fails_is_closed_for_good() {
+  void the_record_of_a_worker_that_is_stopped_while_its_node_fails_is_closed_permanently() {
     try (var tallies = new TallyFleet()) {
       Node a = tallies.cluster.start("a", 0);
       Node b = tallies.cluster.start("b");
@@ -53,7 +53,7 @@ final class NameOfWorkerIT {
           (node, operation) -> {
             if (node.equals(a)
                 && operation instanceof RecordOperation.Close close
-                && close.isForGood()) {
+                && close.isFinal()) {
               isClosed.set(true);
             }
             return false;
@@ -63,7 +63,7 @@ final class NameOfWorkerIT {
       a.fleet.stop(NAME);
       tallies.cluster.kill(b);
 
-      await().atMost(PATIENCE).untilTrue(isClosed);
+      await().atMost(TIMEOUT).untilTrue(isClosed);
     }
   }
 
@@ -79,7 +79,7 @@ final class NameOfWorkerIT {
       var start = a.fleet.startAsync(NAME, "tally", "");
 
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> b.names.whereis(NAME).filter(pid -> !pid.equals(before)).isPresent());
       tallies.cluster.loses = (_, _) -> false;
       assertThat(start.join().orElseThrow()).isEqualTo(b.names.whereis(NAME).orElseThrow());
@@ -87,7 +87,7 @@ final class NameOfWorkerIT {
   }
 
   @Test
-  void of_two_nodes_that_start_a_worker_at_once_one_learns_that_its_wish_does_not_stand() {
+  void one_of_two_concurrent_starts_returns_already_desired() {
     try (var tallies = new TallyFleet()) {
       Node a = tallies.cluster.start("a");
       Node b = tallies.cluster.start("b");
@@ -96,7 +96,7 @@ final class NameOfWorkerIT {
 
       var starts =
           List.of(a.fleet.startAsync(NAME, "tally", "1"), b.fleet.startAsync(NAME, "tally", "2"));
-      await().atMost(PATIENCE).until(() -> a.fleet.isDesired(NAME) && b.fleet.isDesired(NAME));
+      await().atMost(TIMEOUT).until(() -> a.fleet.isDesired(NAME) && b.fleet.isDesired(NAME));
       tallies.cluster.loses = (_, _) -> false;
 
       assertThat(starts)
@@ -106,14 +106,8 @@ final class NameOfWorkerIT {
   }
 
   @Test
-  void a_worker_starts_once_the_process_that_has_its_name_gives_it_up() {
-    var pace =
-        new FleetOptions.Pace(
-            Duration.ofSeconds(10),
-            Duration.ofMillis(500),
-            Duration.ofSeconds(30),
-            Duration.ofSeconds(30));
-    try (var tallies = new TallyFleet(pace)) {
+  void a_worker_starts_when_another_process_releases_its_name() {
+    try (var tallies = new TallyFleet(Duration.ofMillis(500))) {
       Node a = tallies.cluster.start("a");
       Node b = tallies.cluster.start("b");
       Pid other =
@@ -126,7 +120,7 @@ final class NameOfWorkerIT {
       assertThat(a.names.register(NAME, other)).isInstanceOf(Registration.Registered.class);
 
       for (Node node : List.of(a, b)) {
-        await().atMost(PATIENCE).until(() -> node.names.whereis(NAME).isPresent());
+        await().atMost(TIMEOUT).until(() -> node.names.whereis(NAME).isPresent());
       }
       assertThat(b.fleet.start(NAME, "tally", ""))
           .isEqualTo(
@@ -137,7 +131,7 @@ final class NameOfWorkerIT {
 
       a.names.unregister(NAME, other);
 
-      await().atMost(PATIENCE).until(() -> TallyFleet.isPlaced(b, NAME));
+      await().atMost(TIMEOUT).until(() -> TallyFleet.isPlaced(b, NAME));
     }
   }
 }

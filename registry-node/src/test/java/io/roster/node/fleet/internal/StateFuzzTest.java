@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** States and messages of workers that move, damaged in every way. */
 class StateFuzzTest {
 
   @Test

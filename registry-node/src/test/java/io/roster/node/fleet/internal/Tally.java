@@ -11,14 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Keeps the numbers that it is given, each once. */
+/** Collects distinct numbers. */
 final class Tally implements GenServer<Tally.State, Tally.Message> {
 
   record State(List<Long> numbers) {}
 
   sealed interface Message {}
 
-  /** Answers how many numbers there are with this one. */
+  /** Replies with the new count. */
   record Add(long number, ReplyTo<Integer> replyTo) implements Message {}
 
   record Numbers(ReplyTo<List<Long>> replyTo) implements Message {}

@@ -16,26 +16,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Nodes whose fleet runs tallies, settled quickly. */
+/** A cluster that runs tallies, with short delays. */
 final class TallyFleet implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final FleetCluster cluster;
 
   TallyFleet() {
-    this(FleetOptions.DEFAULT.pace());
+    this(FleetOptions.DEFAULT.startTimeout());
   }
 
-  TallyFleet(FleetOptions.Pace pace) {
+  TallyFleet(Duration startTimeout) {
     cluster =
         new FleetCluster(
             MessageTypes.builder().register("tally", Tally.Message.class).build(),
             new FleetOptions(
-                new FleetOptions.Settling(Duration.ofMillis(100), Duration.ofMillis(300)),
-                pace,
-                FleetOptions.DEFAULT.bounds(),
-                Optional.empty()),
+                Duration.ofMillis(100), Duration.ofMillis(300), startTimeout, Optional.empty()),
             fleet -> {
               fleet.register(Tally.type());
               var draft = Tally.type("draft").withDurability(new Durability.OnMove());
@@ -62,10 +59,10 @@ final class TallyFleet implements AutoCloseable {
   /** Waits until {@code node} sees every one of {@code names} where it belongs. */
   void awaitPlaced(Node node, List<ProcessName> names) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
-                assertThat(names.stream().filter(n -> !isPlaced(node, n)).map(this::tell))
+                assertThat(names.stream().filter(n -> !isPlaced(node, n)).map(this::describe))
                     .isEmpty());
   }
 
@@ -74,8 +71,7 @@ final class TallyFleet implements AutoCloseable {
     return pid.isPresent() && pid.map(Pid::nodeName).equals(node.fleet.placeOf(name));
   }
 
-  /** What every node thinks of a worker. */
-  String tell(ProcessName name) {
+  String describe(ProcessName name) {
     return cluster.nodes().stream()
         .map(
             n ->

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One client for each tally, which adds one number after the other and notes what was acknowledged.
- * After a failure it either gives up or repeats the same number.
+ * One client per tally. It adds consecutive numbers and records the acknowledged ones. After a
+ * failure it either stops or retries.
  */
 final class TallyLoad implements AutoCloseable {
 
@@ -84,7 +84,6 @@ final class TallyLoad implements AutoCloseable {
     return acknowledged.values().stream().mapToInt(List::size).sum();
   }
 
-  /** What was acknowledged, in order. */
   Map<ProcessName, List<Long>> byName() {
     return acknowledged;
   }
@@ -93,7 +92,7 @@ final class TallyLoad implements AutoCloseable {
     return failures;
   }
 
-  /** Waits for what is under way. */
+  /** Waits for pending calls. */
   void finish() {
     isOver.set(true);
     clients.close();

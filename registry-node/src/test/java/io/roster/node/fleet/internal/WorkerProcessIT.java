@@ -28,11 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.MDC;
 
-/** What the process of a worker does around the user's server. */
 @Timeout(120)
 final class WorkerProcessIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ProcessName NAME = new ProcessName("meter");
   private static final int MAILBOX_MAX = 3;
 
@@ -48,7 +47,6 @@ final class WorkerProcessIT {
 
   record AskLogName(ReplyTo<String> replyTo) implements Message {}
 
-  /** Adds up. */
   private static final class Meter implements GenServer<Long, Message> {
 
     private long amountWhenIdle;
@@ -97,7 +95,7 @@ final class WorkerProcessIT {
   private final FleetCluster cluster =
       new FleetCluster(
           MessageTypes.builder().register("meter", Message.class).build(),
-          FleetOptions.DEFAULT.withSettling(Duration.ofMillis(10), Duration.ofMillis(10)),
+          FleetOptions.DEFAULT.withDelays(Duration.ofMillis(10), Duration.ofMillis(10)),
           fleet ->
               fleet.register(
                   WorkerType.of(
@@ -117,25 +115,25 @@ final class WorkerProcessIT {
   }
 
   @Test
-  void an_answer_leaves_once_the_state_that_it_tells_of_is_stored() {
+  void a_reply_is_sent_after_its_state_is_stored() {
     cluster.delays = (_, operation) -> operation instanceof RecordOperation.Write;
-    PendingReply<Long> answer = meter().ask(replyTo -> new Add(5, replyTo), PATIENCE);
-    await().atMost(PATIENCE).until(() -> Optional.of((Object) 5L).equals(state()));
+    PendingReply<Long> answer = meter().ask(replyTo -> new Add(5, replyTo), TIMEOUT);
+    await().atMost(TIMEOUT).until(() -> Optional.of((Object) 5L).equals(state()));
     assertThat(answer.poll()).isEmpty();
 
     cluster.delays = (_, _) -> false;
 
-    assertThat(answer.await(PATIENCE)).isEqualTo(new CallResult.Replied<>(5L));
+    assertThat(answer.await(TIMEOUT)).isEqualTo(new CallResult.Replied<>(5L));
   }
 
   @Test
-  void a_worker_that_crashes_goes_on_with_what_was_answered_and_without_what_was_not() {
+  void a_crashed_worker_restarts_with_exactly_the_acknowledged_state() {
     assertThat(add(5)).isEqualTo(5);
 
-    CallResult<Long> lost = meter().call(replyTo -> new AddAndCrash(3, replyTo), PATIENCE);
+    CallResult<Long> lost = meter().call(replyTo -> new AddAndCrash(3, replyTo), TIMEOUT);
 
     assertThat(lost).isInstanceOf(CallResult.Failed.class);
-    await().atMost(PATIENCE).until(() -> node.names.whereis(NAME).filter(this::isNew).isPresent());
+    await().atMost(TIMEOUT).until(() -> node.names.whereis(NAME).filter(this::isNew).isPresent());
     assertThat(add(0)).isEqualTo(5);
   }
 
@@ -145,39 +143,36 @@ final class WorkerProcessIT {
     for (int i = 0; i < MAILBOX_MAX; i++) {
       assertThat(meter().cast(new Cast(1))).isEqualTo(SendResult.delivered());
       long sum = i + 1L;
-      await().atMost(PATIENCE).until(() -> Optional.of((Object) sum).equals(state()));
+      await().atMost(TIMEOUT).until(() -> Optional.of((Object) sum).equals(state()));
     }
 
-    await()
-        .atMost(PATIENCE)
-        .until(() -> meter().cast(new Cast(1)) instanceof SendResult.Overloaded);
+    await().atMost(TIMEOUT).until(() -> meter().cast(new Cast(1)) instanceof SendResult.Overloaded);
   }
 
   @Test
-  void a_server_hears_that_it_is_idle_although_its_state_is_stored_meanwhile() {
-    meter().<Long>call(replyTo -> new AddWhenIdle(100, replyTo), PATIENCE).orElseThrow();
+  void a_write_does_not_cancel_the_idle_timeout() {
+    meter().<Long>call(replyTo -> new AddWhenIdle(100, replyTo), TIMEOUT).orElseThrow();
 
-    await().atMost(PATIENCE).until(() -> Optional.of((Object) 101L).equals(state()));
+    await().atMost(TIMEOUT).until(() -> Optional.of((Object) 101L).equals(state()));
   }
 
   @Test
-  void an_idle_time_out_of_init_holds_for_a_process_that_continues_with_a_stored_state() {
+  void the_idle_timeout_of_init_also_applies_to_a_stored_state() {
     var name = new ProcessName("idle");
     Pid first = node.fleet.start(name, "meter", "7").orElseThrow();
-    await().atMost(PATIENCE).until(() -> Optional.of((Object) 7L).equals(state(first)));
+    await().atMost(TIMEOUT).until(() -> Optional.of((Object) 7L).equals(state(first)));
 
     ServerRef<Message> idle = ServerRef.of(node.processes, new Via(node.names, name));
-    var _ = idle.call((ReplyTo<Long> replyTo) -> new AddAndCrash(1, replyTo), PATIENCE);
+    var _ = idle.call((ReplyTo<Long> replyTo) -> new AddAndCrash(1, replyTo), TIMEOUT);
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> node.names.whereis(name).flatMap(this::state).equals(Optional.of(14L)));
   }
 
   @Test
   void the_process_and_the_log_lines_of_its_server_have_the_name_of_the_worker() {
-    assertThat(meter().call(AskLogName::new, PATIENCE))
-        .isEqualTo(new CallResult.Replied<>("meter"));
+    assertThat(meter().call(AskLogName::new, TIMEOUT)).isEqualTo(new CallResult.Replied<>("meter"));
     assertThat(node.processes.label(worker)).contains("meter");
   }
 
@@ -190,11 +185,11 @@ final class WorkerProcessIT {
   }
 
   private Optional<Object> state(Pid process) {
-    return node.processes.state(process, PATIENCE);
+    return node.processes.state(process, TIMEOUT);
   }
 
   private long add(long amount) {
-    return meter().<Long>call(replyTo -> new Add(amount, replyTo), PATIENCE).orElseThrow();
+    return meter().<Long>call(replyTo -> new Add(amount, replyTo), TIMEOUT).orElseThrow();
   }
 
   private ServerRef<Message> meter() {

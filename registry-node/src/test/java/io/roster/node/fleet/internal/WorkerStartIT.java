@@ -23,17 +23,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which workers start for the first time, and which start again after all nodes were stopped. */
+/** First starts, and restarts after all nodes were stopped. */
 @Timeout(60)
 final class WorkerStartIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ProcessName NAME = new ProcessName("one");
   private static final ProcessName OTHER = new ProcessName("other");
 
   @TempDir private Path folder;
 
-  /** Its state may be anything, so only the first one tells that it cannot be stored. */
+  /** The state type is Object, so the problem appears only when the first state is encoded. */
   private static final class Anything implements GenServer<Object, String> {
     @Override
     public Init<Object> init(ProcessContext self) {
@@ -50,7 +50,7 @@ final class WorkerStartIT {
     return new FleetCluster(
         MessageTypes.builder().register("tally", Tally.Message.class).build(),
         FleetOptions.DEFAULT
-            .withSettling(Duration.ofMillis(10), Duration.ofMillis(10))
+            .withDelays(Duration.ofMillis(10), Duration.ofMillis(10))
             .withDataDirectory(folder),
         fleet -> {
           for (var type : types) {
@@ -75,13 +75,13 @@ final class WorkerStartIT {
   }
 
   @Test
-  void the_record_of_a_worker_whose_first_start_fails_is_closed_for_good() {
+  void the_record_of_a_worker_whose_first_start_fails_is_closed_permanently() {
     try (var cluster = cluster(Tally.type())) {
       Node a = cluster.start("a");
       var isClosed = new AtomicBoolean();
       cluster.delays =
           (_, operation) -> {
-            if (operation instanceof RecordOperation.Close close && close.isForGood()) {
+            if (operation instanceof RecordOperation.Close close && close.isFinal()) {
               isClosed.set(true);
             }
             return false;
@@ -89,7 +89,7 @@ final class WorkerStartIT {
 
       assertThat(a.fleet.start(NAME, "tally", "throw")).isInstanceOf(WorkerStart.Failed.class);
 
-      await().atMost(PATIENCE).untilTrue(isClosed);
+      await().atMost(TIMEOUT).untilTrue(isClosed);
     }
   }
 
@@ -107,7 +107,7 @@ final class WorkerStartIT {
     try (var cluster = cluster(type)) {
       Node a = cluster.start("a");
 
-      await().atMost(PATIENCE).until(() -> a.names.whereis(NAME).isPresent());
+      await().atMost(TIMEOUT).until(() -> a.names.whereis(NAME).isPresent());
       assertThat(attempts).hasValueGreaterThan(1);
     }
   }
@@ -121,7 +121,7 @@ final class WorkerStartIT {
       Node a = cluster.start("a");
       a.fleet.start(OTHER, "tally", "").orElseThrow();
 
-      await().atMost(PATIENCE).until(() -> !a.fleet.isDesired(NAME));
+      await().atMost(TIMEOUT).until(() -> !a.fleet.isDesired(NAME));
       assertThat(a.fleet.stats().started()).isOne();
     }
   }
@@ -132,12 +132,12 @@ final class WorkerStartIT {
         var log = new LogLines(LocalWorkers.class)) {
       Node a = cluster.start("a", 0);
       var _ = a.fleet.startAsync(NAME, "tally", "");
-      await().atMost(PATIENCE).until(() -> a.fleet.isDesired(NAME));
+      await().atMost(TIMEOUT).until(() -> a.fleet.isDesired(NAME));
 
       a.fleet.stop(NAME);
 
-      await().atMost(PATIENCE).until(() -> !a.fleet.isDesired(NAME));
-      await().atMost(PATIENCE).until(() -> a.processes.processes().isEmpty());
+      await().atMost(TIMEOUT).until(() -> !a.fleet.isDesired(NAME));
+      await().atMost(TIMEOUT).until(() -> a.userProcesses().isEmpty());
       assertThat(log.all()).isEmpty();
     }
   }

@@ -18,12 +18,10 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a worker type knows of its servers, and which states it refuses. */
 class WorkerTypeTest {
 
   record Price(long cents) {}
 
-  /** Holds any kind of state and does nothing with it. */
   static class Holder<S> implements GenServer<S, String> {
 
     private final S first;
@@ -64,7 +62,7 @@ class WorkerTypeTest {
   }
 
   @Test
-  void the_server_class_says_what_the_state_is() throws Exception {
+  void the_state_type_comes_from_the_server_class() throws Exception {
     var type = WorkerType.of("prices", Prices.class, String.class, (_, _) -> new Prices());
 
     var prices = Map.of("tea", new Price(250));
@@ -72,7 +70,7 @@ class WorkerTypeTest {
   }
 
   @Test
-  void a_state_without_a_form_is_refused_with_what_to_do() {
+  void a_state_that_cannot_be_encoded_is_rejected_with_advice() {
     var type = WorkerType.of("site", Site.class, String.class, (_, _) -> new Site());
 
     assertThatThrownBy(() -> codec.requireEncodable(type))
@@ -83,7 +81,7 @@ class WorkerTypeTest {
   }
 
   @Test
-  void a_state_that_is_never_stored_needs_no_form() {
+  void a_state_that_is_never_stored_need_not_be_encodable() {
     var type =
         WorkerType.of("site", Site.class, String.class, (_, _) -> new Site())
             .withDurability(new Durability.Never());
@@ -93,7 +91,7 @@ class WorkerTypeTest {
   }
 
   @Test
-  void arguments_without_a_form_are_refused() {
+  void arguments_that_cannot_be_encoded_are_rejected() {
     var type = WorkerType.of("prices", Prices.class, Locale.class, (_, _) -> new Prices());
 
     assertThatThrownBy(() -> codec.requireEncodable(type))
@@ -114,7 +112,7 @@ class WorkerTypeTest {
 
   @Test
   @SuppressWarnings({"unchecked", "rawtypes"}) // a caller without generics
-  void a_server_class_that_leaves_its_state_open_is_refused() {
+  void a_server_class_with_a_generic_state_is_rejected() {
     assertThatThrownBy(
             () ->
                 WorkerType.of(

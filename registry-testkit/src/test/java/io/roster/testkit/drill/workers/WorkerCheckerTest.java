@@ -82,7 +82,7 @@ class WorkerCheckerTest {
   }
 
   @Test
-  void what_a_side_of_a_split_was_told_is_not_lost_if_it_was_kept_as_a_conflict() {
+  void writes_in_a_kept_state_are_not_lost() {
     held.set(1, held(BOB, 1, 1));
     kept.add(held(BOB, 1, 3));
 
@@ -91,14 +91,14 @@ class WorkerCheckerTest {
   }
 
   @Test
-  void a_write_that_was_entered_twice_fails_the_drill() {
+  void a_write_that_was_applied_twice_fails_the_drill() {
     held.set(0, new Held("j", ADA, new Entries(List.of(new Range(1, 3)), 1, 0)));
 
     assertThat(judge().complaints()).containsExactly("1 writes were entered twice");
   }
 
   @Test
-  void a_write_that_was_entered_after_a_later_one_fails_the_drill() {
+  void a_write_that_was_applied_after_a_later_one_fails_the_drill() {
     held.set(0, new Held("j", ADA, new Entries(List.of(new Range(1, 3)), 0, 1)));
 
     assertThat(judge().complaints()).containsExactly("1 writes were entered after a later one");
@@ -123,7 +123,7 @@ class WorkerCheckerTest {
     "LEAVE, 1000, true", "LEAVE, 1001, false",
     "LINK, 60000, true",
   })
-  void an_answer_may_take_as_long_as_its_fault_allows(Kind kind, int millis, boolean passes) {
+  void a_reply_may_take_as_long_as_its_fault_allows(Kind kind, int millis, boolean passes) {
     steps.add(step(kind, 10_000));
     writes.add(written(ADA, 4, 10_100, millis));
     held.set(0, held(ADA, 1, 4));
@@ -132,7 +132,7 @@ class WorkerCheckerTest {
   }
 
   @Test
-  void an_answer_that_waited_during_two_faults_may_take_as_long_as_the_slower_one_allows() {
+  void a_reply_that_waited_during_two_faults_may_take_as_long_as_the_slower_one_allows() {
     steps.add(step(Kind.JOIN, 10_000));
     steps.add(step(Kind.PAUSE, 11_000));
     steps.add(step(Kind.JOIN, 12_000));
@@ -144,7 +144,7 @@ class WorkerCheckerTest {
   }
 
   @Test
-  void a_loss_is_put_down_to_the_fault_after_which_it_is_first_seen() {
+  void a_loss_is_attributed_to_the_preceding_fault() {
     writes.add(new Written(ADA, "j", 4, nanos(1_100), nanos(1_110), OptionalLong.of(3), ""));
 
     assertThat(judge().periods())
@@ -160,7 +160,7 @@ class WorkerCheckerTest {
   }
 
   @Test
-  void a_drill_in_which_nothing_was_written_proves_nothing() {
+  void a_drill_without_writes_fails() {
     writes.clear();
 
     assertThat(judge().complaints()).containsExactly("nothing was acknowledged");

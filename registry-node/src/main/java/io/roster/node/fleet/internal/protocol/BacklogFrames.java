@@ -6,7 +6,7 @@ import io.roster.node.fleet.internal.record.Epoch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages that a moved worker leaves behind, in frames that are sent one after another. */
+/** Splits the unhandled messages of a moved worker into frames, which are sent one at a time. */
 final class BacklogFrames {
 
   private static final int FRAME_BYTES = 64 * 1024;
@@ -34,13 +34,12 @@ final class BacklogFrames {
     return !frames.isEmpty();
   }
 
-  /** The frame that waits for its receipt. */
-  MoveMessage.Backlog present(ProcessName name, Epoch epoch) {
+  MoveMessage.Backlog current(ProcessName name, Epoch epoch) {
     return new MoveMessage.Backlog(
         name, epoch, index, frames.get(index), index == frames.size() - 1);
   }
 
-  /** Notes that the target expects frame {@code next}; returns whether that is news. */
+  /** Advances and returns true if {@code next} acknowledges the current frame. */
   boolean received(int next) {
     if (next != index + 1) {
       return false;
@@ -53,7 +52,7 @@ final class BacklogFrames {
     return index == frames.size();
   }
 
-  /** How many messages have been sent, whether they arrived or not. */
+  /** The number of messages sent, including unacknowledged ones. */
   int sent() {
     return frames.stream().limit(index + 1L).mapToInt(List::size).sum();
   }

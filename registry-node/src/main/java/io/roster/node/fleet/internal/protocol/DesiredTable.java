@@ -1,10 +1,13 @@
 package io.roster.node.fleet.internal.protocol;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,117 +19,104 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * This node's copy of all wishes. One thread changes it; any thread may look.
- *
- * <p>Copies are compared by the sums of their buckets, so that two nodes that differ in a few
- * wishes exchange a few buckets rather than everything.
+ * This node's copy of the desired workers. One thread writes; any thread may read entries. Nodes
+ * compare one checksum per bucket and exchange only the buckets that differ.
  */
 public final class DesiredTable {
 
-  /** Parts that are compared one by one. */
   public static final int BUCKETS = 64;
 
   /** Longer than the store keeps the record of a worker that has ended. */
-  private static final long KEEP_MILLIS = Duration.ofHours(25).toMillis();
+  private static final long EXPIRY_MILLIS = Duration.ofHours(25).toMillis();
 
-  private final ConcurrentHashMap<ProcessName, DesiredWorker> wishes = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<ProcessName, DesiredWorker> entries = new ConcurrentHashMap<>();
 
-  /** Invariant: the sum of the hashes of the wishes in each bucket. */
+  /** The sum of the entries' hashes in each bucket. */
   private final long[] sums = new long[BUCKETS];
 
   private long changedMillis;
 
   /**
-   * Takes {@code wish} in if it stands above the one that is known.
-   *
-   * @param nowMillis the time since 1970, by this node's wall clock
-   * @return whether it did
+   * Stores the entry and returns true if it is greater than the known one. Takes wall-clock time.
    */
-  public boolean join(DesiredWorker wish, long nowMillis) {
-    DesiredWorker known = wishes.get(wish.name());
+  public boolean join(DesiredWorker entry, long nowMillis) {
+    DesiredWorker known = entries.get(entry.name());
     boolean isOld =
-        known == null ? isToForget(wish, nowMillis) : DesiredWorker.ORDER.compare(wish, known) <= 0;
+        known == null
+            ? isExpired(entry, nowMillis)
+            : DesiredWorker.ORDER.compare(entry, known) <= 0;
     if (isOld) {
       return false;
     }
-    int bucket = bucket(wish.name());
-    sums[bucket] += wish.hash() - (known == null ? 0 : known.hash());
-    wishes.put(wish.name(), wish.noted(nowMillis));
+    int bucket = bucket(entry.name());
+    sums[bucket] += entry.hash() - (known == null ? 0 : known.hash());
+    entries.put(entry.name(), entry.withStopTime(nowMillis));
     changedMillis = nowMillis;
     return true;
   }
 
-  /** When a wish was last taken in. */
   public long changedMillis() {
     return changedMillis;
   }
 
-  /** What is wished of {@code name}, if anything was ever. */
   public Optional<DesiredWorker> find(ProcessName name) {
-    return Optional.ofNullable(wishes.get(name));
+    return Optional.ofNullable(entries.get(name));
   }
 
-  /** The wishes for workers that should run, sorted by name. */
-  public List<DesiredWorker> wanted() {
-    return wishes.values().stream()
+  public boolean isDesired(ProcessName name, long generation) {
+    return find(name).filter(it -> it.isDesired() && it.generation() == generation).isPresent();
+  }
+
+  /** Creates the entry for a new start, without storing it. */
+  public DesiredWorker nextGeneration(
+      ProcessName name, NodeName writer, String workerType, ByteString args) {
+    long generation = find(name).map(DesiredWorker::generation).orElse(0L) + 1;
+    return new DesiredWorker(
+        name, generation, DesiredWorker.Status.NEW, writer, workerType, args, 0);
+  }
+
+  public List<DesiredWorker> desired() {
+    return entries.values().stream()
         .filter(DesiredWorker::isDesired)
         .sorted(Comparator.comparing(DesiredWorker::name))
         .toList();
   }
 
-  /** Every wish, those for stopped workers among them: a view that may change meanwhile. */
+  /** A live view that includes stopped workers. */
   public Collection<DesiredWorker> all() {
-    return Collections.unmodifiableCollection(wishes.values());
+    return Collections.unmodifiableCollection(entries.values());
   }
 
-  /** The sums of all buckets. */
   public List<Long> sums() {
     return IntStream.range(0, BUCKETS).mapToObj(i -> sums[i]).toList();
   }
 
-  /**
-   * The buckets in which a table with {@code theirSums} differs from this one.
-   *
-   * @throws IllegalArgumentException if it has another number of buckets
-   */
   public Set<Integer> differing(List<Long> theirSums) {
-    if (theirSums.size() != BUCKETS) {
-      throw new IllegalArgumentException("expected " + BUCKETS + " sums, got: " + theirSums.size());
-    }
+    checkArgument(theirSums.size() == BUCKETS, "expected 64 sums, got: %s", theirSums.size());
     return IntStream.range(0, BUCKETS)
         .filter(i -> theirSums.get(i) != sums[i])
         .boxed()
         .collect(Collectors.toSet());
   }
 
-  /** The wishes in {@code buckets}. */
   public List<DesiredWorker> in(Set<Integer> buckets) {
-    var found = new ArrayList<DesiredWorker>();
-    for (DesiredWorker wish : wishes.values()) {
-      if (buckets.contains(bucket(wish.name()))) {
-        found.add(wish);
-      }
-    }
-    return found;
+    return all().stream().filter(entry -> buckets.contains(bucket(entry.name()))).toList();
   }
 
-  /**
-   * Forgets workers that were stopped more than 25 hours ago, and does not take them in again from
-   * a node that is yet to forget them. A node that was away for longer brings such a worker back.
-   */
-  public void forgetStopped(long nowMillis) {
-    for (DesiredWorker wish : wishes.values()) {
-      if (isToForget(wish, nowMillis)) {
-        wishes.remove(wish.name());
-        sums[bucket(wish.name())] -= wish.hash();
+  /** A node that was disconnected for longer than the expiry time restarts these workers. */
+  public void expireStopped(long nowMillis) {
+    for (DesiredWorker entry : entries.values()) {
+      if (isExpired(entry, nowMillis)) {
+        entries.remove(entry.name());
+        sums[bucket(entry.name())] -= entry.hash();
       }
     }
   }
 
-  private static boolean isToForget(DesiredWorker wish, long nowMillis) {
-    return !wish.isDesired()
-        && wish.stoppedMillis() > 0
-        && nowMillis - wish.stoppedMillis() > KEEP_MILLIS;
+  private static boolean isExpired(DesiredWorker entry, long nowMillis) {
+    return !entry.isDesired()
+        && entry.stoppedMillis() > 0
+        && nowMillis - entry.stoppedMillis() > EXPIRY_MILLIS;
   }
 
   private static int bucket(ProcessName name) {

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.protocol;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
@@ -9,20 +11,12 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * The wish that a worker runs, or no longer runs.
+ * Declares that a worker should run, or has been stopped. The greatest entry for a name wins, so
+ * nodes agree whatever the order of updates.
  *
- * <p>Wishes of one name are totally ordered and the greatest stands, so that nodes that hear of the
- * same wishes in any order agree.
- *
- * @param name the worker
- * @param generation grows when a worker that was stopped is started again, which does not continue
- *     the old state
- * @param status what is wished
- * @param writer the node that asked for this generation
- * @param workerType alias of its type
- * @param args its arguments, encoded
- * @param stoppedMillis when it was stopped, in milliseconds since 1970; zero if it was not, or the
- *     time is not noted yet. Two wishes that differ in this alone count as the same
+ * @param generation increases when a stopped worker is started again, with a new state
+ * @param writer the node that requested this generation
+ * @param stoppedMillis the wall-clock time of the stop, or zero; not part of the order or the hash
  */
 public record DesiredWorker(
     ProcessName name,
@@ -33,104 +27,85 @@ public record DesiredWorker(
     ByteString args,
     long stoppedMillis) {
 
-  /** What is wished of a worker. Within one generation it changes from top to bottom only. */
+  /** Within one generation, the status only advances. */
   public enum Status {
-    /** It is to run, and has never run. */
-    WANTED,
-    /** It is to run, and has run before all nodes were stopped. Its state is gone. */
+    /** Has never run. */
+    NEW,
+    /** Ran before all nodes were stopped. Its state is gone. */
     RESTORED,
-    /** It is to run, and has run: if its state is missing, it is lost. */
+    /** Has run, so a missing state counts as lost. */
     STARTED,
-    /** It does not run; kept so that an old wish cannot bring it back. */
+    /** A tombstone, which keeps older entries from restarting the worker. */
     STOPPED
   }
 
-  /** The wish that stands comes last. */
-  public static final Comparator<DesiredWorker> ORDER =
+  static final Comparator<DesiredWorker> ORDER =
       Comparator.comparingLong(DesiredWorker::generation)
           .thenComparing(DesiredWorker::status)
           .thenComparing(DesiredWorker::writer)
           .thenComparing(DesiredWorker::workerType)
           .thenComparing(DesiredWorker::args, ByteString.unsignedLexicographicalComparator());
 
-  /** Checks the generation. */
   public DesiredWorker {
-    if (generation <= 0) {
-      throw new IllegalArgumentException(
-          "expected a generation greater than zero, got: " + generation);
-    }
+    checkArgument(generation > 0, "expected a generation greater than zero, got: %s", generation);
   }
 
-  /** A wish that was not stopped, or whose time is not noted yet. */
-  public DesiredWorker(
-      ProcessName name,
-      long generation,
-      Status status,
-      NodeName writer,
-      String workerType,
-      ByteString args) {
-    this(name, generation, status, writer, workerType, args, 0);
-  }
-
-  /** Whether it should run. */
   public boolean isDesired() {
     return status != Status.STOPPED;
   }
 
-  /** Whether it has no state that could be lost, because it has not run in this cluster. */
+  /** Whether it has no state that could be lost. */
   public boolean isNew() {
-    return status == Status.WANTED || status == Status.RESTORED;
+    return status == Status.NEW || status == Status.RESTORED;
   }
 
   /**
-   * Whether a running process of generation {@code moving} can continue by this wish. If this node
-   * has not heard that the worker has run, its wish may be another one, with other arguments.
+   * Whether a moving worker can use this entry. An entry that is not STARTED may come from a
+   * competing start with other arguments.
    */
   public boolean continues(long moving) {
     return status == Status.STARTED && generation == moving;
   }
 
-  /** The same wish in another status. */
   public DesiredWorker with(Status next) {
     return new DesiredWorker(name, generation, next, writer, workerType, args, stoppedMillis);
   }
 
-  /** The same wish with the time at which it was stopped, if that is not noted yet. */
-  DesiredWorker noted(long nowMillis) {
+  DesiredWorker withStopTime(long nowMillis) {
     return isDesired() || stoppedMillis > 0
         ? this
         : new DesiredWorker(name, generation, status, writer, workerType, args, nowMillis);
   }
 
   /**
-   * The same wish with a generation above {@code stopped}, which ended an earlier worker without
-   * the knowledge of this wish's writer. Empty if {@code stopped} ended this wish.
+   * Repeats this start in a generation above {@code stopped}, if that stop was for an earlier
+   * worker that the writer did not know of.
    */
   public Optional<DesiredWorker> above(DesiredWorker stopped) {
-    boolean isUnheard =
-        status == Status.WANTED
+    boolean isEarlier =
+        status == Status.NEW
             && !stopped.isDesired()
             && ORDER.compare(stopped, with(Status.STOPPED)) != 0;
-    return isUnheard
-        ? Optional.of(
-            new DesiredWorker(
-                name, stopped.generation + 1, Status.WANTED, writer, workerType, args))
-        : Optional.empty();
+    return isEarlier ? Optional.of(withGeneration(stopped.generation + 1)) : Optional.empty();
   }
 
-  /** The same wish for a later generation; doubled, so that it soon exceeds one of long ago. */
+  /** Doubles the generation, to exceed that of an expired entry in a few steps. */
   public DesiredWorker later() {
-    return new DesiredWorker(name, generation * 2, Status.WANTED, writer, workerType, args);
+    return withGeneration(generation * 2);
   }
 
-  /** The same on every node; for comparing tables. */
+  private DesiredWorker withGeneration(long next) {
+    return new DesiredWorker(name, next, Status.NEW, writer, workerType, args, 0);
+  }
+
+  /** Part of the wire format. */
   long hash() {
     return Hashing.murmur3_128()
         .newHasher()
         .putString(name.value(), StandardCharsets.UTF_8)
         .putByte((byte) 0)
         .putLong(generation)
-        .putString(status.name(), StandardCharsets.UTF_8)
+        .putString(status == Status.NEW ? "WANTED" : status.name(), StandardCharsets.UTF_8)
         .putString(writer.value(), StandardCharsets.UTF_8)
         .putByte((byte) 0)
         .putString(workerType, StandardCharsets.UTF_8)

@@ -2,72 +2,25 @@ package io.roster.node.fleet.internal.protocol;
 
 import io.roster.core.identity.ProcessName;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
-/** What nodes say to each other of wishes. Any may be lost or come twice. */
-public sealed interface FleetMessage {
+/** A message between the fleets of two nodes. Any message can be lost or duplicated. */
+public sealed interface FleetMessage
+    permits MoveMessage,
+        FleetMessage.Digest,
+        FleetMessage.Pull,
+        FleetMessage.Update,
+        FleetMessage.NotStarted {
 
-  /**
-   * What the sender has: said when a link comes up and at intervals, so that whatever was lost is
-   * found.
-   *
-   * @param types aliases of the worker types that it can run
-   * @param sums of its table
-   */
-  record Digest(Set<String> types, List<Long> sums) implements FleetMessage {
+  /** The worker types that the sender can run, and the checksums of its {@link DesiredTable}. */
+  record Digest(Set<String> types, List<Long> sums) implements FleetMessage {}
 
-    /** Copies both. */
-    public Digest {
-      types = Set.copyOf(types);
-      sums = List.copyOf(sums);
-    }
-  }
+  /** Requests the entries of the buckets whose checksums differ. */
+  record Pull(Set<Integer> buckets) implements FleetMessage {}
 
-  /**
-   * Asks for the wishes of buckets that differ.
-   *
-   * @param buckets which
-   */
-  record Want(Set<Integer> buckets) implements FleetMessage {
+  record Update(List<DesiredWorker> entries) implements FleetMessage {}
 
-    /** Copies the set. */
-    public Want {
-      buckets = Set.copyOf(buckets);
-    }
-  }
-
-  /**
-   * Wishes to join.
-   *
-   * @param wishes in any order
-   */
-  record Wishes(List<DesiredWorker> wishes) implements FleetMessage {
-
-    /** Copies the list. */
-    public Wishes {
-      wishes = List.copyOf(wishes);
-    }
-  }
-
-  /**
-   * Tells the node that wished for a worker why it does not run. That it runs is known by its name.
-   *
-   * @param name the worker
-   * @param outcome what became of it
-   */
-  record FirstStart(ProcessName name, Outcome outcome) implements FleetMessage {}
-
-  /** Why a worker does not run after its first start. */
-  sealed interface Outcome {
-
-    /** Its {@code init} chose not to run. */
-    record Ignored() implements Outcome {}
-
-    /**
-     * Its {@code init} failed.
-     *
-     * @param reason why, for people
-     */
-    record Failed(String reason) implements Outcome {}
-  }
+  /** A worker's first {@code init} failed or, if there is no failure, returned "ignore". */
+  record NotStarted(ProcessName name, Optional<String> failure) implements FleetMessage {}
 }

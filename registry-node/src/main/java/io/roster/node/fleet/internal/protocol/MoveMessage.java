@@ -6,74 +6,32 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.record.Epoch;
 import java.util.List;
 
-/**
- * What the two nodes of a move say to each other. Every message may be lost or arrive twice. A move
- * is identified by the worker's name and the epoch that it leaves.
- */
-public sealed interface MoveMessage {
+/** A message between the source and the target of a move. */
+public sealed interface MoveMessage extends FleetMessage {
 
-  /** The worker. */
   ProcessName name();
 
-  /** The epoch of the old process. */
+  /** The epoch of the old process. Together with the name, it identifies the move. */
   Epoch epoch();
 
-  /** From the old node to the new one. */
-  sealed interface ToTarget extends MoveMessage {}
-
-  /** From the new node to the old one. */
   sealed interface ToSource extends MoveMessage {}
 
-  /**
-   * The old process has stopped and its state is stored: open the record and continue.
-   *
-   * @param generation the worker's declaration
-   * @param from the old process
-   */
-  record Offer(ProcessName name, Epoch epoch, long generation, Pid from) implements ToTarget {}
+  /** The old process is suspended and its state is stored. The target should open the record. */
+  record Offer(ProcessName name, Epoch epoch, long generation, Pid from) implements MoveMessage {}
 
-  /**
-   * Messages that arrived at the old process after it had stopped, in order.
-   *
-   * @param index counts the frames of this move from zero
-   * @param isLast whether the new process may now handle everything
-   */
+  /** Messages that the old process has not handled. Frames are numbered from zero. */
   record Backlog(
       ProcessName name, Epoch epoch, int index, List<HeldMessage> messages, boolean isLast)
-      implements ToTarget {
+      implements MoveMessage {}
 
-    /** Copies the list. */
-    public Backlog {
-      messages = List.copyOf(messages);
-    }
-  }
-
-  /**
-   * The record is open on the new node, and the name leads there.
-   *
-   * @param by the new process
-   */
+  /** The new process has opened the record and owns the name. */
   record Taken(ProcessName name, Epoch epoch, Pid by) implements ToSource {}
 
-  /**
-   * The worker cannot move there.
-   *
-   * @param reason why, for people
-   */
   record Refused(ProcessName name, Epoch epoch, String reason) implements ToSource {}
 
-  /**
-   * The new process has the backlog up to a frame.
-   *
-   * @param next the index of the frame that it expects next
-   */
+  /** Acknowledges all backlog frames before {@code next}. */
   record Received(ProcessName name, Epoch epoch, int next) implements ToSource {}
 
-  /**
-   * A message that waited in the old process.
-   *
-   * @param body encoded
-   * @param budgetMillis how long its caller still waits; zero if it is no call, or has no limit
-   */
+  /** {@code budgetMillis} is the caller's remaining timeout, or zero if there is none. */
   record HeldMessage(ByteString body, long budgetMillis) {}
 }

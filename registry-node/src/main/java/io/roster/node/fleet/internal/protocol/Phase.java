@@ -1,48 +1,35 @@
 package io.roster.node.fleet.internal.protocol;
 
+import io.roster.core.machine.Machine;
 import java.time.Duration;
 
-/** Where a worker stands on its node. {@code docs/FLEET.md} has the table of phases and inputs. */
+/** The phases of a worker process, with timeouts. {@code docs/FLEET.md} describes each. */
 public enum Phase {
-  /** The record is being opened. */
   OPENING,
-  /** The record cannot be reached: calls are refused, and it is tried again. */
   UNREACHABLE,
-  /** The server's {@code init} runs. */
   LOADING,
-  /** The name is being taken. */
   NAMING,
-  /** It has moved here and takes over the messages of the old process. */
   CATCHING_UP(Duration.ofSeconds(2)),
-  /** It handles messages. */
   RUNNING,
-  /** It is to move: it handles no more messages, and its state is being stored. */
-  SEALING(Duration.ofSeconds(5)),
-  /** Its target has been asked to open the record. */
+  FLUSHING(Duration.ofSeconds(5)),
   OFFERING(Duration.ofSeconds(5)),
-  /** Its target has the record, and gets the messages that are left. */
   HANDING_OVER(Duration.ofSeconds(10)),
-  /** Its target has not taken it: it opens the record again. */
   RESUMING,
-  /** It is to end: its state is being stored and its record closed. */
   STOPPING(Duration.ofSeconds(5)),
-  /** A later epoch has the record: its messages are to go to the process of that epoch. */
   REPLACED(Duration.ofSeconds(10)),
-  /** Its process has ended. */
-  OVER;
+  EXITED;
 
-  private final long limitNanos;
+  private final long timeoutNanos;
 
   Phase() {
-    limitNanos = RecordKeeper.NEVER;
+    timeoutNanos = Machine.NEVER;
   }
 
-  Phase(Duration limit) {
-    limitNanos = limit.toNanos();
+  Phase(Duration timeout) {
+    timeoutNanos = timeout.toNanos();
   }
 
-  /** When it ends at the latest if nothing has happened since {@code sinceNanos}. */
   long deadlineNanos(long sinceNanos) {
-    return limitNanos == RecordKeeper.NEVER ? limitNanos : sinceNanos + limitNanos;
+    return timeoutNanos == Machine.NEVER ? timeoutNanos : sinceNanos + timeoutNanos;
   }
 }

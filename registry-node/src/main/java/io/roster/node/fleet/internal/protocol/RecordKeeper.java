@@ -1,5 +1,8 @@
 package io.roster.node.fleet.internal.protocol;
 
+import static io.roster.core.machine.Machine.NEVER;
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.record.Epoch;
@@ -12,13 +15,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of one worker as its process knows it, and the one operation on it that is under way.
- * Meanwhile the server goes on; the next write covers all that it has handled by then.
+ * A process's copy of its record, and its one pending operation. The server keeps running during a
+ * write; the next write covers all messages handled in the meantime.
  */
 final class RecordKeeper {
 
-  static final long NEVER = Long.MAX_VALUE;
-  private static final long REPEAT_NANOS = 100_000_000;
+  private static final long RETRY_NANOS = 100_000_000;
 
   private final Durability durability;
 
@@ -28,27 +30,25 @@ final class RecordKeeper {
   /** The record once {@link #pending} has succeeded; null if that changes nothing. */
   private @Nullable WorkerRecord next;
 
-  /** The operation that has no certain answer yet. It is repeated unchanged until it has one. */
+  /** Retried unchanged until its result is certain. */
   private @Nullable RecordOperation pending;
 
-  /** When to repeat {@link #pending}; {@link #NEVER} while its answer is awaited. */
-  private long repeatNanos = NEVER;
+  private long retryNanos = NEVER;
 
-  /** What the server began with, whether it was stored or made by {@code init}. */
+  /** The server's first state, from the store or from {@code init}. */
   private Optional<ByteString> initial = Optional.empty();
 
-  /** How many messages the server has handled. */
   private long handled;
 
-  /** How many of them the latest write or confirmation covers, whether it has succeeded or not. */
+  /** The number of handled messages that the last submitted write or confirmation covers. */
   private long covered;
 
   /** Whether the record must be written or confirmed even if the server has handled nothing. */
-  private boolean isInDoubt;
+  private boolean needsCheck;
 
   private long writtenNanos;
 
-  /** Branches that the state contains now, or that stay for an operator; not stored yet. */
+  /** The result of the last merge, until it is written. */
   private List<Epoch> merged = List.of();
 
   private List<Epoch> kept = List.of();
@@ -62,20 +62,16 @@ final class RecordKeeper {
   }
 
   WorkerRecord record() {
-    WorkerRecord known = record;
-    if (known == null) {
-      throw new IllegalStateException("invariant: the record is open");
-    }
-    return known;
+    return requireNonNull(record, "the record is not open");
   }
 
   void opened(WorkerRecord opened, long nowNanos) {
     record = opened;
     writtenNanos = nowNanos;
-    isInDoubt = opened.branches().stream().anyMatch(branch -> !branch.isKept());
+    needsCheck = opened.branches().stream().anyMatch(branch -> !branch.isKept());
   }
 
-  void began(Optional<ByteString> state) {
+  void loaded(Optional<ByteString> state) {
     initial = state;
   }
 
@@ -87,44 +83,43 @@ final class RecordKeeper {
     return covered;
   }
 
-  void doubt() {
-    isInDoubt = isOpen();
+  void requestCheck() {
+    needsCheck = isOpen();
   }
 
-  boolean isInDoubt() {
-    return isInDoubt;
+  boolean needsCheck() {
+    return needsCheck;
   }
 
   void merged(List<Epoch> merged, List<Epoch> kept) {
     this.merged = merged;
     this.kept = kept;
-    isInDoubt = true;
+    needsCheck = true;
   }
 
-  /** The state cannot be written: what the server has produced since the last write is dropped. */
+  /** Gives up the changes since the last write, because the state cannot be encoded. */
   void dropUnwritten() {
     covered = handled;
     merged = List.of();
     kept = List.of();
   }
 
-  /** Whether an operation has no certain answer yet. */
   boolean isWaiting() {
     return pending != null;
   }
 
   /** Whether the server has a state that is not stored. */
-  boolean isBehind() {
+  boolean isDirty() {
     return !(durability instanceof Durability.Never)
         && (handled > covered || !merged.isEmpty() || !kept.isEmpty());
   }
 
-  /** When the state is to be written, or the epoch to be confirmed. */
+  /** When the next write or confirmation is due. */
   long dueNanos() {
-    if (isInDoubt) {
+    if (needsCheck) {
       return Long.MIN_VALUE;
     }
-    if (!isBehind()) {
+    if (!isDirty()) {
       return NEVER;
     }
     return switch (durability) {
@@ -134,9 +129,8 @@ final class RecordKeeper {
     };
   }
 
-  /** When to submit the operation again that has no certain answer. */
-  long repeatNanos() {
-    return repeatNanos;
+  long retryNanos() {
+    return retryNanos;
   }
 
   /** The operation that stores {@code state}, or confirms the epoch if nothing has changed. */
@@ -156,7 +150,6 @@ final class RecordKeeper {
     return cover(write);
   }
 
-  /** The operation that confirms the epoch. */
   RecordOperation confirm() {
     WorkerRecord known = record();
     return cover(new RecordOperation.Confirm(known.name(), known.epoch(), known.version()));
@@ -164,11 +157,10 @@ final class RecordKeeper {
 
   private RecordOperation cover(RecordOperation operation) {
     covered = handled;
-    isInDoubt = false;
+    needsCheck = false;
     return begin(operation);
   }
 
-  /** The operation that writes the record back after the store has lost it. */
   RecordOperation restore() {
     return begin(new RecordOperation.Restore(latest()));
   }
@@ -177,15 +169,12 @@ final class RecordKeeper {
     return next == null ? record() : next;
   }
 
-  /**
-   * Whether callers may have been told of a state that was not stored before another process took
-   * the record. With {@code EachAnswer} nobody has.
-   */
+  /** Whether callers may have seen a state that is not stored. */
   boolean hasUnsaved() {
-    return !durability.holdsAnswers() && (next != null || isBehind());
+    return !durability.holdsAnswers() && (next != null || isDirty());
   }
 
-  /** The operation that adds {@code state} to the record of the other process, if it is new. */
+  /** Adds {@code state} to the successor's record as a branch, if it has changed. */
   Optional<RecordOperation> branch(ByteString state) {
     return record().state().or(() -> initial).equals(Optional.of(state))
         ? Optional.empty()
@@ -195,45 +184,36 @@ final class RecordKeeper {
 
   RecordOperation begin(RecordOperation operation) {
     pending = operation;
-    repeatNanos = NEVER;
+    retryNanos = NEVER;
     return operation;
   }
 
-  /** Takes the operation that was answered. */
   Optional<RecordOperation> answered() {
     var operation = Optional.ofNullable(pending);
     pending = null;
     return operation;
   }
 
-  /** The answer was not certain. */
-  void repeatLater(RecordOperation operation, long nowNanos) {
+  void retryLater(RecordOperation operation, long nowNanos) {
     pending = operation;
-    repeatNanos = nowNanos + REPEAT_NANOS;
+    retryNanos = nowNanos + RETRY_NANOS;
   }
 
-  /** The operation to repeat, if it is time. */
-  Optional<RecordOperation> repeat(long nowNanos) {
-    if (nowNanos < repeatNanos) {
+  Optional<RecordOperation> dueRetry(long nowNanos) {
+    if (nowNanos < retryNanos) {
       return Optional.empty();
     }
-    repeatNanos = NEVER;
+    retryNanos = NEVER;
     return Optional.ofNullable(pending);
   }
 
-  /** Whether the operation that was answered changes the state, and does not only confirm it. */
+  /** Whether the last operation changes the state, as opposed to confirming it. */
   boolean isWrite() {
     return next != null;
   }
 
-  /**
-   * The latest write or confirmation has succeeded.
-   *
-   * @param unmerged states that another part of the cluster has added to the record
-   */
   void stored(List<Branch> unmerged) {
-    WorkerRecord known = next == null ? record() : next;
-    record = unmerged.isEmpty() ? known : known.joinedBy(unmerged);
+    record = unmerged.isEmpty() ? latest() : latest().joinedBy(unmerged);
     next = null;
   }
 }

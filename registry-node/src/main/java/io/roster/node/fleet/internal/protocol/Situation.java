@@ -4,14 +4,12 @@ import io.roster.core.identity.NodeName;
 import java.util.Optional;
 
 /**
- * What a node knows of one worker when it decides what to do about it.
+ * What a node knows about one worker.
  *
- * @param belongsOn the node that should run it; empty if none can
- * @param isNamed whether a process has its name
- * @param local what this node does with it
- * @param generation of the process that this node has; zero if it has none
- * @param isTemporary whether it is started once and never again
- * @param isDue whether its back-off is over
+ * @param belongsOn empty if no node can run it
+ * @param isNamed whether a process owns its name
+ * @param generation of the local process, or zero
+ * @param isDue whether its back-off has expired
  */
 public record Situation(
     Optional<NodeName> belongsOn,
@@ -21,25 +19,14 @@ public record Situation(
     boolean isTemporary,
     boolean isDue) {
 
-  /** What a node does with a worker. */
+  /** The state of the local process. ENDING means moving away or stopping. */
   public enum Local {
-    /** Nothing. */
     NONE,
-    /** It is being started. */
     STARTING,
-    /** It runs here. */
     RUNNING,
-    /** It is being moved or stopped: wait for the outcome. */
     ENDING
   }
 
-  /**
-   * What a node knows of the cluster.
-   *
-   * @param self the node
-   * @param isLeaving whether it is leaving
-   * @param mayStart whether the view has been the same for long enough to start what is missing
-   * @param mayMove whether, beyond that, nobody is suspected
-   */
+  /** Starts need a stable membership. Moves also need that no member is suspected. */
   public record View(NodeName self, boolean isLeaving, boolean mayStart, boolean mayMove) {}
 }

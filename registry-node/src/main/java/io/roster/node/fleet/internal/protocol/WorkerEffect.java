@@ -11,128 +11,85 @@ import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
 import java.util.List;
 import java.util.Optional;
 
-/** What the host of a {@link WorkerMachine} does for it, in order. */
+/**
+ * An action that a {@link WorkerMachine} requests. The result is a {@link WorkerInput}. An
+ * immediate result must reach the machine before the server handles another message.
+ */
 public sealed interface WorkerEffect {
-
-  /** Submit an operation to the store; answered by {@link WorkerInput.Answered}. */
+  /** Result: {@code Answered}. */
   record Submit(RecordOperation operation) implements WorkerEffect {}
 
-  /** Refuse the calls that are held, and those that arrive before {@link Load}. */
+  /** Refuse all calls until {@link Load}. */
   record Refuse() implements WorkerEffect {}
 
   /**
-   * Run the server's {@code init}, and replace the state that it made by the stored one; answered
-   * by {@link WorkerInput.Loaded}, {@link WorkerInput.Ignored} or {@link WorkerInput.Stop}.
-   *
-   * @param state encoded; empty if none is stored
+   * Run {@code init} and install the stored state, if any. Result: {@code Loaded}, {@code Ignored}
+   * or {@code Stop}.
    */
   record Load(Optional<ByteString> state) implements WorkerEffect {}
 
-  /**
-   * Make the global name lead to this process, whoever has it; answered by {@link
-   * WorkerInput.Named} or {@link WorkerInput.NotNamed}.
-   *
-   * @param epoch orders the claims of one worker's processes
-   */
-  record TakeName(Epoch epoch) implements WorkerEffect {}
+  /** Take the name from any lower epoch. Result: {@code NameRegistered} or {@code NameLost}. */
+  record RegisterName(Epoch epoch) implements WorkerEffect {}
 
-  /** Handle messages: first those of the backlog, then those held, then the mailbox. */
-  record Act() implements WorkerEffect {}
+  /** Handle messages: first the backlog, then the held messages, then the mailbox. */
+  record Resume() implements WorkerEffect {}
 
-  /** Handle no more messages, and hold what arrives. */
-  record Hold() implements WorkerEffect {}
+  /** Hold messages instead of handling them. */
+  record Suspend() implements WorkerEffect {}
 
-  /**
-   * Encode the present state; answered at once by {@link WorkerInput.Encoded} or {@link
-   * WorkerInput.Stop}.
-   */
+  /** Encode the state. Immediate result: {@code Encoded} or {@code Stop}. */
   record Encode() implements WorkerEffect {}
 
-  /**
-   * Send what the server produced while it handled its first {@code count} messages.
-   *
-   * @param count in total, since the process began
-   */
+  /** Send the output of the first {@code count} messages that the process has handled. */
   record Release(long count) implements WorkerEffect {}
 
-  /**
-   * Merge states of another part of a split cluster into the present one; answered at once by
-   * {@link WorkerInput.Merged}.
-   */
+  /** Merge branches into the state. Immediate result: {@code Merged}. */
   record Merge(List<Branch> branches) implements WorkerEffect {}
 
-  /** Send a message to the other node of the move. */
-  record Tell(NodeId to, MoveMessage message) implements WorkerEffect {}
+  record Send(NodeId to, MoveMessage message) implements WorkerEffect {}
 
-  /** Encode the messages that are held; answered at once by {@link WorkerInput.Waiting}. */
-  record GiveBacklog() implements WorkerEffect {}
+  /** Encode the held messages. Immediate result: {@code BacklogEncoded}. */
+  record EncodeBacklog() implements WorkerEffect {}
 
-  /** Put messages of the old process before those that are held. */
-  record TakeBacklog(List<HeldMessage> messages) implements WorkerEffect {}
+  /** Queue messages of the old process ahead of the held messages. */
+  record AddBacklog(List<HeldMessage> messages) implements WorkerEffect {}
 
   /**
-   * Find the process that the name leads to; answered by {@link WorkerInput.OwnerFound} if it is
-   * one of a later epoch, and by {@link WorkerInput.Stop} if there will be none because the worker
-   * is no longer wanted. Asked again until then.
-   *
-   * @param epoch of this process
+   * Look up the name. Result: {@code OwnerFound} if a later epoch owns it, {@code Stop} if the
+   * worker is no longer desired, otherwise none.
    */
   record FindOwner(Epoch epoch) implements WorkerEffect {}
 
   /**
-   * Drop the output that was not released. Send the messages that caused it, and then those that
-   * are held, to the process that continues.
-   *
-   * @param to the process
-   * @param skipped how many of the messages held have been sent to it before
+   * Drop the unreleased output. Forward the messages that caused it, then the held messages except
+   * the first {@code skipped}.
    */
-  record PassOn(Pid to, int skipped) implements WorkerEffect {}
+  record Forward(Pid to, int skipped) implements WorkerEffect {}
 
-  /** Tell the node about the worker. */
-  record Report(Event event) implements WorkerEffect {}
+  /** After any exit but {@code Moved}, the node closes the last epoch that was submitted. */
+  record Exit(ExitReason reason) implements WorkerEffect {}
 
-  /** End the process. */
-  record End(ExitReason reason) implements WorkerEffect {}
-
-  /** What the node learns of a worker. */
-  sealed interface Event {
-
-    /**
-     * It is about to open the record. When its process has ended, for whatever reason other than
-     * {@code Moved}, the node submits {@code Close} for the latest epoch until the answer is
-     * certain: a record that stays open on a node that is up can be opened by nobody else.
-     */
-    record Opening(Epoch epoch) implements Event {}
-
-    /** It handles messages. */
+  /** A notification for the node. */
+  sealed interface Event extends WorkerEffect {
     record Running() implements Event {}
 
-    /** A process of another node has the record open. */
+    /** A process on another node has the record open. */
     record Elsewhere(Epoch epoch) implements Event {}
 
-    /** Its state cannot be reached. It starts once it can. */
+    /** The record is unreachable. The machine keeps trying. */
     record StateLost() implements Event {}
 
-    /** Its {@code init} chose not to run. */
     record Ignored() implements Event {}
 
-    /** It has ended for good, here or elsewhere: nobody is to start it again. */
+    /** This generation has ended, here or elsewhere, and must not restart. */
     record Finished() implements Event {}
 
-    /**
-     * Another process continues, or is to. This one only waits for it, to send it its messages. So
-     * the node submits {@code Close} as after the end of a process, and may start the worker again.
-     */
+    /** The process now only waits to forward its messages. The node treats it as exited. */
     record Replaced() implements Event {}
 
-    /** It has moved. */
     record Moved(NodeId to) implements Event {}
 
-    /**
-     * It could not move, and goes on here.
-     *
-     * @param reason why, for people
-     */
+    /** The move failed, and the worker continues here. */
     record Stayed(String reason) implements Event {}
   }
 }

@@ -10,81 +10,46 @@ import io.roster.node.fleet.internal.record.RecordAnswer;
 import java.util.List;
 import java.util.Optional;
 
-/** What a {@link WorkerMachine} reacts to. */
+/** An input of a {@link WorkerMachine}. Most are results of a {@link WorkerEffect}. */
 public sealed interface WorkerInput {
+  /** Always the first input. */
+  record Start() implements WorkerInput {}
 
-  /** The worker is to start. Comes first. */
-  record Begin() implements WorkerInput {}
-
-  /** The answer to {@link WorkerEffect.Submit}. */
   record Answered(RecordAnswer answer) implements WorkerInput {}
 
-  /**
-   * The answer to {@link WorkerEffect.Load}: the server has its state.
-   *
-   * @param state encoded; empty if it is never stored
-   */
+  /** The server is initialized. The state is empty if its type never stores it. */
   record Loaded(Optional<ByteString> state) implements WorkerInput {}
 
-  /** The answer to {@link WorkerEffect.Load}: the server's {@code init} chose not to run. */
+  /** The server's {@code init} returned "ignore". */
   record Ignored() implements WorkerInput {}
 
-  /** The answer to {@link WorkerEffect.TakeName}: the name leads to this process. */
-  record Named() implements WorkerInput {}
+  record NameRegistered() implements WorkerInput {}
 
-  /** The answer to {@link WorkerEffect.TakeName}: the outcome is unknown or negative. */
-  record NotNamed() implements WorkerInput {}
-
-  /** The name leads to another process, or nowhere. */
+  /** The name does not point to this process, or the result of the registration is unknown. */
   record NameLost() implements WorkerInput {}
 
-  /**
-   * The server has handled a message or signal; its state and output may have changed.
-   *
-   * @param count how many it has handled
-   */
+  /** The server has handled {@code count} messages and signals in total. */
   record Handled(long count) implements WorkerInput {}
 
-  /**
-   * The answer to {@link WorkerEffect.Encode}, before anything else that happens to the server. If
-   * the state cannot be encoded, {@link Stop} is the answer.
-   */
   record Encoded(ByteString state) implements WorkerInput {}
 
-  /**
-   * The answer to {@link WorkerEffect.Merge}, before anything else that happens to the server.
-   *
-   * @param merged the branches that are part of the state now
-   * @param kept those that cannot be merged
-   */
+  /** The branches that are now part of the state, and those that could not be merged. */
   record Merged(List<Epoch> merged, List<Epoch> kept) implements WorkerInput {}
 
-  /** The worker belongs on another node. Ignored unless it runs. */
+  /** Ignored unless the worker is running. */
   record MoveTo(NodeId target) implements WorkerInput {}
 
-  /** A message of the other node of a move. */
-  record Heard(NodeId from, MoveMessage message) implements WorkerInput {}
+  record FromPeer(NodeId from, MoveMessage message) implements WorkerInput {}
 
-  /** The answer to {@link WorkerEffect.GiveBacklog}. */
-  record Waiting(List<HeldMessage> backlog) implements WorkerInput {}
+  record BacklogEncoded(List<HeldMessage> backlog) implements WorkerInput {}
 
-  /**
-   * The process is to end: its server asked for it or failed, or the worker is no longer wanted.
-   *
-   * @param reason becomes the exit reason
-   * @param isForGood whether the worker is not to start again
-   */
-  record Stop(ExitReason reason, boolean isForGood) implements WorkerInput {}
+  /** Stops the process. After a final stop, the worker never restarts. */
+  record Stop(ExitReason reason, boolean isFinal) implements WorkerInput {}
 
-  /** The answer to {@link WorkerEffect.FindOwner}, if there is such a process. */
   record OwnerFound(Pid owner) implements WorkerInput {}
 
-  /** A node has failed or left. */
   record NodeDown(NodeId node) implements WorkerInput {}
 
-  /** The store may have lost the record. */
+  /** The store may have lost the record, or joined it with another copy. */
   record Repaired() implements WorkerInput {}
-
-  /** Time has passed. */
-  record Tick() implements WorkerInput {}
 }

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.protocol;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.core.machine.Machine;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Backlog;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Offer;
@@ -16,25 +17,20 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/*
- * Safety rests on the record alone: only the process of the latest epoch can write or confirm, and with
- * Durability.EachAnswer nothing leaves a process before a write or a confirmation has succeeded. Names,
- * moves and time-outs decide only how soon a worker runs again. So every doubt has the same answer: ask
- * the record, and make way if a later epoch has it.
- */
-
 /**
- * The life of one worker on one node, from opening its record to the end of its process. Not
- * thread-safe; its host calls {@link #handle} for everything that happens, and carries out the
- * effects in order. {@code docs/FLEET.md} has the table of phases and inputs.
+ * The life cycle of one worker process. {@code docs/FLEET.md} lists the phases and transitions.
+ *
+ * <p>Safety depends only on the record: only the latest epoch can write or confirm, and with {@code
+ * EachAnswer} all output waits for that. Names, moves and timeouts affect only how soon a worker
+ * runs again. In any uncertain case the machine confirms its epoch, and exits if there is a later
+ * one.
  */
-public final class WorkerMachine {
+public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
-  /** Between two attempts to take the name or find its owner, and two sends of one message. */
-  private static final long AGAIN_NANOS = 250_000_000;
+  private static final long RETRY_NANOS = 250_000_000;
 
-  /** Messages that were sent before their senders knew the new process arrive within this time. */
-  private static final long LATE_NANOS = 20_000_000;
+  /** Messages that are already in transit to the old process arrive within this time. */
+  private static final long IN_TRANSIT_NANOS = 20_000_000;
 
   private final WorkerSetup setup;
   private final RecordKeeper keeper;
@@ -45,77 +41,71 @@ public final class WorkerMachine {
   /** When the phase began, or last made progress. */
   private long sinceNanos;
 
-  /** When to repeat what the phase repeats. */
-  private long againNanos = RecordKeeper.NEVER;
+  private long retryNanos = NEVER;
 
   private boolean isEncoding;
 
   /** The move that brings the worker here; empty once it handles messages. */
   private Optional<Offer> arrival;
 
-  /** The part of the old process's backlog that is expected next. */
+  /** The index of the next backlog frame. */
   private int expected;
 
-  /** The move that takes the worker away. Set from SEALING on. */
   private @Nullable NodeId target;
 
   private BacklogFrames backlog = new BacklogFrames();
 
-  /** The new process. Set from HANDING_OVER on. */
   private @Nullable Pid successor;
 
-  private String whyStayed = "";
+  private String abortReason = "";
 
-  /** How it ends. Set from STOPPING on. */
   private WorkerInput.@Nullable Stop stop;
 
-  /** A worker that has not begun. */
   public WorkerMachine(WorkerSetup setup) {
     this.setup = setup;
     this.keeper = new RecordKeeper(setup.durability());
     this.arrival = setup.offer();
   }
 
-  /** Where it stands. */
   public Phase phase() {
     return phase;
   }
 
-  /** When {@link WorkerInput.Tick} is due at the latest; {@link Long#MAX_VALUE} if it is not. */
+  @Override
   public long wakeNanos() {
-    if (phase == Phase.OVER) {
-      return RecordKeeper.NEVER;
+    if (phase == Phase.EXITED) {
+      return NEVER;
     }
     boolean mayWriteNow = mayWrite() && !keeper.isWaiting();
-    long writeNanos = mayWriteNow ? keeper.dueNanos() : RecordKeeper.NEVER;
-    long phaseNanos = Math.min(againNanos, phase.deadlineNanos(sinceNanos));
-    return Math.min(phaseNanos, Math.min(writeNanos, keeper.repeatNanos()));
+    long writeNanos = mayWriteNow ? keeper.dueNanos() : NEVER;
+    long phaseNanos = Math.min(retryNanos, phase.deadlineNanos(sinceNanos));
+    return Math.min(phaseNanos, Math.min(writeNanos, keeper.retryNanos()));
   }
 
-  /** Reacts to {@code input}; the effects are to be carried out in order. */
+  @Override
   public List<WorkerEffect> handle(WorkerInput input, long nowNanos) {
     now = nowNanos;
     out = new ArrayList<>();
-    if (phase != Phase.OVER) {
-      take(input);
+    if (phase != Phase.EXITED) {
+      dispatch(input);
       advance();
     }
     return out;
   }
 
-  private void take(WorkerInput input) {
+  private void dispatch(WorkerInput input) {
     switch (input) {
-      case WorkerInput.Begin() -> open(setup.offer().map(Offer::epoch));
+      case WorkerInput.Start() -> open(setup.offer().map(Offer::epoch));
       case WorkerInput.Answered(var answer) ->
-          keeper.answered().ifPresent(operation -> answered(operation, answer));
-      case WorkerInput.Loaded(var state) -> loaded(state);
+          keeper.answered().ifPresent(operation -> onAnswered(operation, answer));
+      case WorkerInput.Loaded(var state) -> onLoaded(state);
       case WorkerInput.Ignored() -> {
-        report(new Event.Ignored());
-        stop(new WorkerInput.Stop(new ExitReason.Shutdown("init chose not to run"), true));
+        out.add(new Event.Ignored());
+        stop(new WorkerInput.Stop(new ExitReason.Shutdown("init returned ignore"), true));
       }
-      case WorkerInput.Named() -> named();
-      case WorkerInput.NotNamed _, WorkerInput.NameLost _ -> notNamed();
-      case WorkerInput.Handled(long count) -> handled(count);
+      case WorkerInput.NameRegistered() -> onNameRegistered();
+      case WorkerInput.NameLost() -> onNameLost();
+      case WorkerInput.Handled(long count) -> onHandled(count);
       case WorkerInput.Encoded(var state) -> {
         isEncoding = false;
         if (phase == Phase.REPLACED) {
@@ -126,36 +116,35 @@ public final class WorkerMachine {
       }
       case WorkerInput.Merged(var merged, var kept) -> keeper.merged(merged, kept);
       case WorkerInput.MoveTo(NodeId to) -> moveTo(to);
-      case WorkerInput.Heard(NodeId from, MoveMessage message) -> heard(from, message);
-      case WorkerInput.Waiting(var messages) -> {
+      case WorkerInput.FromPeer(NodeId from, MoveMessage message) -> onPeerMessage(from, message);
+      case WorkerInput.BacklogEncoded(var messages) -> {
         backlog.fill(messages);
         sendBacklog();
       }
-      case WorkerInput.Stop asked -> stop(asked);
-      case WorkerInput.OwnerFound(Pid owner) -> ownerFound(owner);
-      case WorkerInput.NodeDown(NodeId node) -> nodeDown(node);
+      case WorkerInput.Stop request -> stop(request);
+      case WorkerInput.OwnerFound(Pid owner) -> onOwnerFound(owner);
+      case WorkerInput.NodeDown(NodeId node) -> onNodeDown(node);
       case WorkerInput.Repaired() -> {
-        keeper.doubt();
+        keeper.requestCheck();
         if (phase == Phase.OFFERING) {
           // The target would open a record that may lack the latest state.
-          enter(Phase.SEALING);
+          enter(Phase.FLUSHING);
         }
       }
-      case WorkerInput.Tick() -> tick();
     }
   }
 
-  /** Does what comes next as soon as no operation on the record is under way. */
+  /** Takes the next step if no operation on the record is pending. */
   private void advance() {
     if (isEncoding || keeper.isWaiting()) {
       return;
     }
     if (mayWrite() && now >= keeper.dueNanos()) {
       store();
-    } else if (phase == Phase.SEALING || phase == Phase.STOPPING) {
-      if (keeper.isBehind() || keeper.isInDoubt()) {
+    } else if (phase == Phase.FLUSHING || phase == Phase.STOPPING) {
+      if (keeper.isDirty() || keeper.needsCheck()) {
         store();
-      } else if (phase == Phase.SEALING) {
+      } else if (phase == Phase.FLUSHING) {
         enter(Phase.OFFERING);
         offer();
       } else if (keeper.isOpen()) {
@@ -171,7 +160,7 @@ public final class WorkerMachine {
   }
 
   private void store() {
-    if (keeper.isBehind()) {
+    if (keeper.isDirty()) {
       isEncoding = true;
       out.add(new WorkerEffect.Encode());
     } else {
@@ -183,8 +172,8 @@ public final class WorkerMachine {
 
   private void open(Optional<Epoch> over) {
     Epoch epoch = setup.epochs().next(over);
-    boolean isNew = setup.isNew() && setup.offer().isEmpty() && !keeper.isOpen();
-    report(new Event.Opening(epoch));
+    boolean isNew = setup.mayStartEmpty() && !keeper.isOpen();
+
     var open = new RecordOperation.Open(setup.name(), setup.generation(), isNew, over, epoch);
     submit(keeper.begin(open));
   }
@@ -193,20 +182,20 @@ public final class WorkerMachine {
     out.add(new WorkerEffect.Submit(operation));
   }
 
-  private void answered(RecordOperation operation, RecordAnswer answer) {
+  private void onAnswered(RecordOperation operation, RecordAnswer answer) {
     switch (answer) {
-      case RecordAnswer.Opened(WorkerRecord record) -> opened(record);
-      case RecordAnswer.Held held -> held(held);
-      case RecordAnswer.Stored stored -> stored(operation, stored);
+      case RecordAnswer.Opened(WorkerRecord record) -> onOpened(record);
+      case RecordAnswer.Held held -> onHeld(held);
+      case RecordAnswer.Stored stored -> onStored(operation, stored);
       case RecordAnswer.Superseded(Epoch by, boolean isIncluded) -> {
-        // An answer to a read is out of date once somebody else may have written.
+        // Replies to reads stay held: the later epoch may have made them stale.
         if (isIncluded && keeper.isWrite()) {
           out.add(new WorkerEffect.Release(keeper.covered()));
           keeper.stored(List.of());
         }
-        // A target that has the record already is offered the worker again, until it says so.
-        if (phase != Phase.SEALING || !isIncluded || !by.node().equals(target)) {
-          replaced();
+        // If the target already has the record, keep offering until it replies.
+        if (phase != Phase.FLUSHING || !isIncluded || !by.node().equals(target)) {
+          onReplaced();
         }
       }
       case RecordAnswer.Lost() -> {
@@ -215,63 +204,66 @@ public final class WorkerMachine {
         } else if (phase == Phase.STOPPING || arrival.isPresent()) {
           finish("the stored state cannot be reached");
         } else {
-          unreachable();
+          onUnreachable();
         }
       }
-      case RecordAnswer.Outdated() -> replaced();
+      case RecordAnswer.Outdated() -> onReplaced();
       case RecordAnswer.Unavailable _, RecordAnswer.Indeterminate _ ->
-          keeper.repeatLater(operation, now);
+          keeper.retryLater(operation, now);
     }
   }
 
-  /** Takes the name, below every process that has the state, to tell callers what is the matter. */
-  private void unreachable() {
+  /**
+   * Registers the name with the lowest epoch, so that callers get an error instead of a timeout.
+   */
+  private void onUnreachable() {
     if (phase != Phase.UNREACHABLE) {
       enter(Phase.UNREACHABLE);
-      report(new Event.StateLost());
+      out.add(new Event.StateLost());
       out.add(new WorkerEffect.Refuse());
     }
-    againNanos = now + 4 * AGAIN_NANOS;
-    out.add(new WorkerEffect.TakeName(Epoch.lowest(setup.self().node())));
+    retryNanos = now + 4 * RETRY_NANOS;
+    out.add(new WorkerEffect.RegisterName(Epoch.lowest(setup.self().node())));
   }
 
-  private void opened(WorkerRecord record) {
+  private void onOpened(WorkerRecord record) {
     boolean isChanged = keeper.isOpen() && record.version() != keeper.record().version();
     keeper.opened(record, now);
     if (phase == Phase.OPENING || phase == Phase.UNREACHABLE) {
       enter(Phase.LOADING);
       out.add(new WorkerEffect.Load(record.state()));
     } else if (phase == Phase.RESUMING && isChanged) {
-      replaced();
+      onReplaced();
     } else if (phase == Phase.RESUMING) {
       stay();
     }
   }
 
-  private void held(RecordAnswer.Held held) {
-    if ((phase == Phase.RESUMING || (isToOpen() && arrival.isEmpty())) && setup.mayReplace(held)) {
+  private void onHeld(RecordAnswer.Held held) {
+    if ((phase == Phase.RESUMING || (shouldOpen() && arrival.isEmpty()))
+        && setup.mayReplace(held)) {
       open(Optional.of(held.epoch()));
     } else if (phase == Phase.RESUMING) {
-      replaced();
+      onReplaced();
     } else {
       boolean hasEnded =
           held.generation() >= setup.generation() && held.status() == WorkerRecord.Status.ENDED;
-      report(hasEnded ? new Event.Finished() : new Event.Elsewhere(held.epoch()));
+      out.add(hasEnded ? new Event.Finished() : new Event.Elsewhere(held.epoch()));
       finish("its record is held by " + held.epoch());
     }
   }
 
-  /** A worker that is to end for good opens its record too, to close it. */
-  private boolean isToOpen() {
+  /** A final stop also opens the record, in order to end it. */
+  private boolean shouldOpen() {
     return phase == Phase.OPENING
         || phase == Phase.UNREACHABLE
-        || (phase == Phase.STOPPING && stop != null && stop.isForGood());
+        || (phase == Phase.STOPPING && stop != null && stop.isFinal());
   }
 
-  private void stored(RecordOperation operation, RecordAnswer.Stored stored) {
-    if (operation instanceof RecordOperation.Close(var _, var _, boolean isForGood)) {
-      if (isForGood) {
-        report(new Event.Finished());
+  private void onStored(RecordOperation operation, RecordAnswer.Stored stored) {
+    if (operation instanceof RecordOperation.Close(var _, var _, boolean isFinal)) {
+      if (isFinal) {
+        out.add(new Event.Finished());
       }
       finish("stopped");
       return;
@@ -285,12 +277,11 @@ public final class WorkerMachine {
     }
   }
 
-  /** Another process has changed the state, or can: whoever opens the record next continues. */
-  private void replaced() {
+  private void onReplaced() {
     if (phase != Phase.REPLACED) {
       enter(Phase.REPLACED);
-      out.add(new WorkerEffect.Hold());
-      report(new Event.Replaced());
+      out.add(new WorkerEffect.Suspend());
+      out.add(new Event.Replaced());
       if (keeper.hasUnsaved()) {
         isEncoding = true;
         out.add(new WorkerEffect.Encode());
@@ -300,22 +291,22 @@ public final class WorkerMachine {
   }
 
   private void findOwner() {
-    againNanos = now + AGAIN_NANOS;
+    retryNanos = now + RETRY_NANOS;
     out.add(new WorkerEffect.FindOwner(keeper.record().epoch()));
   }
 
-  private void ownerFound(Pid owner) {
+  private void onOwnerFound(Pid owner) {
     boolean isUp = owner.node().equals(setup.self().node()) || setup.isUp().test(owner.node());
     if (phase == Phase.REPLACED && isUp && !keeper.isWaiting()) {
-      passOn(owner);
+      forward(owner);
     }
   }
 
-  private void passOn(Pid to) {
-    out.add(new WorkerEffect.PassOn(to, backlog.sent()));
+  private void forward(Pid to) {
+    out.add(new WorkerEffect.Forward(to, backlog.sent()));
     NodeId failed = to.equals(successor) ? null : target;
     if (failed != null && backlog.sent() > 0) {
-      // Nobody may ever answer the messages that it was sent: their callers must not wait.
+      // The failed target may never reply to the backlog, so fail those calls now.
       finish(new ExitReason.NoConnection(failed.name()));
     } else {
       finish(new ExitReason.Moved(to));
@@ -324,47 +315,47 @@ public final class WorkerMachine {
 
   // Running
 
-  private void loaded(Optional<ByteString> state) {
+  private void onLoaded(Optional<ByteString> state) {
     if (phase == Phase.LOADING) {
-      keeper.began(state);
+      keeper.loaded(state);
       enter(Phase.NAMING);
-      takeName();
+      registerName();
     }
   }
 
-  private void takeName() {
-    out.add(new WorkerEffect.TakeName(keeper.record().epoch()));
+  private void registerName() {
+    out.add(new WorkerEffect.RegisterName(keeper.record().epoch()));
   }
 
-  private void named() {
+  private void onNameRegistered() {
     if (phase != Phase.NAMING) {
       return;
     }
     Optional<Offer> offer = arrival.filter(known -> setup.isUp().test(known.from().node()));
     if (offer.isPresent()) {
       enter(Phase.CATCHING_UP);
-      tellTaken(offer.get());
+      sendTaken(offer.get());
     } else {
       run();
     }
   }
 
-  /** The name may lead to the process of a later epoch. */
-  private void notNamed() {
+  /** A later epoch may own the name. */
+  private void onNameLost() {
     if (phase == Phase.NAMING || phase == Phase.RUNNING) {
-      keeper.doubt();
-      againNanos = now + AGAIN_NANOS;
+      keeper.requestCheck();
+      retryNanos = now + RETRY_NANOS;
     }
   }
 
   private void run() {
     arrival = Optional.empty();
     enter(Phase.RUNNING);
-    out.add(new WorkerEffect.Act());
-    report(new Event.Running());
+    out.add(new WorkerEffect.Resume());
+    out.add(new Event.Running());
   }
 
-  private void handled(long count) {
+  private void onHandled(long count) {
     keeper.handled(count);
     if (!setup.durability().holdsAnswers()) {
       out.add(new WorkerEffect.Release(count));
@@ -377,64 +368,64 @@ public final class WorkerMachine {
     if (phase == Phase.RUNNING) {
       target = to;
       backlog = new BacklogFrames();
-      enter(Phase.SEALING);
-      out.add(new WorkerEffect.Hold());
+      enter(Phase.FLUSHING);
+      out.add(new WorkerEffect.Suspend());
     }
   }
 
   private void offer() {
-    tellTarget(new Offer(setup.name(), keeper.record().epoch(), setup.generation(), setup.self()));
+    sendToTarget(
+        new Offer(setup.name(), keeper.record().epoch(), setup.generation(), setup.self()));
   }
 
-  /** Sends what is repeated until the target answers. */
-  private void tellTarget(MoveMessage message) {
-    againNanos = now + AGAIN_NANOS;
+  private void sendToTarget(MoveMessage message) {
+    retryNanos = now + RETRY_NANOS;
     if (target != null) {
-      tell(target, message);
+      send(target, message);
     }
   }
 
-  private void heard(NodeId from, MoveMessage message) {
+  private void onPeerMessage(NodeId from, MoveMessage message) {
     switch (message) {
       case Offer offer -> {
-        // Our answer was lost.
+        // The source repeats the offer if the reply was lost.
         boolean hasTaken = phase == Phase.CATCHING_UP || phase == Phase.RUNNING;
         if (hasTaken && setup.offer().equals(Optional.of(offer))) {
-          tellTaken(offer);
+          sendTaken(offer);
         } else if (keeper.isOpen() && offer.epoch().compareTo(keeper.record().epoch()) > 0) {
-          // This process has been replaced, and must end before the worker can move here.
-          keeper.doubt();
+          // This process has been replaced, and must exit before the worker can move here.
+          keeper.requestCheck();
         }
       }
-      case Backlog part -> takeBacklog(from, part);
+      case Backlog part -> onBacklog(from, part);
       case MoveMessage.ToSource answer -> {
         if (target != null && answer.epoch().equals(keeper.record().epoch())) {
-          targetAnswered(answer);
+          onTargetReply(answer);
         }
       }
     }
   }
 
-  private void targetAnswered(MoveMessage.ToSource answer) {
+  private void onTargetReply(MoveMessage.ToSource answer) {
     switch (answer) {
       case MoveMessage.Taken(var _, var _, Pid by) -> {
         if (phase == Phase.OFFERING) {
           successor = by;
           enter(Phase.HANDING_OVER);
-          againNanos = now + LATE_NANOS;
+          retryNanos = now + IN_TRANSIT_NANOS;
         }
       }
-      case MoveMessage.Refused(var _, var _, String reason) -> callOff(reason);
-      case MoveMessage.Received(var _, var _, int next) -> received(next);
+      case MoveMessage.Refused(var _, var _, String reason) -> abortMove(reason);
+      case MoveMessage.Received(var _, var _, int next) -> onReceived(next);
     }
   }
 
-  private void received(int next) {
+  private void onReceived(int next) {
     if (phase == Phase.HANDING_OVER && backlog.received(next)) {
       sinceNanos = now;
       if (backlog.isDone() && target != null && successor != null) {
-        report(new Event.Moved(target));
-        passOn(successor);
+        out.add(new Event.Moved(target));
+        forward(successor);
       } else {
         sendBacklog();
       }
@@ -443,85 +434,84 @@ public final class WorkerMachine {
 
   private void sendBacklog() {
     if (phase == Phase.HANDING_OVER) {
-      tellTarget(backlog.present(setup.name(), keeper.record().epoch()));
+      sendToTarget(backlog.current(setup.name(), keeper.record().epoch()));
     }
   }
 
-  /** The target will not continue. What it was sent, it may have handled: that is not repeated. */
-  private void callOff(String reason) {
-    if (phase == Phase.SEALING) {
-      whyStayed = reason;
+  /** The target may have handled the backlog that was sent, so this process must not handle it. */
+  private void abortMove(String reason) {
+    if (phase == Phase.FLUSHING) {
+      abortReason = reason;
       stay();
     } else if (phase == Phase.OFFERING || (phase == Phase.HANDING_OVER && backlog.sent() == 0)) {
       resume(reason);
     } else if (phase == Phase.HANDING_OVER) {
-      replaced();
+      onReplaced();
     }
   }
 
-  /** Opens the record again, which also makes it impossible for the target to open it later. */
+  /** Reopens the record, which prevents the target from opening it later. */
   private void resume(String reason) {
-    whyStayed = reason;
+    abortReason = reason;
     enter(Phase.RESUMING);
     open(Optional.of(keeper.record().epoch()));
   }
 
   private void stay() {
     enter(Phase.RUNNING);
-    out.add(new WorkerEffect.Act());
-    takeName();
-    report(new Event.Stayed(whyStayed));
+    out.add(new WorkerEffect.Resume());
+    registerName();
+    out.add(new Event.Stayed(abortReason));
   }
 
   // A move, at the target
 
-  private void tellTaken(Offer offer) {
-    tell(offer.from().node(), new MoveMessage.Taken(setup.name(), offer.epoch(), setup.self()));
+  private void sendTaken(Offer offer) {
+    send(offer.from().node(), new MoveMessage.Taken(setup.name(), offer.epoch(), setup.self()));
   }
 
-  /** Takes messages of the old process, even if they come so late that this one already runs. */
-  private void takeBacklog(NodeId from, Backlog part) {
+  /** Also accepts a backlog that arrives after the timeout. */
+  private void onBacklog(NodeId from, Backlog part) {
     if (setup.offer().filter(offer -> offer.epoch().equals(part.epoch())).isEmpty()) {
       return;
     }
     if (part.index() == expected) {
       expected++;
       sinceNanos = now;
-      out.add(new WorkerEffect.TakeBacklog(part.messages()));
+      out.add(new WorkerEffect.AddBacklog(part.messages()));
       if (part.isLast() && phase == Phase.CATCHING_UP) {
         run();
       }
     }
-    tell(from, new MoveMessage.Received(setup.name(), part.epoch(), expected));
+    send(from, new MoveMessage.Received(setup.name(), part.epoch(), expected));
   }
 
-  private void tell(NodeId to, MoveMessage message) {
-    out.add(new WorkerEffect.Tell(to, message));
+  private void send(NodeId to, MoveMessage message) {
+    out.add(new WorkerEffect.Send(to, message));
   }
 
-  // The end
+  // Stopping
 
-  private void stop(WorkerInput.Stop asked) {
+  private void stop(WorkerInput.Stop request) {
     if (isEncoding) {
       isEncoding = false;
       keeper.dropUnwritten();
     }
-    if (phase == Phase.REPLACED && asked.isForGood()) {
-      finish(asked.reason());
+    if (phase == Phase.REPLACED && request.isFinal()) {
+      finish(request.reason());
     } else if (stop == null && phase != Phase.HANDING_OVER && phase != Phase.REPLACED) {
-      stop = asked;
+      stop = request;
       enter(Phase.STOPPING);
-      out.add(new WorkerEffect.Hold());
+      out.add(new WorkerEffect.Suspend());
     }
   }
 
   private void close() {
-    boolean isForGood = stop != null && stop.isForGood();
-    var close = new RecordOperation.Close(setup.name(), keeper.record().epoch(), isForGood);
+    boolean isFinal = stop != null && stop.isFinal();
+    var close = new RecordOperation.Close(setup.name(), keeper.record().epoch(), isFinal);
     submit(keeper.begin(close));
   }
 
-  /** Ends as it was asked to, or else for {@code reason}. */
   private void finish(String reason) {
     finish(stop == null ? new ExitReason.Shutdown(reason) : stop.reason());
   }
@@ -529,69 +519,73 @@ public final class WorkerMachine {
   private void finish(ExitReason reason) {
     arrival.ifPresent(
         offer ->
-            tell(
+            send(
                 offer.from().node(),
                 new MoveMessage.Refused(setup.name(), offer.epoch(), reason.toString())));
-    enter(Phase.OVER);
-    out.add(new WorkerEffect.End(reason));
+    enter(Phase.EXITED);
+    out.add(new WorkerEffect.Exit(reason));
   }
 
-  private void nodeDown(NodeId node) {
+  private void onNodeDown(NodeId node) {
     boolean isSource = arrival.filter(offer -> offer.from().node().equals(node)).isPresent();
     if (phase == Phase.CATCHING_UP && isSource) {
       run();
     } else if (node.equals(target)) {
-      callOff("node " + node + " has failed");
+      abortMove("node " + node + " has failed");
     }
   }
 
-  // Time
+  // Timers
 
-  private void tick() {
-    keeper.repeat(now).ifPresent(this::submit);
+  @Override
+  public List<WorkerEffect> tick(long nowNanos) {
+    if (phase == Phase.EXITED) {
+      return List.of();
+    }
+    now = nowNanos;
+    out = new ArrayList<>();
+    keeper.dueRetry(now).ifPresent(this::submit);
     if (now >= phase.deadlineNanos(sinceNanos)) {
-      overdue();
-    } else if (now >= againNanos) {
-      againNanos = RecordKeeper.NEVER;
-      again();
+      onTimeout();
+    } else if (now >= retryNanos) {
+      retryNanos = NEVER;
+      retry();
     }
+    advance();
+    return out;
   }
 
-  private void overdue() {
+  private void onTimeout() {
     switch (phase) {
       case CATCHING_UP -> run();
-      case SEALING -> callOff("its state could not be stored in time");
-      case OFFERING, HANDING_OVER -> callOff("node " + target + " does not answer");
+      case FLUSHING -> abortMove("its state could not be stored in time");
+      case OFFERING, HANDING_OVER -> abortMove("node " + target + " did not reply");
       case STOPPING -> finish("stopped");
-      case REPLACED -> finish("replaced by a process that is not known");
-      case OPENING, UNREACHABLE, LOADING, NAMING, RUNNING, RESUMING, OVER -> {}
+      case REPLACED -> finish("replaced by an unknown process");
+      case OPENING, UNREACHABLE, LOADING, NAMING, RUNNING, RESUMING, EXITED -> {}
     }
   }
 
-  private void again() {
+  private void retry() {
     switch (phase) {
       case UNREACHABLE -> open(Optional.empty());
-      case NAMING, RUNNING -> takeName();
+      case NAMING, RUNNING -> registerName();
       case OFFERING -> offer();
       case HANDING_OVER -> {
         if (backlog.isFilled()) {
           sendBacklog();
         } else {
-          out.add(new WorkerEffect.GiveBacklog());
+          out.add(new WorkerEffect.EncodeBacklog());
         }
       }
       case REPLACED -> findOwner();
-      case OPENING, LOADING, CATCHING_UP, SEALING, RESUMING, STOPPING, OVER -> {}
+      case OPENING, LOADING, CATCHING_UP, FLUSHING, RESUMING, STOPPING, EXITED -> {}
     }
   }
 
   private void enter(Phase next) {
     phase = next;
     sinceNanos = now;
-    againNanos = RecordKeeper.NEVER;
-  }
-
-  private void report(Event event) {
-    out.add(new WorkerEffect.Report(event));
+    retryNanos = NEVER;
   }
 }

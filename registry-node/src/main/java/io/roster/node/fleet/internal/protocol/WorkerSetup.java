@@ -3,47 +3,61 @@ package io.roster.node.fleet.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.time.HybridClock;
 import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordAnswer;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
- * What a {@link WorkerMachine} starts with.
+ * The parameters of a {@link WorkerMachine}.
  *
- * @param name the worker
- * @param self its process
- * @param generation its declaration
- * @param isNew whether no worker of this declaration has run yet, so that a record that is missing
- *     is not a lost one
- * @param durability when its state is stored
- * @param epochs makes epochs that are greater than a given one and never used twice
- * @param isUp whether another node, in this very start, is a member of the cluster; false for this
+ * @param isUp whether an incarnation of another node is up and can use the store; false for this
  *     node
- * @param offer the move that brings the worker here; empty if it starts
+ * @param offer the move that brings the worker here, if any
  */
 public record WorkerSetup(
-    ProcessName name,
+    DesiredWorker desired,
     Pid self,
-    long generation,
-    boolean isNew,
     Durability durability,
     Epochs epochs,
     Predicate<NodeId> isUp,
     Optional<MoveMessage.Offer> offer) {
 
-  /** Makes epochs for one start of a node. */
+  /** Creates unique epochs, each greater than {@code previous}. */
   @FunctionalInterface
   public interface Epochs {
-    /** An epoch above {@code previous}. */
     Epoch next(Optional<Epoch> previous);
+
+    /** The numbers follow the clock, so the number of a lost record is not reused. Thread-safe. */
+    static Epochs of(NodeId node, HybridClock clock) {
+      var attempts = new AtomicLong();
+      return previous -> {
+        long above = previous.map(epoch -> epoch.number() + 1).orElse(1L);
+        return new Epoch(Math.max(above, clock.next()), node, attempts.incrementAndGet());
+      };
+    }
   }
 
-  /** Whether a record in this state may be opened for the worker. */
+  ProcessName name() {
+    return desired.name();
+  }
+
+  long generation() {
+    return desired.generation();
+  }
+
+  /** Whether the worker may start without a record. Otherwise a missing record counts as lost. */
+  boolean mayStartEmpty() {
+    boolean survivesCrash = durability.holdsAnswers() || durability instanceof Durability.Interval;
+    return offer.isEmpty() && (desired.isNew() || !survivesCrash);
+  }
+
   boolean mayReplace(RecordAnswer.Held held) {
-    if (held.generation() != generation) {
-      return held.generation() < generation;
+    if (held.generation() != generation()) {
+      return held.generation() < generation();
     }
     return switch (held.status()) {
       case OPEN -> !isUp.test(held.epoch().node());

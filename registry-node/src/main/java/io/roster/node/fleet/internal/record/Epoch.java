@@ -5,12 +5,9 @@ import java.util.Comparator;
 import java.util.HexFormat;
 
 /**
- * Identifies one opening of a worker's record. Epochs of one record are totally ordered, and only
- * the greatest may write. An epoch is never used for two openings.
+ * Uniquely identifies one opening of a worker's record. Only the greatest epoch can write.
  *
- * @param number greater than the number of every earlier epoch of the record
- * @param node the node that opened the record
- * @param attempt counts the openings that this start of the node has tried
+ * @param attempt counts the openings that this incarnation of the node has tried
  */
 public record Epoch(long number, NodeId node, long attempt) implements Comparable<Epoch> {
 
@@ -19,14 +16,11 @@ public record Epoch(long number, NodeId node, long attempt) implements Comparabl
           .thenComparing(Epoch::node)
           .thenComparingLong(Epoch::attempt);
 
-  /**
-   * An epoch below all others: for a process that keeps the name of a worker without its record.
-   */
+  /** The epoch of a process that owns a worker's name but cannot reach its record. */
   public static Epoch lowest(NodeId node) {
     return new Epoch(0, node, 0);
   }
 
-  /** Whether {@code text} is that of a {@link #lowest} epoch. */
   public static boolean isLowest(String text) {
     return text.startsWith(HexFormat.of().toHexDigits(0L) + " ");
   }
@@ -36,7 +30,7 @@ public record Epoch(long number, NodeId node, long attempt) implements Comparabl
     return ORDER.compare(this, other);
   }
 
-  /** A text for the epoch; the texts of two epochs are ordered as the epochs are. */
+  /** The texts sort in the same order as the epochs. */
   public String toText() {
     var hex = HexFormat.of();
     return String.join(

@@ -13,24 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * An atomic change of one {@link WorkerRecord}. Repeating an operation whose answer was lost has no
- * further effect and gives the same answer.
- */
+/** An atomic, idempotent change of one {@link WorkerRecord}. */
 public sealed interface RecordOperation {
 
-  /** The worker. */
   ProcessName name();
 
-  /** Computes the result of the operation. */
   Applied apply(Optional<WorkerRecord> present);
 
-  /**
-   * The result of an operation.
-   *
-   * @param next what to store; empty if the record stays as it is
-   * @param answer the answer to the caller
-   */
+  /** {@code next} is empty if the record is unchanged. */
   record Applied(Optional<WorkerRecord> next, RecordAnswer answer) {
 
     private static Applied open(WorkerRecord next) {
@@ -54,13 +44,10 @@ public sealed interface RecordOperation {
   }
 
   /**
-   * Opens the record for a new epoch: a compare-and-set on the epoch that the caller has seen.
+   * Opens the record with a greater epoch: a compare-and-set on the epoch.
    *
-   * @param generation the declaration of the worker that is to run
-   * @param isNew whether no worker of this generation has run before; otherwise a missing record is
-   *     a lost one
-   * @param over the epoch that may be replaced although it has the record open
-   * @param epoch the new epoch; must be greater than the latest
+   * @param isNew whether a missing record may be created; otherwise it counts as lost
+   * @param over the epoch that may be replaced even if it has the record open
    */
   record Open(ProcessName name, long generation, boolean isNew, Optional<Epoch> over, Epoch epoch)
       implements RecordOperation {
@@ -75,7 +62,7 @@ public sealed interface RecordOperation {
         return Applied.keep(new Opened(present));
       }
       if (over.filter(expected -> expected.compareTo(present.epoch()) > 0).isPresent()) {
-        // The record was lost, and a process that had been replaced has written an old one back.
+        // The record was lost, and a replaced process has restored an old version.
         return Applied.keep(new Lost());
       }
       boolean isLater = epoch.compareTo(present.epoch()) > 0;
@@ -100,11 +87,9 @@ public sealed interface RecordOperation {
   /**
    * Stores a state.
    *
-   * @param epoch who writes
-   * @param version one more than the write that this one builds on
-   * @param change relative to the state of that write
-   * @param merged the branches that are part of this state now
-   * @param kept the branches that could not be merged and are kept for an operator
+   * @param change relative to the state of {@code version - 1}
+   * @param merged the branches that are now part of the state
+   * @param kept the branches that could not be merged
    */
   record Write(
       ProcessName name,
@@ -115,7 +100,6 @@ public sealed interface RecordOperation {
       List<Epoch> kept)
       implements RecordOperation {
 
-    /** Copies the lists. */
     public Write {
       merged = List.copyOf(merged);
       kept = List.copyOf(kept);
@@ -138,9 +122,7 @@ public sealed interface RecordOperation {
     }
   }
 
-  /**
-   * Confirms that no later epoch has opened the record, and that the latest write is still there.
-   */
+  /** Checks that the epoch is still the latest and that its last write is still stored. */
   record Confirm(ProcessName name, Epoch epoch, long version) implements RecordOperation {
 
     @Override
@@ -157,11 +139,7 @@ public sealed interface RecordOperation {
     }
   }
 
-  /**
-   * Writes a lost record back in full.
-   *
-   * @param record as its process knows it
-   */
+  /** Writes a lost record back in full. */
   record Restore(WorkerRecord record) implements RecordOperation {
 
     @Override
@@ -184,26 +162,19 @@ public sealed interface RecordOperation {
   }
 
   /**
-   * Notes that the process of an epoch has ended.
-   *
-   * @param isForGood whether the worker is not to run again
+   * Records that the epoch's process has exited. After a final close, the worker never restarts.
    */
-  record Close(ProcessName name, Epoch epoch, boolean isForGood) implements RecordOperation {
+  record Close(ProcessName name, Epoch epoch, boolean isFinal) implements RecordOperation {
 
-    /** The store can carry out an operation this long after its outcome was unknown. */
+    /** An operation with an unknown outcome can take effect this much later. */
     private static final Duration LATE_MAX = Duration.ofSeconds(10);
 
-    /**
-     * Whether the record may still be open, or be opened, for a process that has ended.
-     *
-     * @param answer to this operation
-     * @param ended how long ago the process has ended
-     */
-    public boolean isToRepeat(RecordAnswer answer, Duration ended) {
+    /** Whether the record may still be open, or become open, for the process that has exited. */
+    public boolean needsRetry(RecordAnswer answer, Duration sinceExit) {
       return switch (answer) {
         case RecordAnswer.Unavailable _, RecordAnswer.Indeterminate _ -> true;
-        // The opening of this epoch may be under way although its process has given up.
-        case Lost _ -> ended.compareTo(LATE_MAX) < 0;
+        // The Open of this epoch may still be in transit.
+        case Lost _ -> sinceExit.compareTo(LATE_MAX) < 0;
         case Opened _, Held _, Stored _, Outdated _, Superseded _ -> false;
       };
     }
@@ -218,16 +189,11 @@ public sealed interface RecordOperation {
       if (present.status() == Status.ENDED) {
         return Applied.keep(Applied.stored(present));
       }
-      return Applied.write(isForGood ? present.ended() : present.closed());
+      return Applied.write(isFinal ? present.ended() : present.closed());
     }
   }
 
-  /**
-   * Deletes a branch that is kept for an operator. Its answer is {@code Stored} even if there is no
-   * such branch.
-   *
-   * @param branch the epoch that wrote it
-   */
+  /** Deletes a kept branch. Returns {@code Stored} even if the branch does not exist. */
   record Discard(ProcessName name, Epoch branch) implements RecordOperation {
 
     @Override

@@ -1,31 +1,20 @@
 package io.roster.node.fleet.internal.record;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 
-/**
- * The difference between two encoded states: one range of bytes is replaced, the rest stays. A
- * large state of which little changed is sent as a small change.
- *
- * @param offset where the replaced range begins
- * @param removed how many bytes of the old state it covers
- * @param inserted what takes their place
- */
+/** The difference between two encoded states: one range of bytes is replaced. */
 public record StateChange(int offset, int removed, ByteString inserted) {
 
   private static final int BLOCK = 1_024;
 
-  /** Checks the range. */
   public StateChange {
-    if (offset < 0 || removed < 0) {
-      throw new IllegalArgumentException(
-          "expected a range of zero or more, got: offset %d, removed %d"
-              .formatted(offset, removed));
-    }
+    checkArgument(offset >= 0 && removed >= 0, "expected a range, got: %s+%s", offset, removed);
   }
 
-  /** The change that turns {@code before} into {@code after}. */
   public static StateChange between(ByteString before, ByteString after) {
     ByteBuffer old = before.asReadOnlyByteBuffer().slice();
     ByteBuffer next = after.asReadOnlyByteBuffer().slice();
@@ -52,26 +41,16 @@ public record StateChange(int offset, int removed, ByteString inserted) {
     return equal;
   }
 
-  /** Whether {@code before} is long enough for this change. */
   boolean fits(ByteString before) {
     return (long) offset + removed <= before.size();
   }
 
-  /**
-   * The new state.
-   *
-   * @throws IllegalArgumentException if {@code before} is too short for this change
-   */
   public ByteString applyTo(ByteString before) {
-    if (!fits(before)) {
-      throw new IllegalArgumentException(
-          "expected a state of at least %d bytes, got: %d"
-              .formatted((long) offset + removed, before.size()));
-    }
+    checkArgument(fits(before), "expected a longer state, got: %s bytes", before.size());
     byte[] after = new byte[before.size() - removed + inserted.size()];
     before.substring(0, offset).copyTo(after, 0);
     inserted.copyTo(after, offset);
     before.substring(offset + removed).copyTo(after, offset + inserted.size());
-    return UnsafeByteOperations.unsafeWrap(after); // nobody else has the array
+    return UnsafeByteOperations.unsafeWrap(after); // the array is not shared
   }
 }

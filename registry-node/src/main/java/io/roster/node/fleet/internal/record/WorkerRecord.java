@@ -10,33 +10,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/*
- * Copies of a record are joined like the values of a store with version vectors. Its states are the
- * latest one and the branches. The ancestry names every write that went into one of them. So a state
- * that only one copy has is new if the other copy does not know its last write, and otherwise has been
- * replaced or merged there.
- */
-
 /**
  * What the cluster stores about one worker.
  *
- * <p>The ancestry tells apart what otherwise looks the same after a pause or a split: if one of two
- * copies continues the other, it replaces it and nothing is lost. If both were written
- * independently, both are kept until the worker's type has merged them or an operator has looked.
+ * <p>Copies are joined like values with version vectors. A state that only one copy has is new if
+ * the other copy's ancestry lacks its last write. Otherwise the other copy has replaced or merged
+ * it. Concurrent states remain as branches until the worker merges them or an operator discards
+ * them.
  *
- * @param name the worker
- * @param generation which declaration of the worker this is: stopping a worker and starting it
- *     again begins a new generation, which does not continue the old state
- * @param epoch the latest opening; the only one that may write
- * @param version counts the writes of all epochs; {@link Long#MAX_VALUE} if the worker has ended,
- *     so that a late write cannot bring it back
- * @param status whether somebody has it open
- * @param ancestry the other epochs whose writes are known here, the latest last; the oldest are
- *     forgotten
- * @param state the encoded state; empty until it is first written
- * @param writer the epoch that wrote the state; empty if there is no state, or if a branch
- *     continues it
- * @param branches states that were written independently in another part of a split cluster
+ * @param epoch the latest opening, and the only one that can write
+ * @param version counts the writes of all epochs; {@link Long#MAX_VALUE} after the worker has
+ *     ended, so that a late write cannot revive it
+ * @param ancestry the most recent other epochs, in ascending order
+ * @param state empty until the first write
+ * @param writer the epoch that wrote the state; empty if there is no state or a branch continues it
  */
 public record WorkerRecord(
     ProcessName name,
@@ -49,38 +36,24 @@ public record WorkerRecord(
     Optional<Epoch> writer,
     List<Branch> branches) {
 
-  /** How many other epochs are remembered. */
   static final int ANCESTRY_MAX = 64;
 
   private static final Comparator<WorkerRecord> LATER_LAST =
       Comparator.comparing(WorkerRecord::epoch).thenComparingLong(WorkerRecord::version);
 
-  /** Whether somebody has the record open. */
   public enum Status {
     /** The process of the latest epoch runs, or its node has failed. */
     OPEN,
-    /** The process has ended and another may continue. */
+    /** The process has exited, and another may continue. */
     CLOSED,
-    /** The worker has ended for good. Kept so that an old copy cannot bring it back. */
+    /** A tombstone, which keeps old copies from reviving the worker. */
     ENDED
   }
 
-  /**
-   * Another epoch.
-   *
-   * @param epoch which one
-   * @param version its last write that is known here
-   */
+  /** Another epoch and its last known write. */
   public record Ancestor(Epoch epoch, long version) {}
 
-  /**
-   * A state that was written independently.
-   *
-   * @param epoch who wrote it
-   * @param version its last write
-   * @param state the encoded state
-   * @param isKept whether the type could not merge it, so that it is kept for an operator
-   */
+  /** A concurrent state. It is kept for an operator if the worker could not merge it. */
   public record Branch(Epoch epoch, long version, ByteString state, boolean isKept) {
 
     private boolean isSameWrite(Branch other) {
@@ -92,13 +65,11 @@ public record WorkerRecord(
     }
   }
 
-  /** Copies the lists. */
   public WorkerRecord {
     ancestry = List.copyOf(ancestry);
     branches = List.copyOf(branches);
   }
 
-  /** The record of a worker that starts for the first time. */
   public static WorkerRecord blank(ProcessName name, long generation, Epoch epoch) {
     return new WorkerRecord(
         name,
@@ -112,10 +83,7 @@ public record WorkerRecord(
         List.of());
   }
 
-  /**
-   * Whether this record knows the write {@code version} of {@code by}: its state or a branch
-   * continues it, or has been merged with it.
-   */
+  /** Whether the state or a branch contains the given write. */
   public boolean includes(Epoch by, long version) {
     return lineage().anyMatch(known -> known.epoch.equals(by) && version <= known.version);
   }
@@ -135,7 +103,6 @@ public record WorkerRecord(
         : branches.stream().filter(branch -> !branch.isKept).max(comparing(Branch::epoch));
   }
 
-  /** The record after {@code next} has opened it. */
   WorkerRecord openedBy(Epoch next) {
     Optional<Branch> newer = successor();
     return new WorkerRecord(
@@ -161,13 +128,6 @@ public record WorkerRecord(
         .toList();
   }
 
-  /**
-   * The record after its next write.
-   *
-   * @param next the new state
-   * @param merged the branches that are part of the state now
-   * @param kept the branches that cannot be merged
-   */
   public WorkerRecord written(ByteString next, List<Epoch> merged, List<Epoch> kept) {
     List<Branch> rest =
         branches.isEmpty()
@@ -188,7 +148,6 @@ public record WorkerRecord(
         rest);
   }
 
-  /** The record after states of another part of the cluster have come to it. */
   public WorkerRecord joinedBy(List<Branch> added) {
     List<Epoch> epochs = added.stream().map(Branch::epoch).toList();
     return with(
@@ -200,12 +159,10 @@ public record WorkerRecord(
             .toList());
   }
 
-  /** Whether a branch is kept for an operator. */
   public boolean hasKept() {
     return branches.stream().anyMatch(Branch::isKept);
   }
 
-  /** The record without a branch that was kept. */
   WorkerRecord without(Epoch branch) {
     return with(
         ancestry, branches.stream().filter(b -> !b.isKept || !b.epoch.equals(branch)).toList());
@@ -216,13 +173,11 @@ public record WorkerRecord(
         name, generation, epoch, version, status, nextAncestry, state, writer, nextBranches);
   }
 
-  /** The record after its process has ended, but the worker has not. */
   public WorkerRecord closed() {
     return new WorkerRecord(
         name, generation, epoch, version, Status.CLOSED, ancestry, state, writer, branches);
   }
 
-  /** The record after the worker has ended for good. It has no state. */
   WorkerRecord ended() {
     return new WorkerRecord(
         name,
@@ -236,10 +191,7 @@ public record WorkerRecord(
         List.of());
   }
 
-  /**
-   * Joins two copies of a record. The result does not depend on the order in which copies are
-   * joined, and joining a copy again changes nothing.
-   */
+  /** Joins two copies. The operation is commutative, associative and idempotent. */
   public static WorkerRecord join(WorkerRecord one, WorkerRecord other) {
     if (one.generation != other.generation) {
       return one.generation > other.generation ? one : other;
@@ -268,7 +220,7 @@ public record WorkerRecord(
         List.copyOf(states.values()));
   }
 
-  /** The states here that {@code other} has too, or does not know. */
+  /** The states that {@code other} either shares or has never seen. */
   private Stream<Branch> statesBeside(WorkerRecord other) {
     return states()
         .filter(

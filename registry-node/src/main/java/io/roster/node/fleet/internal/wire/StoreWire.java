@@ -4,40 +4,43 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.StateChange;
+import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.proto.records.Ancestor;
+import io.roster.proto.records.Branch;
 import io.roster.proto.records.Close;
 import io.roster.proto.records.Confirm;
 import io.roster.proto.records.Discard;
 import io.roster.proto.records.Held;
 import io.roster.proto.records.Open;
+import io.roster.proto.records.RecordStatus;
 import io.roster.proto.records.Stored;
 import io.roster.proto.records.Superseded;
 import io.roster.proto.records.Write;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
-/** Encodes and decodes records, operations and answers. Stateless. */
+/** Encodes and decodes records, operations and their results. */
 public final class StoreWire {
 
   private StoreWire() {}
 
-  /** Encodes a record. */
-  public static byte[] encode(io.roster.node.fleet.internal.record.WorkerRecord record) {
-    return RecordWire.toProto(record).toByteArray();
+  public static byte[] encode(WorkerRecord record) {
+    return toProto(record).toByteArray();
   }
 
-  /** Decodes a record. */
-  public static io.roster.node.fleet.internal.record.WorkerRecord decodeRecord(byte[] bytes)
-      throws WireException {
+  public static WorkerRecord decodeRecord(byte[] bytes) throws WireException {
     try {
-      return RecordWire.fromProto(io.roster.proto.records.WorkerRecord.parseFrom(bytes));
+      return fromProto(io.roster.proto.records.WorkerRecord.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
       throw new WireException("expected a worker's record, got: " + e.getMessage(), e);
     }
   }
 
-  /** Encodes an operation. */
   public static byte[] encode(RecordOperation operation) {
     var builder = io.roster.proto.records.RecordOperation.newBuilder();
     switch (operation) {
@@ -47,18 +50,17 @@ public final class StoreWire {
           builder.setConfirm(
               Confirm.newBuilder()
                   .setName(name.value())
-                  .setEpoch(RecordWire.toProto(epoch))
+                  .setEpoch(toProto(epoch))
                   .setVersion(version));
-      case RecordOperation.Restore(var record) -> builder.setRestore(RecordWire.toProto(record));
-      case RecordOperation.Close(var name, var epoch, boolean isForGood) ->
+      case RecordOperation.Restore(var record) -> builder.setRestore(toProto(record));
+      case RecordOperation.Close(var name, var epoch, boolean isFinal) ->
           builder.setClose(
               Close.newBuilder()
                   .setName(name.value())
-                  .setEpoch(RecordWire.toProto(epoch))
-                  .setForGood(isForGood));
+                  .setEpoch(toProto(epoch))
+                  .setForGood(isFinal));
       case RecordOperation.Discard(var name, var branch) ->
-          builder.setDiscard(
-              Discard.newBuilder().setName(name.value()).setBranch(RecordWire.toProto(branch)));
+          builder.setDiscard(Discard.newBuilder().setName(name.value()).setBranch(toProto(branch)));
     }
     return builder.build().toByteArray();
   }
@@ -69,18 +71,18 @@ public final class StoreWire {
             .setName(open.name().value())
             .setGeneration(open.generation())
             .setNew(open.isNew())
-            .setEpoch(RecordWire.toProto(open.epoch()));
-    open.over().ifPresent(over -> builder.setOver(RecordWire.toProto(over)));
+            .setEpoch(toProto(open.epoch()));
+    open.over().ifPresent(over -> builder.setOver(toProto(over)));
     return builder.build();
   }
 
   private static Write encode(RecordOperation.Write write) {
     var builder = Write.newBuilder();
-    write.merged().forEach(epoch -> builder.addMerged(RecordWire.toProto(epoch)));
-    write.kept().forEach(epoch -> builder.addKept(RecordWire.toProto(epoch)));
+    write.merged().forEach(epoch -> builder.addMerged(toProto(epoch)));
+    write.kept().forEach(epoch -> builder.addKept(toProto(epoch)));
     return builder
         .setName(write.name().value())
-        .setEpoch(RecordWire.toProto(write.epoch()))
+        .setEpoch(toProto(write.epoch()))
         .setVersion(write.version())
         .setChange(
             io.roster.proto.records.StateChange.newBuilder()
@@ -90,7 +92,6 @@ public final class StoreWire {
         .build();
   }
 
-  /** Decodes an operation. */
   public static RecordOperation decodeOperation(byte[] bytes) throws WireException {
     try {
       var operation = io.roster.proto.records.RecordOperation.parseFrom(bytes);
@@ -100,18 +101,18 @@ public final class StoreWire {
         case CONFIRM ->
             new RecordOperation.Confirm(
                 IdentityWire.processName(operation.getConfirm().getName()),
-                RecordWire.fromProto(operation.getConfirm().getEpoch()),
+                fromProto(operation.getConfirm().getEpoch()),
                 operation.getConfirm().getVersion());
-        case RESTORE -> new RecordOperation.Restore(RecordWire.fromProto(operation.getRestore()));
+        case RESTORE -> new RecordOperation.Restore(fromProto(operation.getRestore()));
         case CLOSE ->
             new RecordOperation.Close(
                 IdentityWire.processName(operation.getClose().getName()),
-                RecordWire.fromProto(operation.getClose().getEpoch()),
+                fromProto(operation.getClose().getEpoch()),
                 operation.getClose().getForGood());
         case DISCARD ->
             new RecordOperation.Discard(
                 IdentityWire.processName(operation.getDiscard().getName()),
-                RecordWire.fromProto(operation.getDiscard().getBranch()));
+                fromProto(operation.getDiscard().getBranch()));
         case KIND_NOT_SET -> throw unknown("operation");
       };
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
@@ -124,44 +125,38 @@ public final class StoreWire {
         IdentityWire.processName(open.getName()),
         open.getGeneration(),
         open.getNew(),
-        open.hasOver() ? Optional.of(RecordWire.fromProto(open.getOver())) : Optional.empty(),
-        RecordWire.fromProto(open.getEpoch()));
+        open.hasOver() ? Optional.of(fromProto(open.getOver())) : Optional.empty(),
+        fromProto(open.getEpoch()));
   }
 
   private static RecordOperation.Write write(Write write) throws WireException {
     var change = write.getChange();
     return new RecordOperation.Write(
         IdentityWire.processName(write.getName()),
-        RecordWire.fromProto(write.getEpoch()),
+        fromProto(write.getEpoch()),
         write.getVersion(),
         new StateChange(change.getOffset(), change.getRemoved(), change.getInserted()),
-        RecordWire.epochs(write.getMergedList()),
-        RecordWire.epochs(write.getKeptList()));
+        decodeAll(write.getMergedList(), StoreWire::fromProto),
+        decodeAll(write.getKeptList(), StoreWire::fromProto));
   }
 
-  /**
-   * Encodes an answer that a record gave.
-   *
-   * @throws IllegalArgumentException if the store gave it
-   */
   public static byte[] encode(RecordAnswer answer) {
     var builder = io.roster.proto.records.RecordAnswer.newBuilder();
     switch (answer) {
-      case RecordAnswer.Opened(var record) -> builder.setOpened(RecordWire.toProto(record));
+      case RecordAnswer.Opened(var record) -> builder.setOpened(toProto(record));
       case RecordAnswer.Held(var epoch, long generation, var status) ->
           builder.setHeld(
               Held.newBuilder()
-                  .setEpoch(RecordWire.toProto(epoch))
+                  .setEpoch(toProto(epoch))
                   .setGeneration(generation)
-                  .setStatus(RecordWire.toProto(status)));
+                  .setStatus(toProto(status)));
       case RecordAnswer.Stored(long version, var unmerged) ->
           builder.setStored(
               Stored.newBuilder()
                   .setVersion(version)
-                  .addAllUnmerged(Lists.transform(unmerged, RecordWire::toProto)));
+                  .addAllUnmerged(Lists.transform(unmerged, StoreWire::toProto)));
       case RecordAnswer.Superseded(var by, boolean isIncluded) ->
-          builder.setSuperseded(
-              Superseded.newBuilder().setBy(RecordWire.toProto(by)).setIncluded(isIncluded));
+          builder.setSuperseded(Superseded.newBuilder().setBy(toProto(by)).setIncluded(isIncluded));
       case RecordAnswer.Lost() -> builder.setLost(true);
       case RecordAnswer.Outdated() -> builder.setOutdated(true);
       case RecordAnswer.Unavailable _, RecordAnswer.Indeterminate _ ->
@@ -170,25 +165,23 @@ public final class StoreWire {
     return builder.build().toByteArray();
   }
 
-  /** Decodes an answer. */
   public static RecordAnswer decodeAnswer(byte[] bytes) throws WireException {
     try {
       var answer = io.roster.proto.records.RecordAnswer.parseFrom(bytes);
       return switch (answer.getKindCase()) {
-        case OPENED -> new RecordAnswer.Opened(RecordWire.fromProto(answer.getOpened()));
+        case OPENED -> new RecordAnswer.Opened(fromProto(answer.getOpened()));
         case HELD ->
             new RecordAnswer.Held(
-                RecordWire.fromProto(answer.getHeld().getEpoch()),
+                fromProto(answer.getHeld().getEpoch()),
                 answer.getHeld().getGeneration(),
-                RecordWire.fromProto(answer.getHeld().getStatus()));
+                fromProto(answer.getHeld().getStatus()));
         case STORED ->
             new RecordAnswer.Stored(
                 answer.getStored().getVersion(),
-                RecordWire.branches(answer.getStored().getUnmergedList()));
+                decodeAll(answer.getStored().getUnmergedList(), StoreWire::fromProto));
         case SUPERSEDED ->
             new RecordAnswer.Superseded(
-                RecordWire.fromProto(answer.getSuperseded().getBy()),
-                answer.getSuperseded().getIncluded());
+                fromProto(answer.getSuperseded().getBy()), answer.getSuperseded().getIncluded());
         case LOST -> new RecordAnswer.Lost();
         case OUTDATED -> new RecordAnswer.Outdated();
         case KIND_NOT_SET -> throw unknown("answer");
@@ -200,5 +193,97 @@ public final class StoreWire {
 
   private static WireException unknown(String what) {
     return new WireException("expected a known " + what + " of the record store, got: another");
+  }
+
+  private static io.roster.proto.records.Epoch toProto(Epoch epoch) {
+    return io.roster.proto.records.Epoch.newBuilder()
+        .setNumber(epoch.number())
+        .setNode(IdentityWire.toProto(epoch.node()))
+        .setAttempt(epoch.attempt())
+        .build();
+  }
+
+  private static Epoch fromProto(io.roster.proto.records.Epoch epoch) throws WireException {
+    return new Epoch(
+        epoch.getNumber(), IdentityWire.fromProto(epoch.getNode()), epoch.getAttempt());
+  }
+
+  interface Decoder<P, T> {
+    T decode(P proto) throws WireException;
+  }
+
+  static <P, T> List<T> decodeAll(List<P> protos, Decoder<P, T> decoder) throws WireException {
+    var decoded = new ArrayList<T>(protos.size());
+    for (P proto : protos) {
+      decoded.add(decoder.decode(proto));
+    }
+    return decoded;
+  }
+
+  private static RecordStatus toProto(WorkerRecord.Status status) {
+    return switch (status) {
+      case OPEN -> RecordStatus.RECORD_STATUS_OPEN;
+      case CLOSED -> RecordStatus.RECORD_STATUS_CLOSED;
+      case ENDED -> RecordStatus.RECORD_STATUS_ENDED;
+    };
+  }
+
+  private static WorkerRecord.Status fromProto(RecordStatus status) throws WireException {
+    return switch (status) {
+      case RECORD_STATUS_OPEN -> WorkerRecord.Status.OPEN;
+      case RECORD_STATUS_CLOSED -> WorkerRecord.Status.CLOSED;
+      case RECORD_STATUS_ENDED -> WorkerRecord.Status.ENDED;
+      case RECORD_STATUS_UNSPECIFIED, UNRECOGNIZED ->
+          throw new WireException("expected a known status of a record, got: " + status);
+    };
+  }
+
+  private static io.roster.proto.records.WorkerRecord toProto(WorkerRecord record) {
+    var builder =
+        io.roster.proto.records.WorkerRecord.newBuilder()
+            .setName(record.name().value())
+            .setGeneration(record.generation())
+            .setEpoch(toProto(record.epoch()))
+            .setVersion(record.version())
+            .setStatus(toProto(record.status()));
+    for (var ancestor : record.ancestry()) {
+      builder.addAncestry(
+          Ancestor.newBuilder().setEpoch(toProto(ancestor.epoch())).setVersion(ancestor.version()));
+    }
+    record.state().ifPresent(builder::setState);
+    record.writer().ifPresent(writer -> builder.setWriter(toProto(writer)));
+    record.branches().forEach(branch -> builder.addBranches(toProto(branch)));
+    return builder.build();
+  }
+
+  private static WorkerRecord fromProto(io.roster.proto.records.WorkerRecord record)
+      throws WireException {
+
+    return new WorkerRecord(
+        IdentityWire.processName(record.getName()),
+        record.getGeneration(),
+        fromProto(record.getEpoch()),
+        record.getVersion(),
+        fromProto(record.getStatus()),
+        decodeAll(
+            record.getAncestryList(),
+            it -> new WorkerRecord.Ancestor(fromProto(it.getEpoch()), it.getVersion())),
+        record.hasState() ? Optional.of(record.getState()) : Optional.empty(),
+        record.hasWriter() ? Optional.of(fromProto(record.getWriter())) : Optional.empty(),
+        decodeAll(record.getBranchesList(), StoreWire::fromProto));
+  }
+
+  private static Branch toProto(WorkerRecord.Branch branch) {
+    return Branch.newBuilder()
+        .setEpoch(toProto(branch.epoch()))
+        .setVersion(branch.version())
+        .setState(branch.state())
+        .setKept(branch.isKept())
+        .build();
+  }
+
+  private static WorkerRecord.Branch fromProto(Branch branch) throws WireException {
+    return new WorkerRecord.Branch(
+        fromProto(branch.getEpoch()), branch.getVersion(), branch.getState(), branch.getKept());
   }
 }

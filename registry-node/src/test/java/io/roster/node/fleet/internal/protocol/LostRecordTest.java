@@ -42,10 +42,8 @@ class LostRecordTest {
   private static WorkerMachine machine(Optional<Offer> offer) {
     return new WorkerMachine(
         new WorkerSetup(
-            NAME,
+            WorkerMachineProbe.STARTED,
             new Pid(HERE, 7),
-            1,
-            false,
             new Durability.EachAnswer(),
             _ -> EPOCH,
             THERE::equals,
@@ -53,7 +51,7 @@ class LostRecordTest {
   }
 
   private List<WorkerEffect> begin(RecordAnswer answer) {
-    var effects = new ArrayList<>(machine.handle(new WorkerInput.Begin(), nowNanos));
+    var effects = new ArrayList<>(machine.handle(new WorkerInput.Start(), nowNanos));
     effects.addAll(answer(answer));
     return effects;
   }
@@ -66,18 +64,16 @@ class LostRecordTest {
   private void passTime() {
     nowNanos += Duration.ofSeconds(1).toNanos();
     assertThat(machine.wakeNanos()).isEqualTo(nowNanos);
-    assertThat(machine.handle(new WorkerInput.Tick(), nowNanos))
-        .filteredOn(WorkerEffect.Submit.class::isInstance)
-        .hasSize(1);
+    assertThat(machine.tick(nowNanos)).filteredOn(WorkerEffect.Submit.class::isInstance).hasSize(1);
   }
 
   @Test
   void the_worker_refuses_calls_under_its_name_and_does_not_start() {
     assertThat(begin(LOST))
         .contains(
-            new WorkerEffect.Report(new Event.StateLost()),
+            new Event.StateLost(),
             new WorkerEffect.Refuse(),
-            new WorkerEffect.TakeName(Epoch.lowest(HERE)))
+            new WorkerEffect.RegisterName(Epoch.lowest(HERE)))
         .noneMatch(WorkerEffect.Load.class::isInstance);
   }
 
@@ -85,27 +81,27 @@ class LostRecordTest {
   void it_starts_with_its_state_once_the_record_is_there() {
     begin(LOST);
     passTime();
-    assertThat(answer(LOST)).containsExactly(new WorkerEffect.TakeName(Epoch.lowest(HERE)));
+    assertThat(answer(LOST)).containsExactly(new WorkerEffect.RegisterName(Epoch.lowest(HERE)));
     passTime();
 
     assertThat(answer(OPENED)).containsExactly(new WorkerEffect.Load(Optional.of(STATE)));
   }
 
   @Test
-  void it_ends_when_a_process_of_another_node_has_the_record() {
+  void it_exits_when_a_process_of_another_node_has_the_record() {
     begin(LOST);
     passTime();
 
     answer(new RecordAnswer.Held(new Epoch(50, THERE, 1), 1, WorkerRecord.Status.OPEN));
 
-    assertThat(machine.phase()).isEqualTo(Phase.OVER);
+    assertThat(machine.phase()).isEqualTo(Phase.EXITED);
   }
 
   @Test
-  void it_ends_at_once_when_it_is_stopped() {
+  void it_exits_at_once_when_it_is_stopped() {
     begin(LOST);
 
-    assertThat(machine.handle(stop, nowNanos)).contains(new WorkerEffect.End(stop.reason()));
+    assertThat(machine.handle(stop, nowNanos)).contains(new WorkerEffect.Exit(stop.reason()));
   }
 
   @Test
@@ -119,13 +115,13 @@ class LostRecordTest {
   }
 
   @Test
-  void a_worker_that_moves_stays_where_its_state_is() {
+  void a_target_without_the_record_refuses_the_move() {
     machine = machine(Optional.of(new Offer(NAME, EPOCH, 1, new Pid(THERE, 8))));
 
     assertThat(begin(LOST))
-        .filteredOn(WorkerEffect.Tell.class::isInstance)
-        .extracting(effect -> ((WorkerEffect.Tell) effect).message())
+        .filteredOn(WorkerEffect.Send.class::isInstance)
+        .extracting(effect -> ((WorkerEffect.Send) effect).message())
         .hasOnlyElementsOfType(Refused.class);
-    assertThat(machine.phase()).isEqualTo(Phase.OVER);
+    assertThat(machine.phase()).isEqualTo(Phase.EXITED);
   }
 }

@@ -22,13 +22,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Feeds a worker's machine and looks at what it wants. */
+/** Feeds inputs to a worker machine and records its effects. */
 abstract class WorkerMachineProbe {
 
   static final ProcessName NAME = new ProcessName("lobby");
   static final NodeId HERE = new NodeId(new NodeName("here"), 1);
   static final NodeId THERE = new NodeId(new NodeName("there"), 1);
   static final NodeId GONE = new NodeId(new NodeName("gone"), 1);
+  static final DesiredWorker STARTED =
+      new DesiredWorker(
+          NAME, 1, DesiredWorker.Status.STARTED, HERE.name(), "", ByteString.EMPTY, 0);
   static final Pid SELF = new Pid(HERE, 7);
   static final Pid OTHER = new Pid(THERE, 8);
   static final Epoch EARLIER = new Epoch(50, THERE, 1);
@@ -43,13 +46,12 @@ abstract class WorkerMachineProbe {
   long attempts;
   long nowNanos;
 
-  /** Everything that the machine wanted since the last input. */
+  /** The effects of the last step. */
   List<WorkerEffect> effects = List.of();
 
   WorkerMachine machine() {
     return new WorkerMachine(
-        new WorkerSetup(
-            NAME, SELF, 1, false, durability, this::next, Set.of(THERE)::contains, offer));
+        new WorkerSetup(STARTED, SELF, durability, this::next, Set.of(THERE)::contains, offer));
   }
 
   Epoch next(Optional<Epoch> previous) {
@@ -67,13 +69,13 @@ abstract class WorkerMachineProbe {
 
   void run() {
     machine = machine();
-    give(new WorkerInput.Begin());
-    give(answer(new Opened(record(STATE))));
-    give(new WorkerInput.Loaded(Optional.of(STATE)), new WorkerInput.Named());
+    feed(new WorkerInput.Start());
+    feed(answer(new Opened(record(STATE))));
+    feed(new WorkerInput.Loaded(Optional.of(STATE)), new WorkerInput.NameRegistered());
     assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
   }
 
-  void give(WorkerInput... inputs) {
+  void feed(WorkerInput... inputs) {
     var all = new ArrayList<WorkerEffect>();
     for (WorkerInput input : inputs) {
       all.addAll(machine.handle(input, nowNanos));
@@ -81,10 +83,10 @@ abstract class WorkerMachineProbe {
     effects = all;
   }
 
-  void pass(Duration time) {
+  void advance(Duration time) {
     nowNanos += time.toNanos();
     assertThat(machine.wakeNanos()).isLessThanOrEqualTo(nowNanos);
-    give(new WorkerInput.Tick());
+    effects = machine.tick(nowNanos);
   }
 
   static WorkerInput answer(RecordAnswer answer) {
@@ -100,17 +102,13 @@ abstract class WorkerMachineProbe {
   }
 
   List<Event> events() {
-    return effects.stream()
-        .filter(WorkerEffect.Report.class::isInstance)
-        .map(effect -> ((WorkerEffect.Report) effect).event())
-        .filter(event -> !(event instanceof Event.Opening))
-        .toList();
+    return effects.stream().filter(Event.class::isInstance).map(Event.class::cast).toList();
   }
 
-  List<MoveMessage> told() {
+  List<MoveMessage> sent() {
     return effects.stream()
-        .filter(WorkerEffect.Tell.class::isInstance)
-        .map(effect -> ((WorkerEffect.Tell) effect).message())
+        .filter(WorkerEffect.Send.class::isInstance)
+        .map(effect -> ((WorkerEffect.Send) effect).message())
         .toList();
   }
 }

@@ -33,109 +33,108 @@ class WorkerMoveTest extends WorkerMachineProbe {
     @Test
     void the_state_is_stored_before_the_target_is_asked() {
       run();
-      give(
+      feed(
           new WorkerInput.Handled(1),
           new WorkerInput.Encoded(CHANGED),
           new WorkerInput.MoveTo(THERE));
-      assertThat(told()).isEmpty();
+      assertThat(sent()).isEmpty();
 
-      give(answer(new Stored(2, List.of())));
+      feed(answer(new Stored(2, List.of())));
 
-      assertThat(told()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
+      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
     }
 
     @Test
-    void the_target_gets_what_arrived_meanwhile_and_then_the_process_ends() {
+    void the_source_sends_its_backlog_and_exits() {
       offerIt();
 
-      give(new WorkerInput.Heard(THERE, new Taken(NAME, epoch(), OTHER)));
-      pass(Duration.ofMillis(20));
-      assertThat(effects).containsExactly(new WorkerEffect.GiveBacklog());
-      give(new WorkerInput.Waiting(List.of(MESSAGE)));
-      assertThat(told()).containsExactly(new Backlog(NAME, epoch(), 0, List.of(MESSAGE), true));
-      give(new WorkerInput.Heard(THERE, new Received(NAME, epoch(), 1)));
+      feed(new WorkerInput.FromPeer(THERE, new Taken(NAME, epoch(), OTHER)));
+      advance(Duration.ofMillis(20));
+      assertThat(effects).containsExactly(new WorkerEffect.EncodeBacklog());
+      feed(new WorkerInput.BacklogEncoded(List.of(MESSAGE)));
+      assertThat(sent()).containsExactly(new Backlog(NAME, epoch(), 0, List.of(MESSAGE), true));
+      feed(new WorkerInput.FromPeer(THERE, new Received(NAME, epoch(), 1)));
 
       assertThat(effects)
           .containsExactly(
-              new WorkerEffect.Report(new Event.Moved(THERE)),
-              new WorkerEffect.PassOn(OTHER, 1),
-              new WorkerEffect.End(new ExitReason.Moved(OTHER)));
+              new Event.Moved(THERE),
+              new WorkerEffect.Forward(OTHER, 1),
+              new WorkerEffect.Exit(new ExitReason.Moved(OTHER)));
     }
 
     @Test
-    void a_worker_that_is_refused_opens_its_record_again_and_goes_on() {
+    void a_worker_that_is_refused_opens_its_record_again_and_continues() {
       offerIt();
       var before = epoch();
 
-      give(new WorkerInput.Heard(THERE, new Refused(NAME, before, "no")));
+      feed(new WorkerInput.FromPeer(THERE, new Refused(NAME, before, "no")));
       assertThat(((RecordOperation.Open) operation()).over()).contains(before);
-      give(answer(new Opened(record(STATE))));
+      feed(answer(new Opened(record(STATE))));
 
-      assertThat(effects)
-          .contains(new WorkerEffect.Act(), new WorkerEffect.Report(new Event.Stayed("no")));
+      assertThat(effects).contains(new WorkerEffect.Resume(), new Event.Stayed("no"));
     }
 
     @Test
-    void a_worker_whose_target_fails_before_it_is_asked_goes_on() {
+    void a_worker_whose_target_fails_before_it_is_asked_continues() {
       run();
-      give(
+      feed(
           new WorkerInput.Handled(1),
           new WorkerInput.MoveTo(THERE),
           new WorkerInput.Encoded(CHANGED));
 
-      give(new WorkerInput.NodeDown(THERE), answer(new Stored(2, List.of())));
+      feed(new WorkerInput.NodeDown(THERE), answer(new Stored(2, List.of())));
 
       assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
-      assertThat(told()).isEmpty();
+      assertThat(sent()).isEmpty();
     }
 
     @Test
     void a_record_that_a_failed_target_has_open_is_taken_back() {
       run();
       var epoch = new Epoch(900, GONE, 1);
-      give(new WorkerInput.MoveTo(GONE), new WorkerInput.NodeDown(GONE));
+      feed(new WorkerInput.MoveTo(GONE), new WorkerInput.NodeDown(GONE));
 
-      give(answer(new Held(epoch, 1, Status.OPEN)));
+      feed(answer(new Held(epoch, 1, Status.OPEN)));
 
       var open = (RecordOperation.Open) operation();
       assertThat(open.over()).contains(epoch);
-      give(answer(new Opened(record(STATE))));
+      feed(answer(new Opened(record(STATE))));
       assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
     }
 
     @Test
-    void a_worker_whose_target_fails_before_it_got_messages_goes_on() {
+    void a_worker_whose_target_fails_before_it_got_messages_continues() {
       offerIt();
 
-      give(
-          new WorkerInput.Heard(THERE, new Taken(NAME, epoch(), OTHER)),
+      feed(
+          new WorkerInput.FromPeer(THERE, new Taken(NAME, epoch(), OTHER)),
           new WorkerInput.NodeDown(THERE));
 
       assertThat(machine.phase()).isEqualTo(Phase.RESUMING);
     }
 
     @Test
-    void callers_whose_messages_a_failed_target_may_have_handled_hear_of_it() {
+    void calls_in_the_backlog_fail_if_the_target_fails() {
       offerIt();
-      give(new WorkerInput.Heard(THERE, new Taken(NAME, epoch(), OTHER)));
-      pass(Duration.ofMillis(20));
-      give(new WorkerInput.Waiting(List.of(MESSAGE)), new WorkerInput.NodeDown(THERE));
+      feed(new WorkerInput.FromPeer(THERE, new Taken(NAME, epoch(), OTHER)));
+      advance(Duration.ofMillis(20));
+      feed(new WorkerInput.BacklogEncoded(List.of(MESSAGE)), new WorkerInput.NodeDown(THERE));
       var next = new Pid(HERE, 9);
 
-      give(new WorkerInput.OwnerFound(next));
+      feed(new WorkerInput.OwnerFound(next));
 
       assertThat(effects)
           .containsExactly(
-              new WorkerEffect.PassOn(next, 1),
-              new WorkerEffect.End(new ExitReason.NoConnection(THERE.name())));
+              new WorkerEffect.Forward(next, 1),
+              new WorkerEffect.Exit(new ExitReason.NoConnection(THERE.name())));
     }
 
     @Test
-    void a_worker_whose_state_has_changed_elsewhere_makes_way() {
+    void a_worker_whose_state_has_changed_elsewhere_is_replaced() {
       offerIt();
       WorkerRecord twice = record(STATE).written(CHANGED, List.of(), List.of());
 
-      give(new WorkerInput.NodeDown(THERE), answer(new Opened(twice)));
+      feed(new WorkerInput.NodeDown(THERE), answer(new Opened(twice)));
 
       assertThat(events()).containsExactly(new Event.Replaced());
     }
@@ -144,40 +143,40 @@ class WorkerMoveTest extends WorkerMachineProbe {
     void a_target_waits_while_the_store_may_lack_the_latest_state() {
       offerIt();
 
-      give(new WorkerInput.Repaired());
+      feed(new WorkerInput.Repaired());
       assertThat(operation()).isEqualTo(new RecordOperation.Confirm(NAME, epoch(), 1));
-      assertThat(told()).isEmpty();
-      give(answer(new Stored(1, List.of())));
+      assertThat(sent()).isEmpty();
+      feed(answer(new Stored(1, List.of())));
 
-      assertThat(told()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
+      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
     }
 
     @Test
-    void a_move_goes_on_if_the_target_had_the_latest_state_when_the_store_was_repaired() {
+    void a_move_continues_if_the_target_had_the_latest_state_when_the_store_was_repaired() {
       offerIt();
 
-      give(new WorkerInput.Repaired(), answer(new Superseded(LATER, true)));
+      feed(new WorkerInput.Repaired(), answer(new Superseded(LATER, true)));
 
-      assertThat(told()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
+      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
       assertThat(machine.phase()).isEqualTo(Phase.OFFERING);
     }
 
     @Test
     void a_worker_whose_state_cannot_be_stored_stays() {
       run();
-      give(
+      feed(
           new WorkerInput.Handled(1),
           new WorkerInput.Encoded(CHANGED),
           new WorkerInput.MoveTo(THERE));
 
-      pass(Duration.ofSeconds(5));
+      advance(Duration.ofSeconds(5));
 
-      assertThat(effects).contains(new WorkerEffect.Act());
+      assertThat(effects).contains(new WorkerEffect.Resume());
     }
 
     private void offerIt() {
       run();
-      give(new WorkerInput.MoveTo(THERE));
+      feed(new WorkerInput.MoveTo(THERE));
     }
   }
 
@@ -187,55 +186,56 @@ class WorkerMoveTest extends WorkerMachineProbe {
     private final Offer first = new Offer(NAME, EARLIER, 1, OTHER);
 
     @Test
-    void the_backlog_comes_before_what_arrived_here() {
+    void the_backlog_is_handled_before_new_messages() {
       arrive();
-      assertThat(told()).containsExactly(new Taken(NAME, EARLIER, SELF));
-      assertThat(effects).doesNotContain(new WorkerEffect.Act());
+      assertThat(sent()).containsExactly(new Taken(NAME, EARLIER, SELF));
+      assertThat(effects).doesNotContain(new WorkerEffect.Resume());
 
-      give(new WorkerInput.Heard(THERE, new Backlog(NAME, EARLIER, 0, List.of(MESSAGE), true)));
+      feed(new WorkerInput.FromPeer(THERE, new Backlog(NAME, EARLIER, 0, List.of(MESSAGE), true)));
 
       assertThat(effects.subList(0, 2))
-          .containsExactly(new WorkerEffect.TakeBacklog(List.of(MESSAGE)), new WorkerEffect.Act());
-      assertThat(told()).containsExactly(new Received(NAME, EARLIER, 1));
+          .containsExactly(
+              new WorkerEffect.AddBacklog(List.of(MESSAGE)), new WorkerEffect.Resume());
+      assertThat(sent()).containsExactly(new Received(NAME, EARLIER, 1));
     }
 
     @Test
-    void a_part_of_the_backlog_that_is_repeated_is_taken_once() {
+    void a_duplicate_backlog_frame_is_ignored() {
       arrive();
       var part = new Backlog(NAME, EARLIER, 0, List.of(MESSAGE), false);
-      give(new WorkerInput.Heard(THERE, part));
+      feed(new WorkerInput.FromPeer(THERE, part));
 
-      give(new WorkerInput.Heard(THERE, part));
+      feed(new WorkerInput.FromPeer(THERE, part));
 
       assertThat(effects)
-          .containsExactly(new WorkerEffect.Tell(THERE, new Received(NAME, EARLIER, 1)));
+          .containsExactly(new WorkerEffect.Send(THERE, new Received(NAME, EARLIER, 1)));
     }
 
     @Test
     void it_runs_without_the_backlog_of_a_failed_node() {
       arrive();
 
-      give(new WorkerInput.NodeDown(THERE));
+      feed(new WorkerInput.NodeDown(THERE));
 
       assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
     }
 
     @Test
-    void a_record_that_the_old_process_has_opened_again_stays_there() {
+    void the_target_refuses_if_the_source_has_reopened_the_record() {
       offer = Optional.of(first);
       machine = machine();
 
-      give(new WorkerInput.Begin(), answer(new Held(LATER, 1, Status.OPEN)));
+      feed(new WorkerInput.Start(), answer(new Held(LATER, 1, Status.OPEN)));
 
-      assertThat(told()).hasOnlyElementsOfType(Refused.class);
-      assertThat(machine.phase()).isEqualTo(Phase.OVER);
+      assertThat(sent()).hasOnlyElementsOfType(Refused.class);
+      assertThat(machine.phase()).isEqualTo(Phase.EXITED);
     }
 
     private void arrive() {
       offer = Optional.of(first);
       machine = machine();
-      give(new WorkerInput.Begin(), answer(new Opened(record(STATE))));
-      give(new WorkerInput.Loaded(Optional.of(STATE)), new WorkerInput.Named());
+      feed(new WorkerInput.Start(), answer(new Opened(record(STATE))));
+      feed(new WorkerInput.Loaded(Optional.of(STATE)), new WorkerInput.NameRegistered());
     }
   }
 }

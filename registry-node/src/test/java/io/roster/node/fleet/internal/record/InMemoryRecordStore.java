@@ -9,10 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/**
- * Stores records in the memory of one JVM: for a node that runs alone, for nodes that share a JVM,
- * and for simulations. Answers on the caller's thread. Thread-safe.
- */
+/** A record store for nodes in one JVM. Replies on the caller's thread. Thread-safe. */
 public final class InMemoryRecordStore implements RecordStore {
 
   private final ConcurrentHashMap<ProcessName, WorkerRecord> records = new ConcurrentHashMap<>();
@@ -51,25 +48,22 @@ public final class InMemoryRecordStore implements RecordStore {
     closed = true;
   }
 
-  /** The record of {@code name}. */
   public Optional<WorkerRecord> read(ProcessName name) {
     return Optional.ofNullable(records.get(name));
   }
 
-  /** A store with a copy of all records, as the other part of a split cluster has. */
+  /** Copies the store for the other side of a split. */
   public InMemoryRecordStore split() {
     var other = new InMemoryRecordStore();
     other.records.putAll(records);
     return other;
   }
 
-  /** Joins the records of {@code other} into this store, as a healed cluster does. */
   public void merge(InMemoryRecordStore other) {
     other.records.forEach((name, record) -> records.merge(name, record, WorkerRecord::join));
     listeners.forEach(listener -> listener.accept(_ -> true));
   }
 
-  /** Loses a record, as a cluster does when all nodes with a copy fail at once. */
   public void lose(ProcessName name) {
     records.remove(name);
     listeners.forEach(listener -> listener.accept(_ -> true));

@@ -18,7 +18,7 @@ class InMemoryRecordStoreTest {
   private final ArrayList<RecordAnswer> answers = new ArrayList<>();
 
   @Test
-  void both_parts_of_a_split_store_go_on_and_are_joined() {
+  void writes_on_both_sides_of_a_split_are_joined() {
     store.submit(first(1), answers::add);
     var opened = store.read(NAME).orElseThrow();
     var other = store.split();
@@ -63,7 +63,7 @@ class InMemoryRecordStoreTest {
   }
 
   @Test
-  void a_closed_store_answers_that_it_did_nothing() {
+  void a_closed_store_is_unavailable() {
     store.close();
 
     store.submit(first(1), answers::add);

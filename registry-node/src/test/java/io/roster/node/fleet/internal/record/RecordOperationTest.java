@@ -70,7 +70,7 @@ class RecordOperationTest {
   }
 
   @Test
-  void a_record_that_a_replaced_process_has_written_back_is_not_taken_for_the_expected_one() {
+  void an_old_record_that_a_replaced_process_restored_counts_as_lost() {
     var old = stored("a");
     var closed = after(old, new Close(NAME, epoch(1), false));
 
@@ -102,9 +102,9 @@ class RecordOperationTest {
     RecordAnswer early = answer(close, present);
     var openedLate = after(present, over(1, 2));
 
-    assertThat(close.isToRepeat(early, Duration.ofSeconds(9))).isTrue();
-    assertThat(close.isToRepeat(early, Duration.ofSeconds(10))).isFalse();
-    assertThat(close.isToRepeat(answer(close, openedLate), Duration.ZERO)).isFalse();
+    assertThat(close.needsRetry(early, Duration.ofSeconds(9))).isTrue();
+    assertThat(close.needsRetry(early, Duration.ofSeconds(10))).isFalse();
+    assertThat(close.needsRetry(answer(close, openedLate), Duration.ZERO)).isFalse();
   }
 
   @Test

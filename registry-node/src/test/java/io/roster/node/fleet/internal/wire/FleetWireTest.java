@@ -15,17 +15,17 @@ import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.MoveMessage;
 import io.roster.node.fleet.internal.protocol.MoveMessage.HeldMessage;
 import io.roster.node.fleet.internal.record.Epoch;
-import io.roster.node.fleet.internal.wire.FleetWire.Said;
+import io.roster.proto.fleet.DesiredEntry;
+import io.roster.proto.fleet.DesiredStatus;
 import io.roster.proto.fleet.FleetDigest;
 import io.roster.proto.fleet.FleetFrame;
+import io.roster.proto.fleet.FleetPull;
 import io.roster.proto.fleet.FleetStartOutcome;
-import io.roster.proto.fleet.FleetWant;
-import io.roster.proto.fleet.FleetWish;
-import io.roster.proto.fleet.FleetWishes;
+import io.roster.proto.fleet.FleetUpdate;
 import io.roster.proto.fleet.MoveBacklog;
 import io.roster.proto.fleet.MoveTaken;
-import io.roster.proto.fleet.WishStatus;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -40,17 +40,17 @@ final class FleetWireTest {
   private static final ProcessName NAME = new ProcessName("scene-042");
   private static final ByteString BYTES = ByteString.copyFromUtf8("bytes");
 
-  static Stream<FleetMessage> wishMessages() {
+  static Stream<FleetMessage> tableMessages() {
     return Stream.of(
         new FleetMessage.Digest(Set.of("room", "lobby"), LongStream.range(0, 64).boxed().toList()),
-        new FleetMessage.Want(Set.of(0, 63)),
-        new FleetMessage.Wishes(List.of()),
-        new FleetMessage.Wishes(
+        new FleetMessage.Pull(Set.of(0, 63)),
+        new FleetMessage.Update(List.of()),
+        new FleetMessage.Update(
             Stream.of(Status.values())
                 .map(s -> new DesiredWorker(NAME, 7, s, A.name(), "room", BYTES, 5))
                 .toList()),
-        new FleetMessage.FirstStart(NAME, new FleetMessage.Outcome.Ignored()),
-        new FleetMessage.FirstStart(NAME, new FleetMessage.Outcome.Failed("no such table")));
+        new FleetMessage.NotStarted(NAME, Optional.empty()),
+        new FleetMessage.NotStarted(NAME, Optional.of("no such table")));
   }
 
   static Stream<MoveMessage> moveMessages() {
@@ -69,37 +69,39 @@ final class FleetWireTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("wishMessages")
-  void a_message_of_wishes_is_read_as_it_was_written(FleetMessage message) throws WireException {
-    assertThat(FleetWire.decode(FleetWire.encode(message))).isEqualTo(new Said.OfWishes(message));
+  @MethodSource("tableMessages")
+  void table_messages_survive_a_round_trip(FleetMessage message) throws WireException {
+    assertThat(FleetWire.decode(FleetWire.encode(message))).isEqualTo(message);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("moveMessages")
-  void a_message_of_a_move_is_read_as_it_was_written(MoveMessage message) throws WireException {
-    assertThat(FleetWire.decode(FleetWire.encode(message))).isEqualTo(new Said.OfMove(message));
+  void move_messages_survive_a_round_trip(MoveMessage message) throws WireException {
+    assertThat(FleetWire.decode(FleetWire.encode(message))).isEqualTo(message);
   }
 
   static Stream<FleetFrame> badFrames() {
     var frame = FleetFrame.newBuilder();
     var noName =
-        FleetWish.newBuilder()
+        DesiredEntry.newBuilder()
             .setGeneration(1)
-            .setStatus(WishStatus.WISH_STATUS_WANTED)
+            .setStatus(DesiredStatus.DESIRED_STATUS_NEW)
             .setWriter("a");
     return Stream.of(
         FleetFrame.getDefaultInstance(),
         frame.setDigest(FleetDigest.newBuilder().addSums(1)).build(),
-        frame.setWant(FleetWant.newBuilder().addBuckets(64)).build(),
-        frame.setWishes(FleetWishes.newBuilder().addWishes(noName)).build(),
+        frame.setPull(FleetPull.newBuilder().addBuckets(64)).build(),
+        frame.setUpdate(FleetUpdate.newBuilder().addEntries(noName)).build(),
         frame
-            .setWishes(FleetWishes.newBuilder().addWishes(noName.setName("w").setGeneration(0)))
+            .setUpdate(FleetUpdate.newBuilder().addEntries(noName.setName("w").setGeneration(0)))
             .build(),
         frame
-            .setWishes(
-                FleetWishes.newBuilder()
-                    .addWishes(
-                        noName.setGeneration(1).setStatus(WishStatus.WISH_STATUS_UNSPECIFIED)))
+            .setUpdate(
+                FleetUpdate.newBuilder()
+                    .addEntries(
+                        noName
+                            .setGeneration(1)
+                            .setStatus(DesiredStatus.DESIRED_STATUS_UNSPECIFIED)))
             .build(),
         frame.setStartOutcome(FleetStartOutcome.newBuilder().setName("w")).build(),
         frame.setTaken(MoveTaken.getDefaultInstance()).build(),
@@ -110,7 +112,7 @@ final class FleetWireTest {
 
   @ParameterizedTest
   @MethodSource("badFrames")
-  void a_frame_that_makes_no_sense_is_a_checked_exception(FleetFrame frame) {
+  void an_invalid_frame_causes_a_checked_exception(FleetFrame frame) {
     assertThatThrownBy(() -> FleetWire.decode(frame.toByteString()))
         .isInstanceOf(WireException.class)
         .hasMessageStartingWith("expected");

@@ -18,7 +18,6 @@ import io.roster.node.fleet.internal.record.WorkerRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Records of workers, their operations and answers, damaged in every way. */
 class RecordFuzzTest {
 
   private static final WorkerRecord JOINED =

@@ -5,22 +5,21 @@ import io.roster.testkit.workers.SimRequest.Answer;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What senders were told, and whether it fits together. */
-final class Judge {
+/** Checks that the replies to clients are consistent. */
+final class ReplyChecker {
 
-  private final Map<ProcessName, Told> workers = new HashMap<>();
+  private final Map<ProcessName, Observed> workers = new HashMap<>();
 
-  /** Whether answers must be those of one process without faults. */
+  /** Whether replies must be linearizable. */
   private final boolean isStrict;
 
-  /** What the senders to one worker know. */
-  private static final class Told {
+  private static final class Observed {
     private final int args;
     private final Map<Integer, Long> entries = new HashMap<>();
     private final Map<Integer, Long> hashes = new HashMap<>();
     private int length;
 
-    Told(int args) {
+    Observed(int args) {
       this.args = args;
     }
 
@@ -29,29 +28,21 @@ final class Judge {
     }
   }
 
-  /**
-   * The latest that anybody has been told of a worker: a later request must not be told of less.
-   *
-   * @param args with which it began; greater ones are later
-   * @param length how many entries it had
-   */
+  /** The latest state that any client has seen. Greater {@code args} mean a later generation. */
   record Known(int args, int length) {}
 
-  Judge(boolean isStrict) {
+  ReplyChecker(boolean isStrict) {
     this.isStrict = isStrict;
   }
 
   Known known(ProcessName worker) {
-    return told(worker).known();
+    return observed(worker).known();
   }
 
-  /**
-   * Entries that the worker must have if it began with {@code args}, and when they were
-   * acknowledged.
-   */
+  /** The entries of one generation, with the time of their acknowledgement. */
   Map<Integer, Long> acknowledged(ProcessName worker, int args) {
-    Told told = told(worker);
-    return told.args == args ? told.entries : Map.of();
+    Observed observed = observed(worker);
+    return observed.args == args ? observed.entries : Map.of();
   }
 
   void answered(SimRequest request, Known before, Answer.Entries answer, long nowNanos) {
@@ -60,34 +51,34 @@ final class Judge {
             || (answer.args() == before.args() && answer.length() < before.length()))) {
       throw new AssertionError("out of date: " + request + ", " + answer + " after " + before);
     }
-    if (answer.args() > told(request.worker()).args) {
-      workers.put(request.worker(), new Told(answer.args()));
+    if (answer.args() > observed(request.worker()).args) {
+      workers.put(request.worker(), new Observed(answer.args()));
     }
-    Told told = told(request.worker());
-    if (answer.args() < told.args) {
+    Observed observed = observed(request.worker());
+    if (answer.args() < observed.args) {
       return;
     }
     if (!request.isRead()) {
-      told.entries.put(request.entry(), nowNanos);
+      observed.entries.put(request.entry(), nowNanos);
     }
-    told.length = Math.max(told.length, answer.length());
+    observed.length = Math.max(observed.length, answer.length());
     if (!isStrict) {
       return;
     }
-    Long hash = told.hashes.putIfAbsent(answer.length(), answer.hash());
+    Long hash = observed.hashes.putIfAbsent(answer.length(), answer.hash());
     if (hash != null && hash != answer.hash()) {
       throw new AssertionError("two histories: " + request);
     }
   }
 
-  /** The same message has reached a worker twice, and it had an effect the first time. */
+  /** A worker has handled the same attempt twice. */
   void repeated(SimRequest request) {
     if (isStrict) {
       throw new AssertionError("handled twice: " + request);
     }
   }
 
-  private Told told(ProcessName worker) {
-    return workers.computeIfAbsent(worker, _ -> new Told(0));
+  private Observed observed(ProcessName worker) {
+    return workers.computeIfAbsent(worker, _ -> new Observed(0));
   }
 }
