@@ -64,6 +64,7 @@ class HouseRulesTest {
           .resideInAnyPackage(
               "io.roster.net.membership",
               "io.roster.net.membership.swim",
+              "io.roster.net.transport.link",
               "io.roster.node.fleet.internal.protocol",
               "io.roster.node.fleet.internal.record",
               "io.roster.node.names.claim",

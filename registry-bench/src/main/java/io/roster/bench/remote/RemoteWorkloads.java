@@ -150,7 +150,12 @@ public final class RemoteWorkloads implements AutoCloseable {
         MessageTypes.builder().register("bench.add", EchoServer.Add.class).build().encode(SMALL);
     var body =
         new SignalEnvelope.Content.Body(
-            encoded.type(), encoded.value(), encoded.replyTo(), 0, SignalEnvelope.CallMonitor.NONE);
+            encoded.type(),
+            encoded.value(),
+            encoded.replyTo(),
+            0,
+            SignalEnvelope.CallMonitor.NONE,
+            false);
     var signal =
         SignalWire.encode(new SignalEnvelope(Integer.MAX_VALUE, server.destination(), body, ""));
     return Integer.BYTES

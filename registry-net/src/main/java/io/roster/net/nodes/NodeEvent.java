@@ -8,9 +8,6 @@ public sealed interface NodeEvent {
   /** The link to {@code node} is usable. Arrives before any signal over that link. */
   record Up(NodeId node) implements NodeEvent {}
 
-  /**
-   * The link to {@code node} has ended. Arrives after all its signals, and before any of the next
-   * link.
-   */
+  /** The link to {@code node} has closed. Arrives after its signals and before the next link's. */
   record Down(NodeId node) implements NodeEvent {}
 }

@@ -19,28 +19,24 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The nodes that this one has a link to. Thread-safe.
+ * The nodes that this node has a link to. Thread-safe.
  *
  * @see <a
  *     href="https://www.erlang.org/doc/apps/kernel/net_kernel.html#monitor_nodes/1">monitor_nodes</a>
  */
 public final class Nodes {
 
-  /** No process has this name, and the node says so without running one. */
-  private static final ProcessName NOBODY = new ProcessName("$ping");
+  /** An unregistered name. The node replies "no process" without running user code. */
+  private static final ProcessName UNREGISTERED = new ProcessName("$ping");
 
   private static final Duration CONNECT_INTERVAL = Duration.ofMillis(200);
 
-  /** What makes and ends links. */
+  /** Opens and closes links. */
   public interface Network {
 
-    /**
-     * The node that gossips at {@code address}. If none is up there, tries to join it in the
-     * background.
-     */
+    /** Returns the live member at a gossip address. If there is none, starts to join it. */
     Optional<NodeName> meet(InetSocketAddress address);
 
-    /** Ends the link to {@code node}; false if there is none. */
     boolean disconnect(NodeName node);
   }
 
@@ -70,8 +66,7 @@ public final class Nodes {
   }
 
   /**
-   * Sends {@code pid}, a process of this node, a {@link NodeEvent} for every change until it ends.
-   * A second call changes nothing.
+   * Sends the local process {@code pid} a {@link NodeEvent} for every change. Idempotent.
    *
    * @return the nodes that are connected before the first event
    */
@@ -83,34 +78,30 @@ public final class Nodes {
     return list();
   }
 
-  /** Sends {@code pid} no further events. */
   public synchronized void demonitor(Pid pid) {
     monitors.remove(pid);
   }
 
-  /** Sends a message to {@code node} and waits for the answer. */
+  /** Sends a message to {@code node} and waits for the reply. */
   public PingResult ping(NodeName node, Duration timeout) {
-    long begun = System.nanoTime();
-    return switch (Request.of(system).call(new Named(NOBODY, node), true, timeout)) {
+    long start = System.nanoTime();
+    return switch (Request.of(system).call(new Named(UNREGISTERED, node), true, timeout)) {
       case Request.Outcome.ServerEnded _, Request.Outcome.Replied _ ->
-          new PingResult.Pong(node, Duration.ofNanos(System.nanoTime() - begun));
+          new PingResult.Pong(node, Duration.ofNanos(System.nanoTime() - start));
       case Request.Outcome.Refused(SendResult.ConnectionLost _) -> new PingResult.NotConnected();
       case Request.Outcome.Refused _, Request.Outcome.TimedOut _, Request.Outcome.Cancelled _ ->
           new PingResult.TimedOut();
     };
   }
 
-  /**
-   * Joins the cluster of the node that gossips at {@code address}, and waits until that node
-   * answers. Both need the same cluster name and secret.
-   */
+  /** Joins the node at a gossip address and pings it. Cluster name and secret must match. */
   public PingResult connect(InetSocketAddress address, Duration timeout) {
     if (address.isUnresolved()) {
       throw new IllegalArgumentException("expected a resolved address, got: " + address);
     }
-    long begun = System.nanoTime();
+    long start = System.nanoTime();
     while (true) {
-      Duration left = timeout.minusNanos(System.nanoTime() - begun);
+      Duration left = timeout.minusNanos(System.nanoTime() - start);
       PingResult result =
           network
               .meet(address)
@@ -128,10 +119,8 @@ public final class Nodes {
   }
 
   /**
-   * Ends the link to {@code node}: links and monitors across it fire with {@code NoConnection}. The
-   * node stays a member, so a new link follows.
-   *
-   * @return false if there was no link
+   * Closes the link to {@code node}: process links and monitors fire with {@code NoConnection}. The
+   * node stays a member, so it reconnects. Returns false if there was no link.
    */
   public boolean disconnect(NodeName node) {
     return network.disconnect(node);

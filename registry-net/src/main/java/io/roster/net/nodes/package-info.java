@@ -1,4 +1,4 @@
-/** The other nodes as processes see them: connected or not, and messages when that changes. */
+/** Lists, pings and monitors the connected nodes. */
 @NullMarked
 package io.roster.net.nodes;
 

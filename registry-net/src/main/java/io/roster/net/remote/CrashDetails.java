@@ -7,15 +7,15 @@ import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.wire.EncodedDetail;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a crash has to say besides its summary, made ready for the wire and read from it. A detail
- * that cannot cross is left out: the end itself must be heard of. Thread-safe.
+ * Encodes and decodes the detail of a crash. A detail that fails or is too large is dropped, so
+ * that the exit is still reported.
  */
 record CrashDetails(ProcessSystem system, MessageTypes types) {
 
-  /** Bytes of a detail that cross the wire; a larger one does not. */
   private static final int BYTES_MAX = 64 << 10;
 
   Signal outbound(Signal signal) {
@@ -26,7 +26,7 @@ record CrashDetails(ProcessSystem system, MessageTypes types) {
     return withDetail(signal, this::decoded);
   }
 
-  private static Signal withDetail(Signal signal, Detail change) {
+  private static Signal withDetail(Signal signal, UnaryOperator<@Nullable Object> change) {
     return switch (signal) {
       case Signal.Exit(var from, ExitReason.Crashed crashed, boolean byLink) ->
           new Signal.Exit(from, withDetail(crashed, change), byLink);
@@ -34,27 +34,13 @@ record CrashDetails(ProcessSystem system, MessageTypes types) {
           new Signal.Stop(from, withDetail(crashed, change));
       case Signal.Down(var ref, var object, ExitReason.Crashed crashed) ->
           new Signal.Down(ref, object, withDetail(crashed, change));
-      case Signal.Exit _,
-          Signal.Stop _,
-          Signal.Down _,
-          Signal.Message _,
-          Signal.Link _,
-          Signal.Unlink _,
-          Signal.Unlinked _,
-          Signal.Monitor _,
-          Signal.Demonitor _ ->
-          signal;
+      case Signal _ -> signal;
     };
   }
 
-  private static ExitReason withDetail(ExitReason.Crashed crashed, Detail change) {
-    return new ExitReason.Crashed(crashed.summary(), change.of(crashed.detail()));
-  }
-
-  /** A detail in its other form; null where it has none. */
-  @FunctionalInterface
-  private interface Detail {
-    @Nullable Object of(@Nullable Object detail);
+  private static ExitReason withDetail(
+      ExitReason.Crashed crashed, UnaryOperator<@Nullable Object> change) {
+    return new ExitReason.Crashed(crashed.summary(), change.apply(crashed.detail()));
   }
 
   private @Nullable EncodedDetail encoded(@Nullable Object detail) {

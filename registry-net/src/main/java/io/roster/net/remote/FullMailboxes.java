@@ -10,17 +10,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stops casts for a full mailbox at their sender's node, so that they do not fill a link that
- * others share. Thread-safe.
- */
+/** Refuses casts to a full mailbox on the sender's node, to keep the link free. Thread-safe. */
 final class FullMailboxes {
 
-  /** How long casts are refused at their sender after the receiver has refused one. */
+  /** How long the sender's node refuses casts after the receiver has refused one. */
   static final Duration PAUSE = Duration.ofMillis(20);
 
   private final Timers timers;
-  private final Map<Destination, Overloaded> elsewhere = new ConcurrentHashMap<>();
+  private final Map<Destination, Overloaded> paused = new ConcurrentHashMap<>();
   private final Set<Notice> sent = ConcurrentHashMap.newKeySet();
 
   private record Notice(NodeId sender, Destination full) {}
@@ -29,11 +26,8 @@ final class FullMailboxes {
     this.timers = timers;
   }
 
-  /**
-   * Whether to tell {@code sender} that a cast was refused here. One notice covers those that are
-   * under way.
-   */
-  boolean isNews(NodeId sender, Destination full) {
+  /** Whether to notify {@code sender} of a refused cast. One notice covers all casts in flight. */
+  boolean shouldNotify(NodeId sender, Destination full) {
     var notice = new Notice(sender, full);
     if (!sent.add(notice)) {
       return false;
@@ -42,15 +36,15 @@ final class FullMailboxes {
     return true;
   }
 
-  /** Another node has refused a cast. */
+  /** Records a refusal from another node. */
   void refused(Overloaded why) {
-    if (elsewhere.put(why.destination(), why) == null) {
-      var _ = timers.after(PAUSE, () -> elsewhere.remove(why.destination()));
+    if (paused.put(why.destination(), why) == null) {
+      var _ = timers.after(PAUSE, () -> paused.remove(why.destination()));
     }
   }
 
-  /** Why a cast is not to be sent now; null if it is. */
+  /** Returns the refusal for a cast to {@code to}, or null if it may be sent. */
   @Nullable Overloaded check(Destination to) {
-    return elsewhere.isEmpty() ? null : elsewhere.get(to);
+    return paused.isEmpty() ? null : paused.get(to);
   }
 }

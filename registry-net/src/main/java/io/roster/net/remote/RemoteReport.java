@@ -4,7 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.process.Report;
 import io.roster.core.process.SendResult;
 
-/** What people should hear of about signals between nodes. Immutable. */
+/** Warnings about signals between nodes. */
 public sealed interface RemoteReport extends Report {
 
   @Override
@@ -12,29 +12,12 @@ public sealed interface RemoteReport extends Report {
     return Severity.WARNING;
   }
 
-  /**
-   * This node did not take a message; its sender's node was told.
-   *
-   * @param from the node it came from
-   * @param type the message's type
-   * @param why what became of it
-   */
+  /** This node refused a message and notified the sender's node. */
   record MessageNotTaken(NodeId from, String type, SendResult why) implements RemoteReport {}
 
-  /**
-   * Another node did not take a message of this one that awaits no answer.
-   *
-   * @param by that node
-   * @param type the message's type
-   * @param why what became of it
-   */
+  /** Another node refused a cast from this node. */
   record MessageRefused(NodeId by, String type, SendResult why) implements RemoteReport {}
 
-  /**
-   * A frame was no signal. It was dropped; the link is as it was.
-   *
-   * @param from the node it came from
-   * @param detail what was expected and what came
-   */
+  /** An invalid frame was dropped. The link stays up. */
   record BadSignal(NodeId from, String detail) implements RemoteReport {}
 }

@@ -29,25 +29,20 @@ import io.roster.net.wire.WireException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/*
- * Order: a signal travels on the data lane of its sender's serial, so all signals of one sender to
- * one node keep their order, whatever their kind.
+/**
+ * Sends signals to other nodes and delivers theirs. Thread-safe and non-blocking.
  *
- * Loss: a message may be refused (the link's buffer is full, it is too large, its type is unknown);
- * whoever sent it is told. What the semantics of links, monitors and calls rest on — every other
- * signal, and answers — may exceed the buffer, and breaks the link when even its reserve is used
- * up; then everybody who waits hears NoConnection, as after any loss.
- *
- * A new link: the transport calls onDown of the old link before it takes a frame for the new one,
- * so NoConnection fires before any signal of the new link.
+ * <p>The sender's serial selects the lane, so its signals to one node stay in order. Messages can
+ * be refused. Replies and other signals cannot, because links, monitors and calls depend on them:
+ * on overload the link closes instead. {@code NoConnection} fires before any signal of the next
+ * link.
  */
-/** The way between a process system and those of other nodes. Thread-safe; nothing here blocks. */
 public final class RemoteSignals implements RemoteRouter {
 
-  /** The protocol from which on the monitor of a call need not be a signal of its own. */
+  /** The first protocol version in which a call carries its monitor. */
   private static final int CALLS_CARRY_MONITORS = 2;
 
-  /** The protocol from which on a client's message can be passed on unread. */
+  /** The first protocol version that forwards a client's message without decoding it. */
   private static final int FORWARDS_BYTES = 2;
 
   private final ProcessSystem system;
@@ -66,12 +61,6 @@ public final class RemoteSignals implements RemoteRouter {
     this.details = new CrashDetails(system, types);
   }
 
-  /**
-   * Connects {@code system} to the processes of other nodes.
-   *
-   * @param transport the links of the same node
-   * @param types the messages that this node sends and takes
-   */
   public static RemoteSignals connect(
       ProcessSystem system, Transport transport, MessageTypes types) {
     if (!system.node().equals(transport.self())) {
@@ -87,18 +76,9 @@ public final class RemoteSignals implements RemoteRouter {
 
   @Override
   public SendResult route(Pid from, Destination to, Signal signal) {
-    return switch (signal) {
-      case Signal.Message message -> routeMessage(from, to, message, monitorOfAnswer(to));
-      case Signal.Exit _,
-          Signal.Stop _,
-          Signal.Link _,
-          Signal.Unlink _,
-          Signal.Unlinked _,
-          Signal.Monitor _,
-          Signal.Demonitor _,
-          Signal.Down _ ->
-          send(from, to.nodeName(), Optional.of(to), plain(signal), true);
-    };
+    return signal instanceof Signal.Message message
+        ? routeMessage(from, to, message, monitorOfReply(to))
+        : send(from, to.nodeName(), Optional.of(to), plain(signal), true);
   }
 
   @Override
@@ -112,7 +92,7 @@ public final class RemoteSignals implements RemoteRouter {
     return transport.protocol(to.nodeName()) >= CALLS_CARRY_MONITORS;
   }
 
-  private CallMonitor monitorOfAnswer(Destination to) {
+  private CallMonitor monitorOfReply(Destination to) {
     return to instanceof Alias alias
             && callsCarryMonitors(to)
             && SignalGateway.of(system).endMonitor(alias)
@@ -148,28 +128,30 @@ public final class RemoteSignals implements RemoteRouter {
               content instanceof Encoded);
     } catch (CodecException e) {
       var why = new SendResult.NotEncodable(String.valueOf(e.getMessage()));
-      tellWhoWaits(from, to, why, typeOf(message.body()));
+      notifyCaller(from, to, why, typeOf(message.body()));
       return why;
     }
     SendResult refused = body.replyTo().isEmpty() ? full.check(to) : null;
     if (refused != null) {
       return refused;
     }
-    boolean isAnswer = to instanceof Alias;
+    boolean isReply = to instanceof Alias;
     String traceparent =
-        isAnswer || message.isTraced() ? message.traceparent() : system.tracing().current();
+        isReply || message.isTraced() ? message.traceparent() : system.tracing().current();
     var result =
         send(
             to.nodeName(),
             new SignalEnvelope(from.serial(), Optional.of(to), body, traceparent),
-            isAnswer);
+            isReply);
     if (result instanceof SendResult.TooLarge) {
-      tellWhoWaits(from, to, result, body.type());
+      notifyCaller(from, to, result, body.type());
     }
     return result;
   }
 
-  /** A message without the caller's own reply handle cannot say which monitor it brings. */
+  /**
+   * The reply alias identifies the monitor. Without it, the monitor is sent as a separate signal.
+   */
   private CallMonitor carriedMonitor(
       Pid from,
       Destination to,
@@ -190,8 +172,8 @@ public final class RemoteSignals implements RemoteRouter {
     return body == null ? "null" : body.getClass().getSimpleName();
   }
 
-  /** An answer that cannot be sent is a refusal to the one who waits for it. */
-  private void tellWhoWaits(Pid from, Destination to, SendResult why, String type) {
+  /** If a reply cannot be sent, sends a refusal to the caller. */
+  private void notifyCaller(Pid from, Destination to, SendResult why, String type) {
     if (to instanceof Alias alias) {
       var _ =
           send(
@@ -219,7 +201,7 @@ public final class RemoteSignals implements RemoteRouter {
       case Sent.Overloaded(long buffered) ->
           envelope
               .to()
-              .<SendResult>map(whom -> new SendResult.Overloaded(whom, buffered))
+              .<SendResult>map(to -> new SendResult.Overloaded(to, buffered))
               .orElseGet(() -> new SendResult.ConnectionLost(node));
       case Sent.TooLarge(long bytes, long bytesMax) -> new SendResult.TooLarge(bytes, bytesMax);
     };
@@ -228,48 +210,46 @@ public final class RemoteSignals implements RemoteRouter {
   private void onFrame(NodeId peer, Frame frame) {
     try {
       var envelope = SignalWire.decode(system.node(), peer, frame.payload());
-      take(peer, envelope);
+      dispatch(peer, envelope);
     } catch (WireException e) {
       system.report(new RemoteReport.BadSignal(peer, String.valueOf(e.getMessage())));
     }
   }
 
-  private void take(NodeId peer, SignalEnvelope envelope) throws WireException {
+  private void dispatch(NodeId peer, SignalEnvelope envelope) throws WireException {
     var from = new Pid(peer, envelope.from());
     switch (envelope.content()) {
       case Content.Body body ->
-          takeMessage(from, addressee(envelope), body, envelope.traceparent());
-      case Content.Plain(Signal signal) -> takeSignal(from, envelope, details.inbound(signal));
-      case Content.Refusal refusal -> takeRefusal(peer, refusal);
+          onMessage(from, destination(envelope), body, envelope.traceparent());
+      case Content.Plain(Signal signal) -> onSignal(from, envelope, details.inbound(signal));
+      case Content.Refusal refusal -> onRefusal(peer, refusal);
     }
   }
 
-  private void takeSignal(Pid from, SignalEnvelope envelope, Signal signal) throws WireException {
+  private void onSignal(Pid from, SignalEnvelope envelope, Signal signal) throws WireException {
     if (signal instanceof Signal.Down down) {
       SignalGateway.of(system).deliver(down);
     } else {
-      var _ = SignalGateway.of(system).deliver(from, addressee(envelope), signal);
+      var _ = SignalGateway.of(system).deliver(from, destination(envelope), signal);
     }
   }
 
-  private void takeRefusal(NodeId peer, Content.Refusal refusal) {
+  private void onRefusal(NodeId peer, Content.Refusal refusal) {
     if (refusal.replyTo().isEmpty()) {
       if (refusal.why() instanceof SendResult.Overloaded overloaded) {
         full.refused(overloaded);
       }
       system.report(new RemoteReport.MessageRefused(peer, refusal.type(), refusal.why()));
-    } else if (refusal.isAnswer()) {
+    } else if (refusal.isReply()) {
       SignalGateway.of(system)
-          .replyLost(refusal.replyTo().get(), "its answer cannot be sent: " + refusal.why());
+          .replyLost(refusal.replyTo().get(), "the reply cannot be sent: " + refusal.why());
     } else {
       var _ = SignalGateway.of(system).refuse(refusal.replyTo().get(), refusal.why());
     }
   }
 
-  private static Destination addressee(SignalEnvelope envelope) throws WireException {
-    return envelope
-        .to()
-        .orElseThrow(() -> new WireException("expected whom the signal is for, got nobody"));
+  private static Destination destination(SignalEnvelope envelope) throws WireException {
+    return envelope.to().orElseThrow(() -> new WireException("the signal has no destination"));
   }
 
   private Object decode(Destination to, Content.Body body) throws CodecException {
@@ -283,7 +263,7 @@ public final class RemoteSignals implements RemoteRouter {
     return types.decode(body.type(), body.value(), replies);
   }
 
-  private void takeMessage(Pid from, Destination to, Content.Body body, String traceparent) {
+  private void onMessage(Pid from, Destination to, Content.Body body, String traceparent) {
     Object message;
     try {
       message = decode(to, body);
@@ -304,12 +284,12 @@ public final class RemoteSignals implements RemoteRouter {
             .withTrace(traceparent);
     switch (SignalGateway.of(system).deliver(from, to, arrived)) {
       case SendResult.Delivered _ -> {}
-      // A dead process takes no messages and nobody is told; a call has its monitor.
+      // Dropped silently. A caller is notified by its monitor.
       case SendResult.NoSuchProcess _ -> {}
-      // It had moved on, and the way there is lost: as if it had been lost on the way here.
+      // The process has moved to an unreachable node. The message counts as lost in transit.
       case SendResult.ConnectionLost _ -> {}
       case SendResult.Overloaded overloaded -> {
-        if (monitor != null || full.isNews(from.node(), to)) {
+        if (monitor != null || full.shouldNotify(from.node(), to)) {
           refuse(from, to, body, overloaded);
         }
       }
@@ -321,18 +301,17 @@ public final class RemoteSignals implements RemoteRouter {
   private void refuse(Pid from, Destination to, Content.Body body, SendResult why) {
     system.report(new RemoteReport.MessageNotTaken(from.node(), body.type(), why));
     if (to instanceof Alias alias) {
-      // An answer that was not taken here: the one who waits is of this node.
-      SignalGateway.of(system).replyLost(alias, "its answer was not taken: " + why);
+      // The message is a reply, so the caller is on this node.
+      SignalGateway.of(system).replyLost(alias, "the reply was refused: " + why);
       return;
     }
-    // The one who waits may be on a third node, which then has to hear of it.
+    // The caller may be on a third node.
     var node = body.replyTo().map(Alias::nodeName).orElse(from.nodeName());
     if (node.equals(system.node().name())) {
       body.replyTo().ifPresent(waiting -> SignalGateway.of(system).refuse(waiting, why));
       return;
     }
-    // Nobody waits for the refusal of a cast. A server that is flooded with casts must not break
-    // the link.
+    // The refusal of a cast may be dropped: a flood of casts must not close the link.
     boolean orBreak = body.replyTo().isPresent();
     var _ =
         send(

@@ -5,18 +5,15 @@ import io.roster.core.process.Startable;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * The functions and process types that a node offers. Filled by one thread before the node starts.
- */
+/** The functions and process types of a node. One thread fills it before the node starts. */
 public final class Exports {
 
-  /** A function, or the factory of a process, without its type parameters. */
+  /** A function or process factory without its type parameters. */
   record Export(Class<?> argument, Class<?> result, RemoteFunction.Body<Object, ?> body) {}
 
   final Map<String, Export> functions = new TreeMap<>();
   final Map<String, Export> processes = new TreeMap<>();
 
-  /** Adds a function. */
   public <A, R> Exports function(RemoteFunction<A, R> function, RemoteFunction.Body<A, R> body) {
     return add(
         functions,
@@ -27,7 +24,6 @@ public final class Exports {
             argument -> body.apply(function.argument().cast(argument))));
   }
 
-  /** Adds a type of process. */
   public <A> Exports process(ProcessType<A> type, RemoteFunction.Body<A, Startable<?>> factory) {
     return add(
         processes,

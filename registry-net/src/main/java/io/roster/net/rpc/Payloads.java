@@ -10,9 +10,7 @@ import java.util.stream.Stream;
 /** Encodes and decodes arguments and results. */
 record Payloads(ProcessSystem system, MessageTypes types) {
 
-  /**
-   * Throws {@link IllegalArgumentException} if a type of {@code export} has no form on the wire.
-   */
+  /** Throws {@link IllegalArgumentException} if a type of {@code export} cannot be encoded. */
   void check(String name, Exports.Export export) {
     try {
       Stream.of(export.argument(), export.result())

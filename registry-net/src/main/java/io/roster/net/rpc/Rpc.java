@@ -26,16 +26,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Runs registered functions, and starts registered processes, on a given node, which may be this
- * one. Thread-safe.
+ * Calls registered functions and starts registered processes on any node. Thread-safe.
  *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/erpc.html">erpc</a>
  */
 public final class Rpc {
 
-  /**
-   * The type of its messages on the wire. Clients must not send them: they can link any process.
-   */
+  /** The alias of rpc messages. Clients must not send them, because they can link any process. */
   public static final String ALIAS = "roster.rpc";
 
   private final ProcessSystem system;
@@ -53,11 +50,7 @@ public final class Rpc {
     return types.register(ALIAS, RpcMessage.class);
   }
 
-  /**
-   * Offers {@code exports} to all nodes.
-   *
-   * @throws IllegalArgumentException if an argument or result has no form on the wire
-   */
+  /** Serves {@code exports}. Throws {@link IllegalArgumentException} if a type is not encodable. */
   public static Rpc serve(ProcessSystem system, MessageTypes types, Exports exports) {
     var rpc = new Rpc(system, types, exports);
     exports.functions.forEach(rpc.payloads::check);
@@ -99,10 +92,7 @@ public final class Rpc {
     }
   }
 
-  /**
-   * Calls all {@code nodes} at once, and waits at most {@code timeout} in total. The results are in
-   * their order.
-   */
+  /** Calls {@code nodes} in parallel, with one timeout for all. The results keep their order. */
   public <A, R> Map<NodeName, RpcResult<R>> multicall(
       Collection<NodeName> nodes, RemoteFunction<A, R> function, A argument, Duration timeout) {
     try {
@@ -117,7 +107,7 @@ public final class Rpc {
     }
   }
 
-  /** Runs {@code function} on {@code node} without waiting. That node logs a failure. */
+  /** Runs {@code function} on {@code node} without waiting. That node logs failures. */
   public <A> SendResult cast(NodeName node, RemoteFunction<A, ?> function, A argument) {
     try {
       return server(node)
@@ -128,17 +118,14 @@ public final class Rpc {
     }
   }
 
-  /**
-   * Starts a process on {@code node} and waits for its {@code init}, which is killed after {@code
-   * timeout}.
-   */
+  /** Starts a process on {@code node} and waits for its {@code init}. Kills it on a timeout. */
   public <A> RpcResult<Pid> start(
       NodeName node, ProcessType<A> type, A argument, Duration timeout) {
     return spawn(node, type, argument, Optional.empty(), timeout);
   }
 
   /**
-   * As {@link #start}, with a link to the calling process from before {@code init}.
+   * Like {@link #start}, but links the process to the caller before {@code init} runs.
    *
    * @throws IllegalStateException if the caller is not a process
    */

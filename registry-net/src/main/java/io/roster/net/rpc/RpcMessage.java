@@ -5,10 +5,7 @@ import io.roster.core.server.ReplyTo;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * What {@link Rpc} sends to the {@link RpcServer} of a node. Arguments are bytes, so their types
- * need no alias.
- */
+/** Requests to an {@link RpcServer}. Arguments are bytes, so their types need no alias. */
 @SuppressWarnings("ArrayRecordComponent") // never compared or changed
 sealed interface RpcMessage {
 
@@ -20,7 +17,7 @@ sealed interface RpcMessage {
       String name, byte[] argument, Optional<Pid> linkTo, Duration timeout, ReplyTo<Answer> replyTo)
       implements RpcMessage {}
 
-  /** As in {@link RpcResult}. */
+  /** See {@link RpcResult}. The name is part of the wire format. */
   sealed interface Answer {}
 
   record Returned(byte[] value) implements Answer {}

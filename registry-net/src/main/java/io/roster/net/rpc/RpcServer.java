@@ -28,10 +28,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Starts a process for each remote call. It runs no user code itself, so it neither blocks nor
- * fails.
- */
+/** Starts a process for each remote call. It runs no user code, so it neither blocks nor fails. */
 record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
     implements GenServer<Boolean, RpcMessage> {
 
@@ -49,7 +46,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
     switch (message) {
       case RpcMessage.Call call -> run(call.name(), call.argument(), call.replyTo()::reply);
       case RpcMessage.Cast cast -> run(cast.name(), cast.argument(), answer -> log(cast, answer));
-      // Outside any process: the new one has no parent here, so a leaving node stops it in order.
+      // Started outside any process, so it has no local parent and a node shutdown stops it.
       case RpcMessage.Start start -> Thread.startVirtualThread(() -> start(start));
     }
     return Next.proceed(state);
@@ -68,7 +65,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
         _ -> {
           try (var _ =
               traceparent.isEmpty() ? null : system.tracing().handling(name, traceparent)) {
-            // Sent by this process, so it follows what the function has sent to the caller.
+            // Sent by this process, so the reply follows the function's messages to the caller.
             reply.accept(
                 apply(
                     exports.functions,
@@ -104,13 +101,13 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
               sender.set(started.pid());
               return new RpcMessage.Returned(payloads.encode(Pid.class, started.pid()));
             });
-    // In the name of the new process, so the answer follows its link.
+    // The new process is the sender, so the reply follows its link signal.
     var _ =
         SignalGateway.of(system)
             .deliver(sender.get(), start.replyTo().alias(), new Signal.Message(answer));
   }
 
-  /** Makes the answer from what an export has returned. */
+  /** Builds the reply from the result of an export. */
   @FunctionalInterface
   private interface Finish {
     Answer of(Export export, Object result) throws CodecException;

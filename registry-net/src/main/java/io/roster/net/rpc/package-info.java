@@ -1,4 +1,4 @@
-/** Calls of registered functions, and starts of registered processes, on a given node. */
+/** Calls functions and starts processes on a given node. */
 @NullMarked
 package io.roster.net.rpc;
 

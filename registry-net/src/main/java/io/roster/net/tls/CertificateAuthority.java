@@ -15,18 +15,15 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A certificate authority for development, in a folder of its own. It issues certificates for nodes
- * and clients in the form that {@link Certificates} reads. Blocks.
- *
- * <p>The JDK's {@code keytool} does the work, because the JDK has no public class that signs
- * certificates.
+ * A certificate authority for development. It issues the files that {@link Certificates} reads. It
+ * runs {@code keytool} and blocks, because the JDK has no public API for signing certificates.
  */
 public final class CertificateAuthority {
 
   private static final String STORE = "authority.p12";
   private static final String ALIAS = "authority";
 
-  /** The store lies beside what it protects, so its password protects nothing more. */
+  /** Not secret: file permissions protect the key store. */
   private static final String PASSWORD = "roster";
 
   private static final int AUTHORITY_DAYS = 3650;
@@ -38,11 +35,8 @@ public final class CertificateAuthority {
     this.folder = folder;
   }
 
-  /** What a certificate is for. */
   public enum Role {
-    /** A member of the cluster, which both accepts and opens connections. */
     NODE("serverAuth,clientAuth"),
-    /** A program that is no member. */
     CLIENT("clientAuth");
 
     private final String usage;
@@ -52,7 +46,7 @@ public final class CertificateAuthority {
     }
   }
 
-  /** The authority in {@code folder}, created if there is none yet. */
+  /** Opens the authority in {@code folder}, and creates it if necessary. */
   public static CertificateAuthority in(Path folder) throws IOException {
     var authority = new CertificateAuthority(folder);
     if (!Files.exists(folder.resolve(STORE))) {
@@ -60,23 +54,23 @@ public final class CertificateAuthority {
       authority.keytool(
           ALIAS,
           AUTHORITY_DAYS,
-          List.of("-dname", "CN=Roster development authority", "-ext", "bc:critical=ca:true")
-              .toArray(String[]::new));
+          "-dname",
+          "CN=Roster development authority",
+          "-ext",
+          "bc:critical=ca:true");
     }
     return authority;
   }
 
   /**
-   * Issues a certificate, and writes it with its key and the authority's certificate into {@code
-   * target}. Files that are there are replaced, so that nodes which use them take up the new ones.
-   *
-   * @param name the common name, for people
+   * Writes a new certificate with the common name {@code name}, its key and the CA certificate to
+   * {@code target}. Replaces existing files; running nodes reload them.
    */
   public void issue(String name, Role role, Path target) throws IOException {
     issue(name, role, 0, target);
   }
 
-  /** The same as if it had been issued {@code ageDays} ago. */
+  /** Backdates the certificate by {@code ageDays}. */
   void issue(String name, Role role, int ageDays, Path target) throws IOException {
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
       throw new IllegalArgumentException(
@@ -153,7 +147,9 @@ public final class CertificateAuthority {
     return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
   }
 
-  /* Readers see the old file or the whole new one. */
+  /*
+   * Replaces the file atomically.
+   */
   private static void replace(Path file, String text) throws IOException {
     var fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);

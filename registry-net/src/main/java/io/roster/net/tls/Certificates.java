@@ -24,43 +24,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate of one node or client, its private key and the authority that the cluster trusts.
- * Thread-safe.
+ * The certificate and private key of a node or client, and the trusted authorities. Thread-safe.
  *
- * <p>They are three PEM files in one folder, named as in a Kubernetes TLS secret: {@value
- * #CERTIFICATE}, {@value #KEY} (PKCS#8, no password) and {@value #AUTHORITY}. Changed files take
- * effect at the next handshake. While they cannot be read or do not belong together, the previous
- * ones stay in use.
+ * <p>They are PEM files in one folder, named as in a Kubernetes TLS secret: {@value #CERTIFICATE}
+ * (with any intermediate certificates), {@value #KEY} (PKCS#8, no password) and {@value
+ * #AUTHORITY}. Changes apply from the next handshake. While the files are unreadable or do not
+ * match, the previous ones stay in use.
  *
- * <p>Nodes have a certificate whose extended key usage includes server authentication, clients one
- * without it. So a client's certificate opens no port that is for nodes alone, and nobody accepts
- * it as a node's. Host names are not compared: the authority must sign for this cluster alone.
+ * <p>Only node certificates have the extended key usage serverAuth, so a client cannot act as a
+ * node. Host names are not verified: the authority must sign only for this cluster.
  */
 public final class Certificates {
 
-  /** The file with the certificate, followed by its issuers if there are any in between. */
   public static final String CERTIFICATE = "tls.crt";
 
-  /** The file with the private key. */
   public static final String KEY = "tls.key";
 
-  /** The file with the certificates of the trusted authorities. */
   public static final String AUTHORITY = "ca.crt";
 
   private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
   private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
   private static final char[] NO_PASSWORD = {};
 
-  /** Tickets may live seven days at most, so with a longer timeout the JDK issues none. */
+  /** The JDK issues no session tickets if the timeout exceeds seven days. */
   private static final int NO_TICKETS_SECONDS = 8 * 24 * 3600;
 
   private final Path folder;
   private Loaded loaded;
 
-  /** Changed files that do not belong together, which are not read again until they change. */
+  /** Invalid files, which are not read again until they change. */
   private List<PemFiles.Version> unusable = List.of();
 
-  /** Files that were logged as unreadable; no versions if those could not be read either. */
+  /** The files last logged as unreadable; empty if their versions were unreadable too. */
   private @Nullable List<PemFiles.Version> unreadable;
 
   private Certificates(Path folder) throws IOException {
@@ -68,14 +63,6 @@ public final class Certificates {
     this.loaded = load(PemFiles.Version.of(files()));
   }
 
-  /**
-   * What was read.
-   *
-   * @param versions which versions of the files
-   * @param chain the certificate and its issuers in the same file
-   * @param isNode whether the certificate is a node's, and not a client's
-   * @param trust the authorities
-   */
   private record Loaded(
       List<PemFiles.Version> versions,
       SSLContext context,
@@ -84,10 +71,9 @@ public final class Certificates {
       X509TrustManager trust) {}
 
   /**
-   * Reads the certificates in {@code folder}.
+   * Loads the files in {@code folder}.
    *
-   * @throws IllegalArgumentException if a file is missing or malformed, or the key is not the
-   *     certificate's
+   * @throws IllegalArgumentException if a file is missing or malformed, or the key does not match
    */
   public static Certificates in(Path folder) {
     try {
@@ -100,11 +86,7 @@ public final class Certificates {
     }
   }
 
-  /**
-   * Checks that nodes with the same authorities accept this certificate as a node's.
-   *
-   * @throws IllegalArgumentException if they would not; says why
-   */
+  /** Throws {@link IllegalArgumentException} unless this is a valid, trusted node certificate. */
   public synchronized void requireNode() {
     var file = folder.resolve(CERTIFICATE);
     var own = loaded.chain.getFirst();
@@ -134,18 +116,17 @@ public final class Certificates {
     }
   }
 
-  /** Whether the certificate is a node's, and not a client's. */
   public synchronized boolean isNode() {
     return loaded.isNode;
   }
 
-  /** The certificate for handshakes that begin now. */
+  /** The current certificate. */
   public synchronized X509Certificate certificate() {
     var _ = context();
     return loaded.chain.getFirst();
   }
 
-  /** For a connection that this end accepts; the peer must show a certificate. */
+  /** An engine that requires a certificate from the peer. */
   public SSLEngine serverEngine() {
     var engine = engine();
     engine.setUseClientMode(false);
@@ -153,7 +134,6 @@ public final class Certificates {
     return engine;
   }
 
-  /** For a connection that this end opens to a node. */
   public SSLEngine clientEngine() {
     var engine = engine();
     engine.setUseClientMode(true);
@@ -166,7 +146,7 @@ public final class Certificates {
     return engine;
   }
 
-  /** The TLS context for handshakes that begin now; ask again for later ones. */
+  /** The current TLS context. Do not cache it: this call reloads changed files. */
   public synchronized SSLContext context() {
     List<PemFiles.Version> versions = List.of();
     try {
@@ -177,7 +157,7 @@ public final class Certificates {
     } catch (NoSuchFileException e) {
       LOG.debug("certificates: files in {} are being replaced", folder, e);
     } catch (IOException e) {
-      // They are read again each time, because a change of their owner is no new version.
+      // Retry each time: a change of file owner does not change the version.
       if (!versions.equals(unreadable)) {
         LOG.warn("certificates: still using the previous ones: cannot read {}", e.toString());
       }
@@ -200,11 +180,7 @@ public final class Certificates {
     }
   }
 
-  /**
-   * Whether the peer of a finished handshake has a node's certificate, and not a client's.
-   *
-   * @param session of a handshake in which the peer had to show a certificate
-   */
+  /** Whether the peer of a completed handshake presented a node certificate. */
   public static boolean isNode(SSLSession session) {
     try {
       return isNode((X509Certificate) session.getPeerCertificates()[0]);

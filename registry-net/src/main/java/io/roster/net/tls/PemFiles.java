@@ -19,7 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Reads certificates and private keys in PEM form. */
+/** Reads certificates and private keys from PEM files. */
 final class PemFiles {
 
   private static final Pattern KEY =
@@ -27,12 +27,7 @@ final class PemFiles {
 
   private PemFiles() {}
 
-  /**
-   * The version of a file, to detect changes.
-   *
-   * @param modified when its content last changed
-   * @param bytes its size
-   */
+  /** Detects changes of a file. */
   record Version(FileTime modified, long bytes) {
 
     static List<Version> of(List<Path> files) throws IOException {
@@ -61,12 +56,7 @@ final class PemFiles {
     }
   }
 
-  /**
-   * The private key in {@code file}, which must belong to {@code owner}.
-   *
-   * @throws IllegalArgumentException if it has another form or belongs to another certificate; the
-   *     message does not show the key
-   */
+  /** Reads a private key and checks that it matches {@code owner}. Errors never contain the key. */
   static PrivateKey key(Path file, PublicKey owner) throws IOException {
     var pem = KEY.matcher(Files.readString(file, StandardCharsets.US_ASCII));
     if (!pem.find()) {
@@ -76,7 +66,7 @@ final class PemFiles {
     try {
       var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1)));
       var key = KeyFactory.getInstance(owner.getAlgorithm()).generatePrivate(encoded);
-      if (belongTogether(key, owner)) {
+      if (matches(key, owner)) {
         return key;
       }
     } catch (GeneralSecurityException e) {
@@ -87,8 +77,7 @@ final class PemFiles {
         "expected the key of the certificate in " + file + ", got: the key of another one");
   }
 
-  private static boolean belongTogether(PrivateKey key, PublicKey owner)
-      throws GeneralSecurityException {
+  private static boolean matches(PrivateKey key, PublicKey owner) throws GeneralSecurityException {
     byte[] probe = {1, 2, 3};
     var signature =
         Signature.getInstance(

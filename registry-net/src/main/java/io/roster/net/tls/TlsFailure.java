@@ -1,24 +1,21 @@
 package io.roster.net.tls;
 
+import com.google.common.base.Throwables;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 
-/** What a peer showed in a TLS handshake that failed. */
+/** Describes failed TLS handshakes without quoting the peer's input. */
 public final class TlsFailure {
 
   private static final String ALERT = "Received fatal alert: ";
 
   private TlsFailure() {}
 
-  /** Describes the failure and quotes nothing that the peer sent. */
   public static String text(SSLException failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = Throwables.getRootCause(failure);
     return switch (root) {
       case CertificateExpiredException _ -> "a certificate that has expired";
       case CertificateNotYetValidException _ -> "a certificate that is not valid yet";
@@ -28,7 +25,9 @@ public final class TlsFailure {
     };
   }
 
-  /* The JDK has no types for these. Its other messages may quote bytes of the peer. */
+  /*
+   * The JDK has no exception types for these cases. Its other messages may quote the peer.
+   */
   private static String text(String message) {
     int alert = message.indexOf(ALERT);
     if (alert >= 0) {

@@ -17,10 +17,7 @@ final class OpenTelemetryTracing implements Tracing {
 
   private static final String HEADER = "traceparent";
 
-  /**
-   * Since version 1.57. Before, a look at the global instance keeps the application from setting it
-   * later.
-   */
+  /** Added in 1.57. In older versions, reading the global instance prevents setting it later. */
   private static final boolean HAS_GET_OR_NOOP =
       Arrays.stream(GlobalOpenTelemetry.class.getMethods())
           .anyMatch(method -> method.getName().equals("getOrNoop"));
@@ -50,7 +47,7 @@ final class OpenTelemetryTracing implements Tracing {
   }
 
   @Override
-  @SuppressWarnings("MustBeClosedChecker") // with the span
+  @SuppressWarnings("MustBeClosedChecker") // closed with the span
   public Span handling(String name, String parent) {
     var span = start(name, parent, SpanKind.SERVER);
     return new Recorded(span, span.makeCurrent());

@@ -7,9 +7,7 @@ public final class Tracings {
 
   private Tracings() {}
 
-  /**
-   * Tracing by the global OpenTelemetry instance if its API is on the class path; otherwise none.
-   */
+  /** Uses the global OpenTelemetry instance if its API is on the class path. */
   public static Tracing detect() {
     try {
       var _ = Class.forName("io.opentelemetry.api.GlobalOpenTelemetry");

@@ -1,4 +1,4 @@
-/** Traces of messages, with OpenTelemetry if the application has it. */
+/** Traces messages with OpenTelemetry, if it is on the class path. */
 @NullMarked
 package io.roster.net.tracing;
 

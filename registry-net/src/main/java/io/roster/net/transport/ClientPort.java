@@ -2,45 +2,33 @@ package io.roster.net.transport;
 
 import com.google.protobuf.ByteString;
 
-/** Where clients that are no members come in. Thread-safe. */
+/** Accepts client connections on a node. Thread-safe. */
 public interface ClientPort {
 
-  /**
-   * Hands clients to {@code listener}. Before there is one, clients are refused; a second one is
-   * refused with {@link IllegalStateException}.
-   */
+  /** Registers the only listener. Until then, clients are refused. */
   void onClients(ClientListener listener);
 
-  /** Hears of clients. Nothing here may block; the calls for one session come in order. */
+  /** Callbacks for authenticated clients. They run in order for each session and must not block. */
   interface ClientListener {
 
-    /** A client has proved that it knows the cookie. */
     void onOpen(ClientSession session);
 
-    /** The client sent a message. */
     void onFrame(ClientSession session, ByteString payload);
 
-    /** The client is gone; nothing more comes of it. */
     void onClose(ClientSession session);
   }
 
-  /** One client's connection, seen from the node. Thread-safe; nothing here blocks. */
+  /** The node's end of a connection. Thread-safe and non-blocking; frames stay in order. */
   interface ClientSession {
 
-    /** Unique on this node while it runs. */
+    /** Unique within this incarnation of the node. */
     long id();
 
-    /** What the client calls itself, and where it comes from; for people. */
+    /** The client's name and address, for logs. */
     String label();
 
-    /** Sends one message to the client, after all that were sent before. */
     Sent send(ByteString payload);
 
-    /**
-     * Ends the connection.
-     *
-     * @param reason why, for the client's log
-     */
     void close(String reason);
   }
 }

@@ -1,24 +1,18 @@
 package io.roster.net.transport;
 
-/** Which frames keep their order with one another. Immutable. */
+/** Selects a connection of a link. Frames on one lane stay in order. */
 public sealed interface Lane {
 
-  /** Heartbeats, names and hand-offs: user traffic never delays it. */
+  /** For names and hand-offs, which user traffic must not delay. */
   record Control() implements Lane {}
 
-  /**
-   * User traffic; equal keys share a lane.
-   *
-   * @param key usually the sending process's serial
-   */
+  /** For user traffic. Equal keys share a lane; the key is usually the sender's serial. */
   record Data(long key) implements Lane {}
 
-  /** {@link Control}. */
   static Lane control() {
     return new Control();
   }
 
-  /** {@link Data} for {@code key}. */
   static Lane data(long key) {
     return new Data(key);
   }

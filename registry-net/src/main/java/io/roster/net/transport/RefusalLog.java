@@ -7,16 +7,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Turns repeated refusals into few log lines. The first refusal of a peer for a reason gives a line
- * at once, later ones give one line a minute with their count. Memory and the number of lines are
- * bounded, whatever peers send. Reads no clock. Thread-safe.
+ * Limits log lines about refusals. The first refusal for a peer and reason is logged immediately,
+ * later ones once a minute with a count. Memory is bounded. Thread-safe.
  *
- * <p>Call {@link #add} for every refusal and log what {@link #due} returns, then and from a timer.
- * Without the timer, the count of the last minute appears with the next refusal of any peer.
+ * <p>Log the result of {@link #due} after each {@link #add} and from a timer.
  */
 public final class RefusalLog {
 
-  /** How many pairs of peer and reason have lines of their own. */
+  /** How many pairs of peer and reason are counted separately. */
   static final int KEYS_MAX = 100;
 
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -27,20 +25,10 @@ public final class RefusalLog {
 
   private record Key(String peer, String reason) {}
 
-  /**
-   * What happened since the last line.
-   *
-   * @param refusals not logged yet
-   * @param dueNanos when the next line may be logged
-   */
+  /** The refusals since the last line, and the earliest time of the next. */
   private record Count(long refusals, long dueNanos) {}
 
-  /**
-   * Counts a refusal.
-   *
-   * @param peer its address without the port, which changes with every connection
-   * @param reason why; may quote what the peer sent
-   */
+  /** Counts a refusal. {@code peer} is an address without port; {@code reason} is untrusted. */
   public synchronized void add(String peer, String reason, long nowNanos) {
     var key = new Key(peer, printable(reason));
     if (!counts.containsKey(key) && counts.size() >= KEYS_MAX) {
@@ -50,7 +38,7 @@ public final class RefusalLog {
     counts.put(key, new Count(count.refusals + 1, count.dueNanos));
   }
 
-  /** The lines to log now, each once: the peer, the reason, and how often if more than once. */
+  /** Removes and returns the lines to log now. */
   public synchronized List<String> due(long nowNanos) {
     var lines = new ArrayList<String>();
     for (var each = counts.entrySet().iterator(); each.hasNext(); ) {
@@ -74,7 +62,9 @@ public final class RefusalLog {
     return refusals == 1 ? line : line + " (" + refusals + " times)";
   }
 
-  /* A peer must be able neither to forge lines of the log nor to fill the memory. */
+  /*
+   * Prevents log injection and limits memory use.
+   */
   private static String printable(String reason) {
     return reason.substring(0, Math.min(reason.length(), REASON_MAX)).replaceAll("\\p{Cntrl}", "?");
   }

@@ -1,4 +1,4 @@
-/** The port to other nodes: ordered frames to a named peer, and news of links up and down. */
+/** Interfaces for sending ordered frames to nodes and clients. */
 @NullMarked
 package io.roster.net.transport;
 

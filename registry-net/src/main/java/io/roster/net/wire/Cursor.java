@@ -15,9 +15,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the fields of a frame in an order that the caller expects, without copies. Anything else
- * makes {@link #isComplete} false, and the generated parser has to read the frame. Field numbers
- * are below 16. Confined to one thread.
+ * Reads protobuf fields in an expected order, without copying. On any other input {@link
+ * #isComplete} is false and the caller must use the generated parser. Field numbers must be below
+ * 16. Not thread-safe.
  */
 final class Cursor extends ByteOutput {
 
@@ -26,10 +26,7 @@ final class Cursor extends ByteOutput {
   private static final byte[] NONE = {};
   private static final int CACHED_BYTES_MAX = 48;
 
-  /**
-   * Names and aliases repeat, and a string that is used again keeps its hash code. Entries are
-   * immutable, so races only cost a miss.
-   */
+  /** Caches names and aliases, and with them their hash codes. A race only causes a miss. */
   private static final @Nullable Text[] TEXTS = new Text[1 << 10];
 
   @SuppressWarnings("ArrayRecordComponent") // never compared or changed
@@ -44,17 +41,16 @@ final class Cursor extends ByteOutput {
 
   static Cursor of(ByteString frame) throws IOException {
     var cursor = new Cursor();
-    // The only way to the array of a ByteString.
+    // The only way to access the array of a ByteString.
     UnsafeByteOperations.unsafeWriteTo(frame, cursor);
     return cursor;
   }
 
-  /** Whether everything has been read, and was as expected. */
   boolean isComplete() {
     return !failed && at == end;
   }
 
-  /** Whether the next field is {@code field} and has a length. */
+  /** Whether the next field is {@code field} and is length-delimited. */
   boolean has(int field) {
     return isNext(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
   }
@@ -82,7 +78,7 @@ final class Cursor extends ByteOutput {
     return (long) FIXED.get(bytes, at - Long.BYTES);
   }
 
-  /** Required bytes, which share the frame's. */
+  /** Required bytes, as a view of the frame. */
   ByteString bytes(int field) {
     int to = enter(field);
     int from = at;
@@ -135,7 +131,7 @@ final class Cursor extends ByteOutput {
     return at;
   }
 
-  /** Returns whether the embedded message, and everything before it, was as expected. */
+  /** Leaves an embedded message. Returns whether all input so far was as expected. */
   boolean leave(int messageEnd) {
     failed |= at != messageEnd;
     return !failed;

@@ -2,10 +2,5 @@ package io.roster.net.wire;
 
 import com.google.protobuf.ByteString;
 
-/**
- * The detail of a {@code Crashed} while it is on the wire. Immutable.
- *
- * @param type the alias of its type
- * @param value its bytes
- */
+/** The encoded detail of a {@code Crashed}, with the alias of its type. */
 public record EncodedDetail(String type, ByteString value) {}

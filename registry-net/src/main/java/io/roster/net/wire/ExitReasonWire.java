@@ -6,15 +6,13 @@ import io.roster.proto.signals.Detail;
 import io.roster.proto.signals.Nothing;
 import org.jspecify.annotations.Nullable;
 
-/** Exit reasons to protobuf and back. Stateless. A reason that a frame could not hold is cut. */
+/** Converts exit reasons to and from protobuf. Truncates text that would not fit in a frame. */
 public final class ExitReasonWire {
 
-  /** Characters of a summary that cross the wire; the rest is cut off and said to be. */
   static final int TEXT_MAX = 2 << 20;
 
   private ExitReasonWire() {}
 
-  /** {@code reason} as it crosses the wire. */
   public static io.roster.proto.signals.ExitReason toProto(ExitReason reason) {
     var proto = io.roster.proto.signals.ExitReason.newBuilder();
     switch (reason) {
@@ -42,12 +40,11 @@ public final class ExitReasonWire {
     return proto.build();
   }
 
-  /** {@code reason} as bytes. */
   public static byte[] encode(ExitReason reason) {
     return toProto(reason).toByteArray();
   }
 
-  /** The reason in {@code bytes}, or a {@code Crashed} that says why it cannot be read. */
+  /** Returns a {@code Crashed} with the error if the bytes are invalid. */
   public static ExitReason decode(byte[] bytes) {
     try {
       return fromProto(io.roster.proto.signals.ExitReason.parseFrom(bytes));
@@ -62,10 +59,7 @@ public final class ExitReasonWire {
         : text.substring(0, TEXT_MAX) + "… (" + (text.length() - TEXT_MAX) + " characters cut)";
   }
 
-  /**
-   * The reason. One that this version does not know becomes a {@code Crashed} that says so: the end
-   * of a process must be heard of whatever its reason.
-   */
+  /** An unknown reason becomes a {@code Crashed}, so that the exit is still reported. */
   public static ExitReason fromProto(io.roster.proto.signals.ExitReason reason)
       throws WireException {
     return switch (reason.getKindCase()) {
@@ -86,7 +80,7 @@ public final class ExitReasonWire {
               IdentityWire.fromProto(reason.getNameConflict().getWinner()));
       case STATE_UNREACHABLE ->
           new ExitReason.StateUnreachable(IdentityWire.processName(reason.getStateUnreachable()));
-      case KIND_NOT_SET -> new ExitReason.Crashed("for a reason that this version does not know");
+      case KIND_NOT_SET -> new ExitReason.Crashed("unknown exit reason");
     };
   }
 

@@ -7,12 +7,11 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
 
-/** Identities to their protobuf messages and back. Stateless. */
+/** Converts identifiers to and from protobuf. */
 public final class IdentityWire {
 
   private IdentityWire() {}
 
-  /** {@code id} as it crosses the wire. */
   public static io.roster.proto.identity.NodeId toProto(NodeId id) {
     return io.roster.proto.identity.NodeId.newBuilder()
         .setName(id.name().value())
@@ -20,7 +19,6 @@ public final class IdentityWire {
         .build();
   }
 
-  /** {@code pid} as it crosses the wire. */
   public static io.roster.proto.identity.Pid toProto(Pid pid) {
     return io.roster.proto.identity.Pid.newBuilder()
         .setNode(toProto(pid.node()))
@@ -28,7 +26,6 @@ public final class IdentityWire {
         .build();
   }
 
-  /** {@code ref} as it crosses the wire. */
   public static io.roster.proto.identity.Ref toProto(Ref ref) {
     return io.roster.proto.identity.Ref.newBuilder()
         .setNode(toProto(ref.node()))
@@ -36,7 +33,6 @@ public final class IdentityWire {
         .build();
   }
 
-  /** {@code alias} as it crosses the wire. */
   public static io.roster.proto.identity.Alias toProto(Alias alias) {
     return io.roster.proto.identity.Alias.newBuilder()
         .setNode(toProto(alias.node()))
@@ -44,27 +40,22 @@ public final class IdentityWire {
         .build();
   }
 
-  /** The start of a node. */
   public static NodeId fromProto(io.roster.proto.identity.NodeId id) throws WireException {
     return nodeId(id.getName(), id.getIncarnation());
   }
 
-  /** The process. */
   public static Pid fromProto(io.roster.proto.identity.Pid pid) throws WireException {
     return new Pid(fromProto(pid.getNode()), pid.getSerial());
   }
 
-  /** The monitor or timer. */
   public static Ref fromProto(io.roster.proto.identity.Ref ref) throws WireException {
     return new Ref(fromProto(ref.getNode()), ref.getId());
   }
 
-  /** The reply address. */
   public static Alias fromProto(io.roster.proto.identity.Alias alias) throws WireException {
     return new Alias(fromProto(alias.getNode()), alias.getId());
   }
 
-  /** The start of a node, from its parts. */
   public static NodeId nodeId(String name, long incarnation) throws WireException {
     try {
       return new NodeId(new NodeName(name), incarnation);
@@ -73,7 +64,6 @@ public final class IdentityWire {
     }
   }
 
-  /** A node's name. */
   public static NodeName nodeName(String name) throws WireException {
     try {
       return new NodeName(name);
@@ -82,7 +72,6 @@ public final class IdentityWire {
     }
   }
 
-  /** A process's name. */
   public static ProcessName processName(String name) throws WireException {
     try {
       return new ProcessName(name);

@@ -1,8 +1,8 @@
 package io.roster.net.wire;
 
+import com.google.common.base.Enums;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Challenge;
@@ -17,13 +17,13 @@ import io.roster.net.wire.LinkMessage.Refused;
 import io.roster.net.wire.LinkMessage.Route;
 import io.roster.proto.link.LinkFrame;
 import io.roster.proto.link.Role;
+import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Messages of a connection to bytes and back. Stateless. */
+/** Encodes and decodes {@link LinkMessage}s, without the length prefix. */
 public final class LinkWire {
 
-  /** More than the bytes that {@link #dataHeader} puts before a payload. */
   public static final int DATA_HEADER_BYTES_MAX = 32;
 
   private static final int DATA_TAG = tag(LinkFrame.DATA_FIELD_NUMBER);
@@ -37,33 +37,27 @@ public final class LinkWire {
     return (field << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   }
 
-  /** {@code message} as a frame, without the length before it. */
   public static ByteString encode(LinkMessage message) {
     var frame = LinkFrame.newBuilder();
     switch (message) {
       case Hello hello -> frame.setHello(encode(hello));
       case Challenge(int protocol, String cluster, var node, ByteString nonce) ->
-          frame.setChallenge(
-              io.roster.proto.link.Challenge.newBuilder()
-                  .setProtocol(protocol)
-                  .setCluster(cluster)
-                  .setNode(IdentityWire.toProto(node))
-                  .setNonce(nonce));
-      case Proof(ByteString mac) ->
-          frame.setProof(io.roster.proto.link.Proof.newBuilder().setMac(mac));
-      case Accepted(ByteString mac) ->
-          frame.setAccepted(io.roster.proto.link.Accepted.newBuilder().setMac(mac));
+          frame
+              .getChallengeBuilder()
+              .setProtocol(protocol)
+              .setCluster(cluster)
+              .setNode(IdentityWire.toProto(node))
+              .setNonce(nonce);
+      case Proof(ByteString mac) -> frame.getProofBuilder().setMac(mac);
+      case Accepted(ByteString mac) -> frame.getAcceptedBuilder().setMac(mac);
       case Refused(RefusalCode code, String detail) ->
-          frame.setRefused(
-              io.roster.proto.link.Refused.newBuilder().setCode(code(code)).setDetail(detail));
+          frame.getRefusedBuilder().setCode(code(code)).setDetail(detail);
       case Heartbeat() -> frame.setHeartbeat(io.roster.proto.link.Heartbeat.getDefaultInstance());
       case LinkMessage.Switch() ->
           frame.setSwitch(io.roster.proto.link.Switch.getDefaultInstance());
-      case Goodbye(String detail) ->
-          frame.setGoodbye(io.roster.proto.link.Goodbye.newBuilder().setDetail(detail));
+      case Goodbye(String detail) -> frame.getGoodbyeBuilder().setDetail(detail);
       case Data(int feature, ByteString payload) ->
-          frame.setData(
-              io.roster.proto.link.Data.newBuilder().setFeature(feature).setPayload(payload));
+          frame.getDataBuilder().setFeature(feature).setPayload(payload);
     }
     return frame.build().toByteString();
   }
@@ -94,11 +88,7 @@ public final class LinkWire {
     return proto.build();
   }
 
-  /**
-   * Writes what precedes the payload of a {@link Data} frame into {@code header} at {@code from}.
-   *
-   * @return where the payload belongs
-   */
+  /** Writes the header of a {@link Data} frame at {@code from}. Returns the payload's offset. */
   public static int dataHeader(int feature, int payloadBytes, byte[] header, int from) {
     int inner =
         1
@@ -125,11 +115,7 @@ public final class LinkWire {
     return next;
   }
 
-  /**
-   * The message in {@code frame}; its payload shares the frame's bytes.
-   *
-   * @throws WireException if it is none
-   */
+  /** The payload of the result is a view of {@code frame}. */
   public static LinkMessage decode(ByteString frame) throws WireException {
     LinkFrame message;
     try {
@@ -141,10 +127,8 @@ public final class LinkWire {
       input.enableAliasing(true);
       message = LinkFrame.parseFrom(input);
       input.checkLastTagWas(0);
-    } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a link frame, got bytes that are none", e);
-    } catch (java.io.IOException e) {
-      throw new WireException("expected a link frame, got bytes that end early", e);
+    } catch (IOException e) {
+      throw new WireException("expected a link frame, got: invalid protobuf", e);
     }
     return switch (message.getKindCase()) {
       case HELLO -> decode(message.getHello());
@@ -168,11 +152,8 @@ public final class LinkWire {
     };
   }
 
-  /**
-   * The data in a frame that begins as {@link #dataHeader} writes it, which nearly all do. Null for
-   * any other; the generated parser takes that, and several times as long.
-   */
-  private static @Nullable Data dataOrNull(ByteString frame) throws java.io.IOException {
+  /** Fast path for frames written with {@link #dataHeader}. Returns null for all others. */
+  private static @Nullable Data dataOrNull(ByteString frame) throws IOException {
     var in = Cursor.of(frame);
     int end = in.enter(LinkFrame.DATA_FIELD_NUMBER);
     var data =
@@ -218,36 +199,12 @@ public final class LinkWire {
   }
 
   private static io.roster.proto.link.RefusalCode code(RefusalCode code) {
-    return switch (code) {
-      case PROTOCOL -> io.roster.proto.link.RefusalCode.REFUSAL_PROTOCOL;
-      case CLUSTER -> io.roster.proto.link.RefusalCode.REFUSAL_CLUSTER;
-      case COOKIE -> io.roster.proto.link.RefusalCode.REFUSAL_COOKIE;
-      case CERTIFICATE -> io.roster.proto.link.RefusalCode.REFUSAL_CERTIFICATE;
-      case MALFORMED -> io.roster.proto.link.RefusalCode.REFUSAL_MALFORMED;
-      case STALE -> io.roster.proto.link.RefusalCode.REFUSAL_STALE;
-      case CROSSED -> io.roster.proto.link.RefusalCode.REFUSAL_CROSSED;
-      case SAME_NAME -> io.roster.proto.link.RefusalCode.REFUSAL_SAME_NAME;
-      case FULL -> io.roster.proto.link.RefusalCode.REFUSAL_FULL;
-      case CLOSING -> io.roster.proto.link.RefusalCode.REFUSAL_CLOSING;
-      case NO_ROUTE -> io.roster.proto.link.RefusalCode.REFUSAL_NO_ROUTE;
-      case OTHER -> io.roster.proto.link.RefusalCode.REFUSAL_UNSPECIFIED;
-    };
+    var name = code == RefusalCode.OTHER ? "UNSPECIFIED" : code.name();
+    return io.roster.proto.link.RefusalCode.valueOf("REFUSAL_" + name);
   }
 
   private static RefusalCode code(io.roster.proto.link.RefusalCode code) {
-    return switch (code) {
-      case REFUSAL_PROTOCOL -> RefusalCode.PROTOCOL;
-      case REFUSAL_CLUSTER -> RefusalCode.CLUSTER;
-      case REFUSAL_COOKIE -> RefusalCode.COOKIE;
-      case REFUSAL_CERTIFICATE -> RefusalCode.CERTIFICATE;
-      case REFUSAL_MALFORMED -> RefusalCode.MALFORMED;
-      case REFUSAL_STALE -> RefusalCode.STALE;
-      case REFUSAL_CROSSED -> RefusalCode.CROSSED;
-      case REFUSAL_SAME_NAME -> RefusalCode.SAME_NAME;
-      case REFUSAL_FULL -> RefusalCode.FULL;
-      case REFUSAL_CLOSING -> RefusalCode.CLOSING;
-      case REFUSAL_NO_ROUTE -> RefusalCode.NO_ROUTE;
-      case REFUSAL_UNSPECIFIED, UNRECOGNIZED -> RefusalCode.OTHER;
-    };
+    var name = code.name().replace("REFUSAL_", "");
+    return Enums.getIfPresent(RefusalCode.class, name).or(RefusalCode.OTHER);
   }
 }

@@ -15,9 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads frames as {@link MessageWriter} writes them: the same fields in the same order. For
- * anything else, such as a field of a later version, it returns null, and the generated parser has
- * to read the frame. Stateless.
+ * Fast path for frames from {@link MessageWriter}. Returns null for any other fields or order; the
+ * caller then uses the generated parser.
  */
 final class MessageReader {
 

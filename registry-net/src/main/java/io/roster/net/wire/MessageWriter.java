@@ -1,5 +1,13 @@
 package io.roster.net.wire;
 
+import static com.google.protobuf.CodedOutputStream.computeBoolSize;
+import static com.google.protobuf.CodedOutputStream.computeBytesSize;
+import static com.google.protobuf.CodedOutputStream.computeEnumSize;
+import static com.google.protobuf.CodedOutputStream.computeFixed64Size;
+import static com.google.protobuf.CodedOutputStream.computeStringSize;
+import static com.google.protobuf.CodedOutputStream.computeUInt32SizeNoTag;
+import static com.google.protobuf.CodedOutputStream.computeUInt64Size;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
@@ -16,10 +24,7 @@ import io.roster.proto.signals.Local;
 import io.roster.proto.signals.SignalFrame;
 import java.io.IOException;
 
-/**
- * Writes frames with messages of the user's. They are by far the most frequent, and the generated
- * builders take several times as long. Stateless.
- */
+/** Fast path for encoding user messages. The generated builders take several times as long. */
 final class MessageWriter {
 
   private MessageWriter() {}
@@ -34,14 +39,14 @@ final class MessageWriter {
       write(out, body);
       out.checkNoSpaceLeft();
     } catch (IOException e) {
-      throw new IllegalStateException("invariant: the sizes were worked out before", e);
+      throw new IllegalStateException("the computed frame size is wrong", e);
     }
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
   private static int lengthDelimited(int bytes) {
-    // All fields that have a length here have numbers below 16, so a tag of one byte.
-    return 1 + CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
+    // All field numbers here are below 16, so the tag is one byte.
+    return 1 + computeUInt32SizeNoTag(bytes) + bytes;
   }
 
   private static void begin(CodedOutputStream out, int field, int bytes) throws IOException {
@@ -50,11 +55,9 @@ final class MessageWriter {
   }
 
   private static int headSize(SignalEnvelope envelope) {
-    int size = CodedOutputStream.computeUInt64Size(SignalFrame.FROM_FIELD_NUMBER, envelope.from());
+    int size = computeUInt64Size(SignalFrame.FROM_FIELD_NUMBER, envelope.from());
     if (!envelope.traceparent().isEmpty()) {
-      size +=
-          CodedOutputStream.computeStringSize(
-              SignalFrame.TRACEPARENT_FIELD_NUMBER, envelope.traceparent());
+      size += computeStringSize(SignalFrame.TRACEPARENT_FIELD_NUMBER, envelope.traceparent());
     }
     if (envelope.to().isPresent()) {
       size += size(envelope.to().get());
@@ -76,8 +79,7 @@ final class MessageWriter {
     return switch (to) {
       case Pid(var _, long serial) -> lengthDelimited(localSize(serial));
       case Alias(var _, long id) -> lengthDelimited(localSize(id));
-      case Named(var name, var _) ->
-          CodedOutputStream.computeStringSize(SignalFrame.NAME_FIELD_NUMBER, name.value());
+      case Named(var name, var _) -> computeStringSize(SignalFrame.NAME_FIELD_NUMBER, name.value());
     };
   }
 
@@ -91,8 +93,8 @@ final class MessageWriter {
   }
 
   private static int localSize(long id) {
-    return CodedOutputStream.computeFixed64Size(Local.INCARNATION_FIELD_NUMBER, 0)
-        + CodedOutputStream.computeUInt64Size(Local.ID_FIELD_NUMBER, id);
+    return computeFixed64Size(Local.INCARNATION_FIELD_NUMBER, 0)
+        + computeUInt64Size(Local.ID_FIELD_NUMBER, id);
   }
 
   private static void writeLocal(CodedOutputStream out, int field, NodeId node, long id)
@@ -104,20 +106,19 @@ final class MessageWriter {
 
   private static int size(Content.Body body) {
     int size =
-        CodedOutputStream.computeStringSize(Body.TYPE_FIELD_NUMBER, body.type())
-            + CodedOutputStream.computeBytesSize(Body.VALUE_FIELD_NUMBER, body.value());
+        computeStringSize(Body.TYPE_FIELD_NUMBER, body.type())
+            + computeBytesSize(Body.VALUE_FIELD_NUMBER, body.value());
     if (body.replyTo().isPresent()) {
       size += lengthDelimited(size(body.replyTo().get()));
     }
     if (body.budgetMillis() != 0) {
-      size +=
-          CodedOutputStream.computeUInt64Size(Body.BUDGET_MILLIS_FIELD_NUMBER, body.budgetMillis());
+      size += computeUInt64Size(Body.BUDGET_MILLIS_FIELD_NUMBER, body.budgetMillis());
     }
     if (body.monitor() != CallMonitor.NONE) {
-      size += CodedOutputStream.computeEnumSize(Body.MONITOR_FIELD_NUMBER, number(body.monitor()));
+      size += computeEnumSize(Body.MONITOR_FIELD_NUMBER, number(body.monitor()));
     }
     if (body.isFromClient()) {
-      size += CodedOutputStream.computeBoolSize(Body.FROM_CLIENT_FIELD_NUMBER, true);
+      size += computeBoolSize(Body.FROM_CLIENT_FIELD_NUMBER, true);
     }
     return size;
   }
@@ -143,8 +144,7 @@ final class MessageWriter {
 
   private static int size(Alias alias) {
     return lengthDelimited(size(alias.node()))
-        + CodedOutputStream.computeUInt64Size(
-            io.roster.proto.identity.Alias.ID_FIELD_NUMBER, alias.id());
+        + computeUInt64Size(io.roster.proto.identity.Alias.ID_FIELD_NUMBER, alias.id());
   }
 
   private static void write(CodedOutputStream out, Alias alias) throws IOException {
@@ -156,10 +156,8 @@ final class MessageWriter {
   }
 
   private static int size(NodeId node) {
-    return CodedOutputStream.computeStringSize(
-            io.roster.proto.identity.NodeId.NAME_FIELD_NUMBER, node.name().value())
-        + CodedOutputStream.computeFixed64Size(
-            io.roster.proto.identity.NodeId.INCARNATION_FIELD_NUMBER, 0);
+    return computeStringSize(io.roster.proto.identity.NodeId.NAME_FIELD_NUMBER, node.name().value())
+        + computeFixed64Size(io.roster.proto.identity.NodeId.INCARNATION_FIELD_NUMBER, 0);
   }
 
   private static int number(CallMonitor monitor) {

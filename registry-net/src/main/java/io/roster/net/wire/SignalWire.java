@@ -1,7 +1,6 @@
 package io.roster.net.wire;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Named;
@@ -16,14 +15,14 @@ import io.roster.proto.signals.Local;
 import io.roster.proto.signals.Refusal;
 import io.roster.proto.signals.SignalFrame;
 import io.roster.proto.signals.Unlink;
+import java.io.IOException;
 import java.util.Optional;
 
-/** Signals to bytes and back. Stateless. */
+/** Encodes and decodes signals. */
 public final class SignalWire {
 
   private SignalWire() {}
 
-  /** {@code envelope} as a frame. */
   public static ByteString encode(SignalEnvelope envelope) {
     if (envelope.content() instanceof Content.Body body) {
       return MessageWriter.write(envelope, body);
@@ -52,7 +51,7 @@ public final class SignalWire {
   private static void putSignal(SignalFrame.Builder frame, Signal signal) {
     switch (signal) {
       case Signal.Message _ ->
-          throw new IllegalArgumentException("expected a message as a body, got: it unencoded");
+          throw new IllegalArgumentException("a message must be encoded as a body");
       case Signal.Exit(Pid from, var reason, boolean byLink) ->
           frame.setExit(exit(from, reason).setByLink(byLink));
       case Signal.Stop(Pid from, var reason) -> frame.setExit(exit(from, reason).setStop(true));
@@ -96,7 +95,7 @@ public final class SignalWire {
   }
 
   private static Refusal encode(Content.Refusal refusal) {
-    var proto = Refusal.newBuilder().setType(refusal.type()).setAnswer(refusal.isAnswer());
+    var proto = Refusal.newBuilder().setType(refusal.type()).setAnswer(refusal.isReply());
     refusal.replyTo().ifPresent(alias -> proto.setReplyTo(IdentityWire.toProto(alias)));
     switch (refusal.why()) {
       case SendResult.NotEncodable(String detail) -> proto.setNotDecodable(detail);
@@ -114,13 +113,7 @@ public final class SignalWire {
     return proto.build();
   }
 
-  /**
-   * The envelope in {@code frame}.
-   *
-   * @param self the node that received it
-   * @param peer the node that sent it
-   * @throws WireException if it is none
-   */
+  /** Decodes a frame that {@code peer} sent to {@code self}. */
   public static SignalEnvelope decode(NodeId self, NodeId peer, ByteString frame)
       throws WireException {
     SignalFrame message;
@@ -132,10 +125,8 @@ public final class SignalWire {
       var input = frame.newCodedInput();
       input.enableAliasing(true);
       message = SignalFrame.parseFrom(input);
-    } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a signal, got bytes that are none", e);
-    } catch (java.io.IOException e) {
-      throw new WireException("expected a signal, got bytes that end early", e);
+    } catch (IOException e) {
+      throw new WireException("expected a signal, got: invalid protobuf", e);
     }
     var to = destination(self, message);
     return new SignalEnvelope(
@@ -145,15 +136,15 @@ public final class SignalWire {
   private static Optional<Destination> destination(NodeId self, SignalFrame message)
       throws WireException {
     return switch (message.getToCase()) {
-      case PID -> Optional.of(new Pid(start(self, message.getPid()), message.getPid().getId()));
+      case PID -> Optional.of(new Pid(nodeOf(self, message.getPid()), message.getPid().getId()));
       case ALIAS ->
-          Optional.of(new Alias(start(self, message.getAlias()), message.getAlias().getId()));
+          Optional.of(new Alias(nodeOf(self, message.getAlias()), message.getAlias().getId()));
       case NAME -> Optional.of(new Named(IdentityWire.processName(message.getName()), self.name()));
       case TO_NOT_SET -> Optional.empty();
     };
   }
 
-  private static NodeId start(NodeId self, Local local) throws WireException {
+  private static NodeId nodeOf(NodeId self, Local local) throws WireException {
     return local.getIncarnation() == self.incarnation()
         ? self
         : IdentityWire.nodeId(self.name().value(), local.getIncarnation());
@@ -197,7 +188,6 @@ public final class SignalWire {
     };
   }
 
-  /** What the number of a {@link io.roster.proto.signals.CallMonitor} means. */
   static CallMonitor monitor(int number) {
     return switch (number) {
       case io.roster.proto.signals.CallMonitor.CALL_MONITOR_BEGINS_VALUE -> CallMonitor.BEGINS;
@@ -220,8 +210,7 @@ public final class SignalWire {
           case PID -> IdentityWire.fromProto(down.getPid());
           case ALIAS -> IdentityWire.fromProto(down.getAlias());
           case NAMED -> decode(down.getNamed());
-          case OBJECT_NOT_SET ->
-              throw new WireException("expected what was monitored, got nothing");
+          case OBJECT_NOT_SET -> throw new WireException("the down signal has no object");
         };
     return new Signal.Down(
         IdentityWire.fromProto(down.getRef()), object, ExitReasonWire.fromProto(down.getReason()));
@@ -252,7 +241,7 @@ public final class SignalWire {
           case TOO_LARGE ->
               new SendResult.TooLarge(
                   refusal.getTooLarge().getBytes(), refusal.getTooLarge().getBytesMax());
-          case WHY_NOT_SET -> throw new WireException("expected why it was refused, got nothing");
+          case WHY_NOT_SET -> throw new WireException("the refusal has no reason");
         };
     return new Content.Refusal(replyTo, why, refusal.getType(), refusal.getAnswer());
   }

@@ -11,6 +11,7 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.entry.ClientAcceptor;
 import io.roster.net.entry.NameResolver;
 import io.roster.net.remote.RemoteSignals;
+import io.roster.net.transport.LinkTimes;
 import io.roster.net.transport.netty.Cookie;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyTransport;
@@ -29,7 +30,7 @@ final class ClientNode implements AutoCloseable {
       LinkOptions.of("test", Cookie.of("a cookie for tests"))
           .withClientCookie(Cookie.of("a cookie for tests"))
           .withTimes(
-              new LinkOptions.Times(
+              new LinkTimes(
                   Duration.ofMillis(200),
                   50,
                   Duration.ofSeconds(10),

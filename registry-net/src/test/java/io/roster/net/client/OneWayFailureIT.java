@@ -7,6 +7,7 @@ import io.roster.net.client.ClientNode.SharedNames;
 import io.roster.net.entry.NameResolver;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Feature;
+import io.roster.net.transport.LinkTimes;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Response;
@@ -36,7 +37,7 @@ class OneWayFailureIT {
 
   private static final LinkOptions SHORT_TIMEOUT =
       ClientNode.OPTIONS.withTimes(
-          new LinkOptions.Times(
+          new LinkTimes(
               Duration.ofMillis(200),
               3,
               Duration.ofSeconds(10),
@@ -63,7 +64,7 @@ class OneWayFailureIT {
         relay.sendToClient();
         event = events.poll(THREE_BEATS_MILLIS, TimeUnit.MILLISECONDS);
       }
-      assertThat(event).startsWith("closed: no answer to");
+      assertThat(event).startsWith("closed: no reply to");
     }
   }
 

@@ -67,7 +67,7 @@ class NettySignalsIT implements RemoteSignalsContract {
 
   @Override
   public void cut() {
-    hereLinks.forget(thereId.name());
+    hereLinks.forget(thereId);
     await().until(() -> hereLinks.peers().isEmpty() && thereLinks.peers().isEmpty());
   }
 

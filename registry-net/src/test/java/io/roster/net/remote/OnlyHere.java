@@ -3,10 +3,9 @@ package io.roster.net.remote;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.MessageTypes;
 
-/** Messages that the tests' own node knows and the other does not. */
+/** Message types that only the sending node has registered. */
 sealed interface OnlyHere {
 
-  /** What this node knows. */
   MessageTypes TYPES =
       MessageTypes.builder()
           .register("test.echo", TestMessages.EchoMessage.class)

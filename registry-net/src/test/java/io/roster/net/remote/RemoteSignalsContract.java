@@ -23,16 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** What signals promise besides when their ends are on two nodes. */
+/** The additional guarantees of signals between two nodes. */
 interface RemoteSignalsContract extends SignalsContract {
 
-  /** Ends the link between the two nodes and keeps it ended. */
+  /** Closes the link between the two nodes until {@link #heal}. */
   void cut();
 
-  /** Makes the link again. */
   void heal();
 
-  /** What was reported here. */
   BlockingQueue<Report> reportsHere();
 
   @Test
@@ -45,29 +43,29 @@ interface RemoteSignalsContract extends SignalsContract {
                   self.receive(String.class);
                 });
     var ready = new CompletableFuture<Void>();
-    var heard = new CompletableFuture<List<Object>>();
+    var received = new CompletableFuture<List<Object>>();
     here()
         .spawn(
             self -> {
               self.trapExits(true);
               self.link(pid);
               self.monitor(pid);
-              // An answer from there means that link and monitor have arrived.
+              // The reply shows that the link and the monitor have arrived.
               ServerRef.<EchoMessage>of(here(), echoPid())
-                  .<String>call(to -> new EchoMessage.Say("", to), PATIENCE);
+                  .<String>call(to -> new EchoMessage.Say("", to), TIMEOUT);
               ready.complete(null);
-              Object exit = self.receive(Signal.Exit.class, PATIENCE).orElseThrow();
+              Object exit = self.receive(Signal.Exit.class, TIMEOUT).orElseThrow();
               Object down =
-                  self.receive(Signal.Down.class, PATIENCE).map(Signal.Down::reason).orElseThrow();
+                  self.receive(Signal.Down.class, TIMEOUT).map(Signal.Down::reason).orElseThrow();
               self.send(self.pid(), "end");
-              heard.complete(List.of(exit, down, self.receive()));
+              received.complete(List.of(exit, down, self.receive()));
             });
     ready.get(20, TimeUnit.SECONDS);
 
     cut();
 
     var lost = new ExitReason.NoConnection(there().node().name());
-    assertThat(heard.get(20, TimeUnit.SECONDS))
+    assertThat(received.get(20, TimeUnit.SECONDS))
         .containsExactly(new Signal.Exit(pid, lost, true), lost, "end");
     assertThat(there().isAlive(pid)).isTrue();
   }
@@ -80,7 +78,7 @@ interface RemoteSignalsContract extends SignalsContract {
   default void a_call_that_waits_when_the_link_breaks_ends_with_connection_lost() throws Exception {
     var result = new CompletableFuture<CallResult<String>>();
     ServerRef<EchoMessage> server = ServerRef.of(here(), echoPid());
-    here().spawn(_ -> result.complete(server.call(EchoMessage.Keep::new, PATIENCE)));
+    here().spawn(_ -> result.complete(server.call(EchoMessage.Keep::new, TIMEOUT)));
     await().until(() -> there().stats().remoteRelations() > 0);
 
     cut();
@@ -100,7 +98,7 @@ interface RemoteSignalsContract extends SignalsContract {
 
     assertThat(lost).isEqualTo(new SendResult.ConnectionLost(there().node().name()));
     assertThat(found).isEqualTo(SendResult.delivered());
-    assertThat(server.call(EchoMessage.Notes::new, PATIENCE).orElseThrow()).containsExactly(2);
+    assertThat(server.call(EchoMessage.Notes::new, TIMEOUT).orElseThrow()).containsExactly(2);
   }
 
   @Test
@@ -112,21 +110,21 @@ interface RemoteSignalsContract extends SignalsContract {
   }
 
   @Test
-  default void an_answer_that_cannot_be_sent_is_told_to_the_one_who_waits() {
+  default void a_reply_that_cannot_be_encoded_fails_the_call() {
     ServerRef<EchoMessage> server = ServerRef.of(here(), echoPid());
 
-    assertThat(server.call(EchoMessage.AnswerOddly::new, PATIENCE).toString())
+    assertThat(server.call(EchoMessage.AnswerOddly::new, TIMEOUT).toString())
         .contains("NotEncodable")
         .contains("Unregistered");
   }
 
   @Test
-  default void null_has_no_form_on_the_wire_and_disturbs_nobody() {
+  default void a_null_reply_fails_only_its_call() {
     ServerRef<EchoMessage> server = ServerRef.of(here(), echoPid());
 
-    assertThat(server.call(EchoMessage.AnswerNull::new, PATIENCE).toString())
+    assertThat(server.call(EchoMessage.AnswerNull::new, TIMEOUT).toString())
         .contains("expected a message, got: null; use Optional for what may be missing");
-    assertThat(server.call(EchoMessage.Notes::new, PATIENCE).orElseThrow()).isEmpty();
+    assertThat(server.call(EchoMessage.Notes::new, TIMEOUT).orElseThrow()).isEmpty();
   }
 
   @Test
@@ -134,7 +132,7 @@ interface RemoteSignalsContract extends SignalsContract {
       throws Exception {
     ServerRef<Object> server = ServerRef.of(here(), echoPid());
 
-    var call = server.<String>call(OnlyHere.Question::new, PATIENCE);
+    var call = server.<String>call(OnlyHere.Question::new, TIMEOUT);
     server.cast(new OnlyHere.Remark());
 
     assertThat(call.toString()).contains("NotEncodable").contains("only-here");
@@ -142,12 +140,12 @@ interface RemoteSignalsContract extends SignalsContract {
         .isInstanceOf(RemoteReport.MessageRefused.class);
     ServerRef<EchoMessage> known = ServerRef.of(here(), server.pid().orElseThrow());
     assertThat(
-            known.<String>call(to -> new EchoMessage.Say("still here", to), PATIENCE).orElseThrow())
+            known.<String>call(to -> new EchoMessage.Say("still here", to), TIMEOUT).orElseThrow())
         .isEqualTo("still here");
   }
 
   @Test
-  default void a_full_mailbox_over_there_is_told_to_the_caller() {
+  default void a_full_remote_mailbox_fails_the_call() {
     Pid full = echoPid();
     there().suspend(full);
     ServerRef<EchoMessage> server = ServerRef.of(here(), full);
@@ -155,19 +153,19 @@ interface RemoteSignalsContract extends SignalsContract {
       server.cast(new EchoMessage.Note(n));
     }
 
-    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), PATIENCE).toString())
+    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), TIMEOUT).toString())
         .contains("Overloaded");
   }
 
   @Test
-  default void a_call_that_timed_out_is_dropped_over_there() {
+  default void the_receiver_drops_a_call_that_timed_out() {
     Pid busy = echoPid();
     there().suspend(busy);
     ServerRef<EchoMessage> server = ServerRef.of(here(), busy);
     server.<String>call(to -> new EchoMessage.Say("late", to), Duration.ofMillis(20));
     await().until(() -> there().info(busy).orElseThrow().mailboxLength() == 1);
 
-    // The time of the first began over there before this one, which waits longer.
+    // This call starts later and waits longer, so the first has expired when it returns.
     server.<String>call(to -> new EchoMessage.Say("later", to), Duration.ofMillis(50));
     there().resume(busy);
 
@@ -175,7 +173,7 @@ interface RemoteSignalsContract extends SignalsContract {
   }
 
   @Test
-  default void a_call_without_a_deadline_is_dropped_over_there_once_it_was_given_up() {
+  default void the_receiver_drops_an_abandoned_call_without_a_deadline() {
     Pid busy = echoPid();
     there().suspend(busy);
     ServerRef<EchoMessage> server = ServerRef.of(here(), busy);
@@ -190,7 +188,7 @@ interface RemoteSignalsContract extends SignalsContract {
   }
 
   @Test
-  default void a_cast_with_the_reply_handle_of_a_call_that_was_given_up_is_handled() {
+  default void a_cast_with_the_reply_handle_of_an_abandoned_call_is_handled() {
     Pid asked = echoPid();
     Pid other = echoPid();
     there().suspend(asked);

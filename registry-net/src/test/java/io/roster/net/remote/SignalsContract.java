@@ -29,21 +29,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * What signals promise, wherever their two ends are. Run over one node, over links inside the JVM
- * and over TCP.
- */
+/** The guarantees of signals, both within a node and between nodes. */
 interface SignalsContract {
 
-  Duration PATIENCE = Duration.ofSeconds(20);
+  Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Where the tests' own processes run. */
+  /** The node of the senders. */
   ProcessSystem here();
 
-  /** Where the processes run that they talk to. May be the same node. */
+  /** The node of the receivers, which may be the same. */
   ProcessSystem there();
 
-  /** Runs {@code body} in a process here and gives its result back. */
+  /** Runs {@code body} in a process on {@link #here} and returns its result. */
   private <T> T inProcess(Body<T> body) throws Exception {
     var result = new CompletableFuture<T>();
     here()
@@ -55,10 +52,9 @@ interface SignalsContract {
                 result.completeExceptionally(e);
               }
             });
-    return result.get(PATIENCE.toSeconds() + 5, TimeUnit.SECONDS);
+    return result.get(TIMEOUT.toSeconds() + 5, TimeUnit.SECONDS);
   }
 
-  /** What a test's process does. */
   @FunctionalInterface
   interface Body<T> {
     T run(ProcessContext self) throws Exception;
@@ -75,19 +71,19 @@ interface SignalsContract {
 
   private Pid dead() {
     Pid pid = there().spawn(_ -> {});
-    there().stop(pid, ExitReason.shutdown(), PATIENCE);
+    there().stop(pid, ExitReason.shutdown(), TIMEOUT);
     return pid;
   }
 
   private <T> T next(ProcessContext self, Class<T> type) {
-    return self.receive(type, PATIENCE)
+    return self.receive(type, TIMEOUT)
         .orElseThrow(() -> new AssertionError("expected " + type + ", got nothing"));
   }
 
   @Test
   default void a_call_is_answered() {
     CallResult<String> result =
-        echo().<String>call(to -> new EchoMessage.Say("hello", to), PATIENCE);
+        echo().<String>call(to -> new EchoMessage.Say("hello", to), TIMEOUT);
 
     assertThat(result).isEqualTo(new CallResult.Replied<>("hello"));
   }
@@ -98,7 +94,7 @@ interface SignalsContract {
 
     IntStream.range(0, 5000).forEach(n -> server.cast(new EchoMessage.Note(n)));
 
-    assertThat(server.call(EchoMessage.Notes::new, PATIENCE).orElseThrow())
+    assertThat(server.call(EchoMessage.Notes::new, TIMEOUT).orElseThrow())
         .isEqualTo(IntStream.range(0, 5000).boxed().toList());
   }
 
@@ -108,32 +104,32 @@ interface SignalsContract {
     ServerRef<EchoMessage> server =
         ServerRef.of(here(), new Named(new ProcessName("echo"), there().node().name()));
 
-    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), PATIENCE))
+    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), TIMEOUT))
         .isEqualTo(new CallResult.Replied<>("hello"));
   }
 
   @Test
-  default void a_call_to_an_unknown_name_fails_with_it() {
+  default void a_call_to_an_unknown_name_fails_with_no_such_name() {
     var name = new ProcessName("nobody");
     ServerRef<EchoMessage> server = ServerRef.of(here(), new Named(name, there().node().name()));
 
-    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), PATIENCE))
+    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), TIMEOUT))
         .isEqualTo(CallResult.failed(new CallFailure.NoSuchName(name)));
   }
 
   @Test
-  default void a_call_to_the_dead_fails_with_no_process() {
+  default void a_call_to_an_exited_process_fails_with_no_process() {
     Pid pid = dead();
     ServerRef<EchoMessage> server = ServerRef.of(here(), pid);
 
-    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), PATIENCE))
+    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), TIMEOUT))
         .isEqualTo(CallResult.failed(new CallFailure.ServerDown(pid, ExitReason.noProcess())));
   }
 
   @Test
   default void a_crash_during_a_call_fails_it_with_the_reason() {
     CallResult<String> result =
-        echo().<String>call(to -> new EchoMessage.Crash("out of luck", to), PATIENCE);
+        echo().<String>call(to -> new EchoMessage.Crash("out of luck", to), TIMEOUT);
 
     assertThat(result.toString()).contains("ServerDown").contains("out of luck");
   }
@@ -143,7 +139,7 @@ interface SignalsContract {
     var nowhere = new NodeName("nowhere");
     ServerRef<EchoMessage> server = ServerRef.of(here(), new Pid(new NodeId(nowhere, 1), 1));
 
-    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), PATIENCE))
+    assertThat(server.<String>call(to -> new EchoMessage.Say("hello", to), TIMEOUT))
         .isEqualTo(CallResult.failed(new CallFailure.ConnectionLost(nowhere)));
     assertThat(server.cast(new EchoMessage.Note(1)))
         .isEqualTo(new SendResult.ConnectionLost(nowhere));
@@ -157,10 +153,10 @@ interface SignalsContract {
         inProcess(
             self -> {
               var late = server.ask(EchoMessage.Keep::new);
-              // An answer to a later call means that the server has kept the first.
-              server.<String>call(to -> new EchoMessage.Say("", to), PATIENCE);
+              // The reply to a later call shows that the server has received the first.
+              server.<String>call(to -> new EchoMessage.Say("", to), TIMEOUT);
               assertThat(late.await(Duration.ofMillis(1))).isInstanceOf(CallResult.Failed.class);
-              server.<Boolean>call(to -> new EchoMessage.AnswerKept("too late", to), PATIENCE);
+              server.<Boolean>call(to -> new EchoMessage.AnswerKept("too late", to), TIMEOUT);
               self.send(self.pid(), "end");
               return self.receive();
             });
@@ -186,16 +182,16 @@ interface SignalsContract {
                 : ServerRef.of(here(), pid);
         var kept = server.ask(EchoMessage.Keep::new);
 
-        assertThat(server.stop(reason, PATIENCE)).contains(reason);
+        assertThat(server.stop(reason, TIMEOUT)).contains(reason);
 
-        assertThat(kept.await(PATIENCE)).isEqualTo(new CallResult.Replied<>("terminated"));
-        assertThat(server.stop(reason, PATIENCE)).contains(ExitReason.noProcess());
+        assertThat(kept.await(TIMEOUT)).isEqualTo(new CallResult.Replied<>("terminated"));
+        assertThat(server.stop(reason, TIMEOUT)).contains(ExitReason.noProcess());
       }
     }
   }
 
   @Test
-  default void a_monitor_of_the_dead_fires_at_once() throws Exception {
+  default void a_monitor_of_an_exited_process_fires_immediately() throws Exception {
     Pid pid = dead();
 
     Signal.Down down =
@@ -213,7 +209,7 @@ interface SignalsContract {
   default void two_monitors_fire_twice_and_two_links_once() throws Exception {
     Pid pid = sleeper();
 
-    List<Object> heard =
+    List<Object> received =
         inProcess(
             self -> {
               self.trapExits(true);
@@ -230,7 +226,7 @@ interface SignalsContract {
               return List.of(exit, self.receive());
             });
 
-    assertThat(heard).containsExactly(new Signal.Exit(pid, ExitReason.normal(), true), "end");
+    assertThat(received).containsExactly(new Signal.Exit(pid, ExitReason.normal(), true), "end");
   }
 
   @Test
@@ -238,13 +234,13 @@ interface SignalsContract {
     Pid pid = sleeper();
     Pid gone = dead();
 
-    List<Object> heard =
+    List<Object> received =
         inProcess(
             self -> {
               var active = self.monitor(pid);
               boolean was = self.demonitor(active);
               var fired = self.monitor(gone);
-              self.receive(m -> m instanceof Signal.Down, PATIENCE);
+              self.receive(m -> m instanceof Signal.Down, TIMEOUT);
               boolean wasNot = self.demonitor(fired);
               self.send(pid, "enough");
               var marker = self.monitor(pid);
@@ -252,11 +248,11 @@ interface SignalsContract {
               return List.of(was, wasNot, down.ref().equals(marker));
             });
 
-    assertThat(heard).containsExactly(true, false, true);
+    assertThat(received).containsExactly(true, false, true);
   }
 
   @Test
-  default void a_link_to_the_dead_is_an_exit_of_no_process() throws Exception {
+  default void a_link_to_an_exited_process_fires_with_no_process() throws Exception {
     Pid pid = dead();
 
     Signal.Exit exit =
@@ -272,7 +268,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void kill_cannot_be_trapped_and_links_hear_of_killed() throws Exception {
+  default void kill_cannot_be_trapped_and_links_receive_killed() throws Exception {
     Pid victim =
         there()
             .spawn(
@@ -334,7 +330,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_crash_whose_detail_has_no_form_on_the_wire_keeps_its_summary() throws Exception {
+  default void a_crash_whose_detail_cannot_be_encoded_keeps_its_summary() throws Exception {
     Pid pid = there().spawn(self -> self.receive(String.class));
 
     Signal.Down down =
@@ -351,7 +347,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void an_unlinked_process_lives_on() throws Exception {
+  default void an_unlinked_process_survives() throws Exception {
     Pid pid = sleeper();
 
     ExitReason reason =
@@ -371,7 +367,7 @@ interface SignalsContract {
 
   @Test
   default void a_message_comes_before_the_exit_signal_sent_after_it() throws Exception {
-    var heard = new CompletableFuture<Object>();
+    var received = new CompletableFuture<Object>();
     var traps = new CountDownLatch(1);
     Pid pid =
         there()
@@ -379,7 +375,8 @@ interface SignalsContract {
                 self -> {
                   self.trapExits(true);
                   traps.countDown();
-                  heard.complete(List.of(self.receive(), next(self, Signal.Exit.class).reason()));
+                  received.complete(
+                      List.of(self.receive(), next(self, Signal.Exit.class).reason()));
                 });
 
     ProcessBody sender =
@@ -390,7 +387,7 @@ interface SignalsContract {
     traps.await();
     here().spawn(sender);
 
-    assertThat(heard.get(20, TimeUnit.SECONDS))
+    assertThat(received.get(20, TimeUnit.SECONDS))
         .isEqualTo(List.of("first", new ExitReason.Shutdown("second")));
   }
 
@@ -411,7 +408,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_monitor_by_name_speaks_of_the_name() throws Exception {
+  default void a_monitor_by_name_reports_the_name() throws Exception {
     var name = new ProcessName("watched");
     Pid pid =
         there()
@@ -436,14 +433,14 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_monitor_by_name_goes_on_with_a_process_that_moves() throws Exception {
+  default void a_monitor_by_name_follows_a_process_that_moves() throws Exception {
     var name = new ProcessName("moving");
     Pid old = sleeper();
     Pid next = here().spawn(ProcessContext::receive);
     there().names().register(name, old);
     var named = new Named(name, there().node().name());
 
-    List<Signal.Down> heard =
+    List<Signal.Down> received =
         inProcess(
             self -> {
               self.monitor(named);
@@ -455,15 +452,15 @@ interface SignalsContract {
               return List.of(moved, next(self, Signal.Down.class));
             });
 
-    assertThat(heard)
+    assertThat(received)
         .extracting(Signal.Down::object, Signal.Down::reason)
         .containsExactly(
             tuple(old, new ExitReason.Moved(next)), tuple(named, ExitReason.shutdown()));
   }
 
   @Test
-  default void an_address_for_one_message_takes_one() throws Exception {
-    List<Object> heard =
+  default void a_single_use_alias_accepts_one_message() throws Exception {
+    List<Object> received =
         inProcess(
             self -> {
               var alias = self.aliasForOne();
@@ -480,13 +477,13 @@ interface SignalsContract {
               return List.of(self.receive(), self.receive());
             });
 
-    assertThat(heard).containsExactly("one", "end");
+    assertThat(received).containsExactly("one", "end");
   }
 
   @Test
-  default void ties_leave_nothing_behind() throws Exception {
+  default void calls_leak_no_aliases_or_monitors() throws Exception {
     var server = echo();
-    server.<String>call(to -> new EchoMessage.Say("hello", to), PATIENCE).orElseThrow();
+    server.<String>call(to -> new EchoMessage.Say("hello", to), TIMEOUT).orElseThrow();
     server.call(EchoMessage.Keep::new, Duration.ofMillis(20));
 
     await()

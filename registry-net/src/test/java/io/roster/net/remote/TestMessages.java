@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A server that answers in every way a server can, and its messages. */
+/** A test server and its messages. */
 final class TestMessages {
 
   static final MessageTypes TYPES =

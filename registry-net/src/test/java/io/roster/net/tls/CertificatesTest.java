@@ -37,7 +37,7 @@ class CertificatesTest {
   }
 
   @Test
-  void the_certificate_of_a_client_is_not_taken_for_that_of_a_node() throws Exception {
+  void a_client_certificate_is_not_a_node_certificate() throws Exception {
     var server = issued("a", Role.NODE).serverEngine();
 
     shakeHands(issued("shop", Role.CLIENT).clientEngine(), server);
@@ -65,7 +65,7 @@ class CertificatesTest {
   }
 
   @Test
-  void the_certificate_of_a_node_is_one_that_other_nodes_accept() throws Exception {
+  void a_node_rejects_its_own_certificate_if_expired_or_for_clients() throws Exception {
     issued("a", Role.NODE).requireNode();
 
     assertThatThrownBy(issued("shop", Role.CLIENT)::requireNode)
@@ -78,7 +78,7 @@ class CertificatesTest {
   }
 
   @Test
-  void the_certificate_of_a_node_must_lead_to_its_own_authority() throws Exception {
+  void a_node_certificate_must_chain_to_the_configured_authority() throws Exception {
     var other = CertificateAuthority.in(folder.resolve("other"));
     other.issue("b", Role.NODE, folder.resolve("b"));
     issued("a", Role.NODE);
@@ -93,7 +93,7 @@ class CertificatesTest {
   }
 
   @Test
-  void changed_files_count_from_the_next_handshake_on() throws Exception {
+  void changed_files_apply_from_the_next_handshake() throws Exception {
     var server = issued("a", Role.NODE);
     var client = issued("b", Role.NODE);
     var other = CertificateAuthority.in(folder.resolve("other"));
@@ -107,7 +107,7 @@ class CertificatesTest {
   }
 
   @Test
-  void files_that_do_not_belong_together_leave_the_previous_ones_in_use() throws Exception {
+  void mismatched_files_leave_the_previous_ones_in_use() throws Exception {
     var server = issued("a", Role.NODE);
     var client = issued("b", Role.NODE);
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node says of peers that it refuses, with the exceptions that the JDK throws. */
+/** Checks the descriptions of real JDK handshake failures. */
 class TlsFailureTest {
 
   @TempDir private Path folder;

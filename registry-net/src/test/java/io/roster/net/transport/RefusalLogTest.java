@@ -72,7 +72,7 @@ class RefusalLogTest {
   }
 
   @Test
-  void what_a_peer_sent_forges_no_line_and_fills_none() {
+  void peer_input_is_escaped_and_truncated() {
     log.add("10.0.0.1", "got: \"\nERROR disk full\"" + "x".repeat(100_000), START);
 
     assertThat(log.due(START))

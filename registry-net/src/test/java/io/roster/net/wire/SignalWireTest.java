@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What other versions and implementations make of signals. */
+/** Checks the compatibility of signals with other versions and implementations. */
 class SignalWireTest {
 
   private static final NodeId NODE = new NodeId(new NodeName("a"), 1);
@@ -34,7 +34,8 @@ class SignalWireTest {
             ByteString.copyFromUtf8("one"),
             Optional.of(new Alias(NODE, 300)),
             5_000,
-            CallMonitor.BEGINS);
+            CallMonitor.BEGINS,
+            false);
     for (Destination to :
         List.of(PID, new Alias(NODE, 9), new Named(new ProcessName("shop"), NODE.name()))) {
       var envelope = new SignalEnvelope(7, Optional.of(to), body, "00-1-2-01");
@@ -61,5 +62,13 @@ class SignalWireTest {
 
     assertThat(read.content())
         .isEqualTo(new Content.Plain(new Signal.Exit(PID, stop.reason(), false)));
+  }
+
+  @Test
+  void every_refusal_code_survives_encoding() throws Exception {
+    for (var code : RefusalCode.values()) {
+      var refused = new LinkMessage.Refused(code, "");
+      assertThat(LinkWire.decode(LinkWire.encode(refused))).isEqualTo(refused);
+    }
   }
 }

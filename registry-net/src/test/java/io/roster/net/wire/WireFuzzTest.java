@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Frames of links, signals and clients, damaged in every way. */
+/** Fuzzes the decoders of link messages, signals and client requests. */
 class WireFuzzTest {
 
   private static final NodeId NODE = new NodeId(new NodeName("n1"), 77);
@@ -93,7 +93,8 @@ class WireFuzzTest {
                     new Signal.Demonitor(REF))
                 .map(Content.Plain::new),
             Stream.of(
-                new Content.Body("string", BYTES, Optional.of(ALIAS), 5_000, CallMonitor.BEGINS),
+                new Content.Body(
+                    "string", BYTES, Optional.of(ALIAS), 5_000, CallMonitor.BEGINS, false),
                 new Content.Refusal(
                     Optional.of(ALIAS), new SendResult.TooLarge(9, 8), "string", false),
                 new Content.Refusal(

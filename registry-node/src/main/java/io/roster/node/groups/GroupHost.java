@@ -6,29 +6,31 @@ import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.carrier.Carriers;
 import io.roster.core.internal.process.HeldKeys;
+import io.roster.core.machine.Host;
+import io.roster.core.machine.Part;
+import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
-import io.roster.node.groups.GroupTable.GroupId;
+import io.roster.node.groups.GroupMachine.GroupId;
 import io.roster.node.groups.wire.GroupChange;
-import java.util.Collection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a {@link GroupTable} to processes and links. Thread-safe: callers run the table under
- * one lock.
+ * Runs the {@link GroupMachine} under this object's lock. Inputs run on the caller's thread, so a
+ * join is visible when it returns and remote changes stay in order with link events. Flushes run on
+ * the part "groups".
  */
-final class GroupHost implements GroupTable.Effects {
+final class GroupHost implements Scheduler {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
 
@@ -37,17 +39,19 @@ final class GroupHost implements GroupTable.Effects {
 
   private final ProcessSystem system;
   private final Transport transport;
-  private final GroupTable table;
+  private final GroupMachine machine;
   private final HeldKeys<GroupId> joined;
   private final HeldKeys<Watched> watched;
   private final SetMultimap<Watched, Pid> monitors = HashMultimap.create();
-  private final ThreadFactory flushers = Carriers.threads().factory();
-  private boolean isFlushPlanned;
+  private final Part part;
+  private final Host<GroupMachine.Input, GroupMachine.Effect> host;
 
   GroupHost(ProcessSystem system, Transport transport) {
     this.system = system;
     this.transport = transport;
-    this.table = new GroupTable(system.node(), this);
+    this.machine = new GroupMachine(system.node());
+    this.part = Part.start(system, "groups");
+    this.host = new Host<>(machine, this, this::perform);
     this.joined = new HeldKeys<>(system, this::exited);
     this.watched = new HeldKeys<>(system, this::demonitor);
   }
@@ -60,53 +64,39 @@ final class GroupHost implements GroupTable.Effects {
     if (!joined.note(key, pid)) {
       return GroupResult.NOT_ALIVE;
     }
-    change(key, pid, false);
+    host.handle(new GroupMachine.Local(key, pid, false));
     return GroupResult.OK;
   }
 
   synchronized GroupResult leave(GroupId key, Pid pid) {
-    int count = table.count(key, pid);
+    int count = machine.count(key, pid);
     if (count == 0) {
       return GroupResult.NOT_JOINED;
     }
     if (count == 1) {
       joined.forget(key, pid);
     }
-    change(key, pid, true);
+    host.handle(new GroupMachine.Local(key, pid, true));
     return GroupResult.OK;
   }
 
   private synchronized void exited(GroupId key, Pid pid) {
-    for (int left = table.count(key, pid); left > 0; left--) {
-      change(key, pid, true);
+    for (int left = machine.count(key, pid); left > 0; left--) {
+      host.handle(new GroupMachine.Local(key, pid, true));
     }
   }
 
-  private void change(GroupId key, Pid pid, boolean isLeave) {
-    table.change(key, pid, isLeave);
-    if (table.hasUnsent() && !isFlushPlanned) {
-      isFlushPlanned = true;
-      // It runs after the caller's turn, so a burst of changes shares a frame.
-      flushers.newThread(this::flush).start();
-    }
+  synchronized <T> T read(Function<GroupMachine, T> query) {
+    return query.apply(machine);
   }
 
-  private synchronized void flush() {
-    isFlushPlanned = false;
-    table.flush();
-  }
-
-  synchronized <T> T read(Function<GroupTable, T> question) {
-    return question.apply(table);
-  }
-
-  /** Adds a monitor, and answers {@code question} before the first event. */
-  synchronized <T> T monitor(Watched what, Pid pid, Function<GroupTable, T> question) {
+  /** Adds a monitor, and runs {@code query} before the first event. */
+  synchronized <T> T monitor(Watched what, Pid pid, Function<GroupMachine, T> query) {
     system.requireHere(pid);
     if (watched.note(what, pid)) {
       monitors.put(what, pid);
     }
-    return question.apply(table);
+    return query.apply(machine);
   }
 
   synchronized void demonitor(Watched what, Pid pid) {
@@ -114,35 +104,50 @@ final class GroupHost implements GroupTable.Effects {
     monitors.remove(what, pid);
   }
 
-  synchronized void linkUp(NodeId peer) {
-    table.linkUp(peer);
-  }
-
-  synchronized void linkDown(NodeId peer) {
-    table.linkDown(peer);
+  synchronized void handle(GroupMachine.Input input) {
+    host.handle(input);
   }
 
   void receive(NodeId from, Frame frame) {
     try {
-      var changes = GroupChange.decode(from, frame.payload());
-      synchronized (this) {
-        changes.forEach(change -> table.apply(from, change));
-      }
+      handle(new GroupMachine.Received(from, GroupChange.decode(from, frame.payload())));
     } catch (WireException e) {
       LOG.warn("groups: dropped a frame from {}: {}", from, e.getMessage());
     }
   }
 
   @Override
-  public void send(Collection<NodeId> peers, List<GroupChange> changes) {
-    var frame = new Frame(Feature.GROUPS, GroupChange.encode(changes));
-    for (NodeId peer : peers) {
-      var _ = transport.sendOrBreak(peer.name(), Lane.data(0), frame);
-    }
+  public void execute(Runnable task) {
+    part.execute(() -> runLocked(task));
   }
 
   @Override
-  public void changed(GroupChange change) {
+  public Scheduled after(Duration delay, Runnable task) {
+    return part.after(delay, () -> runLocked(task));
+  }
+
+  @Override
+  public long nowNanos() {
+    return part.nowNanos();
+  }
+
+  private synchronized void runLocked(Runnable task) {
+    task.run();
+  }
+
+  private void perform(GroupMachine.Effect effect) {
+    switch (effect) {
+      case GroupMachine.Notify(var change) -> notifyMonitors(change);
+      case GroupMachine.Send(var peers, var changes) -> {
+        var frame = new Frame(Feature.GROUPS, GroupChange.encode(changes));
+        for (NodeId peer : peers) {
+          var _ = transport.sendOrBreak(peer.name(), Lane.data(0), frame);
+        }
+      }
+    }
+  }
+
+  private void notifyMonitors(GroupChange change) {
     if (monitors.isEmpty()) {
       return;
     }

@@ -7,17 +7,17 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Transport;
 import io.roster.node.groups.GroupHost.Watched;
-import io.roster.node.groups.GroupTable.GroupId;
+import io.roster.node.groups.GroupMachine.GroupId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Named groups of processes across the connected nodes. Thread-safe; nothing here waits for another
+ * Named groups of processes across the connected nodes. Thread-safe; no method waits for another
  * node.
  *
- * <p>This node sees its own changes at once and those of others a moment later. A process leaves
- * all groups when it ends. Names of groups and scopes follow the rules of {@link ProcessName}.
+ * <p>Local changes are visible immediately, remote ones shortly after. A process leaves all groups
+ * when it exits. Group and scope names follow the rules of {@link ProcessName}.
  *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/pg.html">pg</a>
  */
@@ -35,18 +35,21 @@ public final class Groups {
   public static Groups start(ProcessSystem system, Transport transport) {
     var host = new GroupHost(system, transport);
     transport.onFrames(Feature.GROUPS, host::receive);
-    transport.onLinks(Transport.LinkListener.of(host::linkUp, host::linkDown));
+    transport.onLinks(
+        Transport.LinkListener.of(
+            peer -> host.handle(new GroupMachine.LinkUp(peer)),
+            peer -> host.handle(new GroupMachine.LinkDown(peer))));
     return new Groups(host, "default");
   }
 
-  /** The groups of another scope, which are independent of these. */
+  /** Returns another scope, which is an independent set of groups. */
   public Groups scope(String name) {
     return new Groups(host, name);
   }
 
   /** The scopes that have members, sorted. */
   public List<String> scopes() {
-    return host.read(GroupTable::keys).stream()
+    return host.read(GroupMachine::keys).stream()
         .map(key -> key.scope().value())
         .distinct()
         .sorted()
@@ -63,19 +66,19 @@ public final class Groups {
     return pid.node().equals(host.self()) ? host.leave(key(group), pid) : GroupResult.NOT_LOCAL;
   }
 
-  /** The members on all nodes, in no order. */
+  /** The members on all nodes, unordered. */
   public List<Pid> members(String group) {
     return host.read(table -> table.members(key(group)));
   }
 
-  /** The members on this node, in no order. */
+  /** The members on this node, unordered. */
   public List<Pid> localMembers(String group) {
     return host.read(table -> table.members(key(group), host.self()));
   }
 
   /** The groups that have members, sorted. */
   public List<String> groups() {
-    return names(host.read(GroupTable::keys));
+    return names(host.read(GroupMachine::keys));
   }
 
   /**
@@ -88,7 +91,7 @@ public final class Groups {
     return host.monitor(watched(group), pid, table -> table.members(key(group)));
   }
 
-  /** As {@link #monitor} for all groups of this scope. */
+  /** Like {@link #monitor}, for all groups of this scope. */
   public Map<String, List<Pid>> monitorScope(Pid pid) {
     return host.monitor(
         new Watched(scope, Optional.empty()),
@@ -96,12 +99,10 @@ public final class Groups {
         table -> Maps.toMap(names(table.keys()), group -> table.members(key(group))));
   }
 
-  /** Undoes {@link #monitor}. */
   public void demonitor(String group, Pid pid) {
     host.demonitor(watched(group), pid);
   }
 
-  /** Undoes {@link #monitorScope}. */
   public void demonitorScope(Pid pid) {
     host.demonitor(new Watched(scope, Optional.empty()), pid);
   }

@@ -4,18 +4,15 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.transport.Sent;
 import java.util.Map;
 
-/** The outcome of a publication, as far as the publisher's node knows. */
+/** The result of publishing, as far as the publisher's node knows. */
 public sealed interface PublishResult {
 
-  /** It is on its way to every connected node. */
+  /** The message is queued for every connected node. */
   record Published() implements PublishResult {}
 
-  /**
-   * It is on its way, except to the {@code missed} nodes: their links are full or lost, or it is
-   * too large.
-   */
+  /** The message is queued for all connected nodes except {@code missed}. */
   record Partial(Map<NodeName, Sent> missed) implements PublishResult {}
 
-  /** Its type is not registered or cannot be encoded. No subscriber gets it. */
+  /** The message type is not registered or cannot be encoded. No subscriber receives it. */
   record NotEncodable(String detail) implements PublishResult {}
 }

@@ -24,12 +24,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Publishes messages to the subscribers of a topic on all connected nodes. Thread-safe; nothing
- * here blocks.
+ * Publishes messages to the subscribers of a topic on all connected nodes. Thread-safe and
+ * non-blocking.
  *
- * <p>Subscribers get the message itself, at most once, and in the order of everything else that its
- * publisher sends them. A subscriber with a full mailbox misses it. Each node gets one copy,
- * however many subscribers it has. Names of topics follow the rules of {@link ProcessName}.
+ * <p>A subscriber receives a message at most once, in order with the publisher's other signals. It
+ * misses the message if its mailbox is full. One copy is sent per node. Topic names follow the
+ * rules of {@link ProcessName}.
  *
  * @see <a href="https://hexdocs.pm/phoenix_pubsub/Phoenix.PubSub.html">Phoenix.PubSub</a>
  */
@@ -47,17 +47,13 @@ public final class Topics {
     this.subscribers = new DuplicateRegistry<>(system);
   }
 
-  /** Starts to deliver the publications of other nodes. */
   public static Topics start(ProcessSystem system, Transport transport, MessageTypes types) {
     var topics = new Topics(system, transport, types);
     transport.onFrames(Feature.TOPICS, topics::receive);
     return topics;
   }
 
-  /**
-   * Subscribes a process of this node until it ends. It gets what any node publishes from now on. A
-   * second call changes nothing.
-   */
+  /** Subscribes a local process until it exits. Takes effect immediately. Idempotent. */
   public GroupResult subscribe(String topic, Pid pid) {
     var _ = new ProcessName(topic);
     if (!pid.node().equals(system.node())) {
@@ -68,7 +64,6 @@ public final class Topics {
         : GroupResult.NOT_ALIVE;
   }
 
-  /** Ends a subscription. */
   public GroupResult unsubscribe(String topic, Pid pid) {
     if (!pid.node().equals(system.node())) {
       return GroupResult.NOT_LOCAL;
@@ -113,7 +108,7 @@ public final class Topics {
     }
     var lane = Lane.data(system.self().serial());
     var result = new AtomicReference<PublishResult>(new PublishResult.Published());
-    // A worker holds it back, like all that it sends, until its state is stored.
+    // A worker delays all its output until its state is stored.
     system.sendsThrough().orElse(Runnable::run).execute(() -> result.set(sendToPeers(lane, frame)));
     var _ = subscribers.publish(topic, message, except);
     return result.get();

@@ -3,17 +3,15 @@ package io.roster.node.locks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of an attempt to take a lock. Unless it is {@link Acquired}, the caller does not get
- * the lock later either.
+ * The result of an attempt to acquire a lock. A failed attempt never succeeds later.
  *
- * @param <T> the lock, or the result of the function that ran under it
+ * @param <T> the lock, or the result of the action that ran under it
  */
 public sealed interface LockResult<T extends @Nullable Object> {
 
-  /** The caller got the lock. */
   record Acquired<T extends @Nullable Object>(T value) implements LockResult<T> {}
 
-  /** Others held the lock for as long as the caller would wait. */
+  /** Others held the lock until the timeout. */
   record Busy<T extends @Nullable Object>() implements LockResult<T> {}
 
   /** The name store did not decide in time. */

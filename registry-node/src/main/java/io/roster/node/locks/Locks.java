@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks with one holder in a connected part of the cluster, as for global names. Thread-safe.
+ * Locks with one holder in each connected part of the cluster. Thread-safe.
  *
- * <p>A lock belongs to the calling process, or outside processes to the calling thread, and is
- * released when that ends. It is reentrant. If two holders meet after a split or a pause, the one
- * with the lower token loses: a process gets a {@code NameConflict} exit signal, a thread has to
- * ask {@link HeldLock#isHeld}.
+ * <p>A lock belongs to the calling process, or else to the calling thread, and is released when
+ * that exits. It is reentrant. If there are two holders after a split or pause, the lower token
+ * loses: a process gets a {@code NameConflict} exit signal, and a thread must check {@link
+ * HeldLock#isHeld}.
  *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/global.html#trans/2">global:trans</a>
  */
@@ -40,15 +40,15 @@ public final class Locks {
   private static final String OWNER = "owner";
   private static final int OWNER_CHARS_MAX = 200;
 
-  /** This node sees its own release first. Without a pause it would always win. */
+  /** This node sees its own release first. Without a delay it would always win. */
   private static final Duration HEAD_START = Duration.ofMillis(2);
 
-  /** The least pause between two attempts while this node has not heard of the holder. */
+  /** The delay between attempts while this node does not know the holder. */
   private static final Duration RETRY = Duration.ofMillis(20);
 
   private final ProcessSystem system;
   private final GlobalNames names;
-  private final Map<Owned, Holder> held = new ConcurrentHashMap<>();
+  private final Map<Owned, LockHolder> held = new ConcurrentHashMap<>();
 
   /** Callers of this node queue here, so that only one of them competes with other nodes. */
   private final LoadingCache<ProcessName, Semaphore> queues =
@@ -59,17 +59,15 @@ public final class Locks {
 
   private record Owned(ProcessName name, Object owner) {}
 
-  /** A lock that is held, by a process or thread that {@code owner} describes. */
+  /** A held lock. {@code owner} describes the process or thread. */
   public record Info(String name, NodeName node, String owner, long token) {}
 
-  /** Code that runs under a lock. */
+  /** Code that runs under a lock, on the caller's thread. */
   @FunctionalInterface
   public interface Action<T extends @Nullable Object, E extends Exception> {
-    /** Runs on the caller's thread. */
     T run(HeldLock lock) throws E;
   }
 
-  /** The locks of the node that {@code system} and {@code names} belong to. */
   public Locks(ProcessSystem system, GlobalNames names) {
     this.system = system;
     this.names = names;
@@ -86,7 +84,7 @@ public final class Locks {
         new Owned(
             new ProcessName(Claim.LOCK_PREFIX + new ProcessName(name)),
             system.current().isPresent() ? system.self() : Thread.currentThread());
-    Holder holder = held.get(wanted);
+    LockHolder holder = held.get(wanted);
     if (holder != null && holder.isAlive()) {
       return new LockResult.Acquired<>(holder.acquire());
     }
@@ -99,7 +97,7 @@ public final class Locks {
     }
   }
 
-  /** Runs {@code action} under the lock and releases it, also if the action throws. */
+  /** Runs {@code action} under the lock and releases it, even if the action throws. */
   public <T extends @Nullable Object, E extends Exception> LockResult<T> withLock(
       String name, Duration timeout, Action<T, E> action) throws E {
     return switch (lock(name, timeout)) {
@@ -129,7 +127,7 @@ public final class Locks {
 
   /** The processes that hold locks on behalf of their owners on this node. */
   public Set<Pid> holders() {
-    return held.values().stream().map(Holder::pid).collect(Collectors.toUnmodifiableSet());
+    return held.values().stream().map(LockHolder::pid).collect(Collectors.toUnmodifiableSet());
   }
 
   private LockResult<HeldLock> await(Owned wanted, long deadline) throws InterruptedException {
@@ -162,7 +160,7 @@ public final class Locks {
   }
 
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
-    var holder = Holder.start(system, wanted.owner);
+    var holder = LockHolder.start(system, wanted.owner);
     LockResult<HeldLock> result =
         new LockResult.Unavailable<>("no answer from the name store in time");
     try {
@@ -187,7 +185,7 @@ public final class Locks {
     }
   }
 
-  private LockResult<HeldLock> granted(Owned wanted, Holder holder) {
+  private LockResult<HeldLock> granted(Owned wanted, LockHolder holder) {
     var claim = names.claim(wanted.name).filter(known -> known.owner().equals(holder.pid()));
     if (claim.isEmpty()) {
       return new LockResult.Busy<>();

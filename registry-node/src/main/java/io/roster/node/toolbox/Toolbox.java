@@ -7,13 +7,10 @@ import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.locks.Locks;
 
-/** What processes use across nodes besides names and workers. */
+/** The cluster services for processes, other than names and workers. */
 public record Toolbox(Nodes nodes, Rpc rpc, Groups groups, Topics topics, Locks locks) {
 
-  /**
-   * The toolbox of the node that {@code system} belongs to, for code that has only a process
-   * context.
-   */
+  /** Returns the toolbox of the node that runs {@code system}. */
   public static Toolbox of(ProcessSystem system) {
     return system.extension(
         Toolbox.class,

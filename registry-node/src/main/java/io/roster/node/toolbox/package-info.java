@@ -1,4 +1,4 @@
-/** Nodes, rpc, groups, topics and locks of one node, together. */
+/** Gives a process access to nodes, rpc, groups, topics and locks. */
 @NullMarked
 package io.roster.node.toolbox;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class LocksIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final InMemoryNameStore store = new InMemoryNameStore();
   private final NamesCluster cluster = new NamesCluster(NamesOptions.DEFAULT, _ -> store);
@@ -52,7 +52,7 @@ class LocksIT {
               locks
                   .withLock(
                       "l",
-                      PATIENCE,
+                      TIMEOUT,
                       lock -> {
                         seen.add(lock.token());
                         var _ =
@@ -72,7 +72,7 @@ class LocksIT {
 
     assertThat(List.copyOf(seen)).isSorted();
     assertThat(Set.copyOf(seen)).hasSize(200);
-    await().atMost(PATIENCE).until(() -> a.system().processes().size() == systemProcesses);
+    await().atMost(TIMEOUT).until(() -> a.system().processes().size() == systemProcesses);
   }
 
   @Test
@@ -82,13 +82,13 @@ class LocksIT {
             () ->
                 onA.withLock(
                     "l",
-                    PATIENCE,
+                    TIMEOUT,
                     _ -> {
                       throw failure;
                     }))
         .isSameAs(failure);
 
-    assertThat(onB.lock("l", PATIENCE)).isInstanceOf(LockResult.Acquired.class);
+    assertThat(onB.lock("l", TIMEOUT)).isInstanceOf(LockResult.Acquired.class);
   }
 
   @Test
@@ -96,14 +96,14 @@ class LocksIT {
     var taken = new CompletableFuture<HeldLock>();
     Thread.startVirtualThread(() -> taken.complete(onA.tryLock("l").orElseThrow())).join();
 
-    assertThat(onB.lock("l", PATIENCE).orElseThrow().token()).isGreaterThan(taken.get().token());
+    assertThat(onB.lock("l", TIMEOUT).orElseThrow().token()).isGreaterThan(taken.get().token());
   }
 
   @Test
   void a_waiter_gets_the_lock_of_a_node_that_crashes() {
     var _ = onA.tryLock("l").orElseThrow();
-    await().atMost(PATIENCE).until(() -> !onB.list().isEmpty());
-    var waiting = CompletableFuture.supplyAsync(() -> onB.lock("l", PATIENCE));
+    await().atMost(TIMEOUT).until(() -> !onB.list().isEmpty());
+    var waiting = CompletableFuture.supplyAsync(() -> onB.lock("l", TIMEOUT));
 
     cluster.crash(a);
 
@@ -120,13 +120,13 @@ class LocksIT {
                   self.receive();
                 });
     var end = a.system().watchExit(first);
-    await().atMost(PATIENCE).until(() -> !onB.list().isEmpty());
+    await().atMost(TIMEOUT).until(() -> !onB.list().isEmpty());
     cluster.split(a);
-    var second = onB.lock("l", PATIENCE).orElseThrow();
+    var second = onB.lock("l", TIMEOUT).orElseThrow();
 
     cluster.heal();
 
-    assertThat(end.await(PATIENCE)).containsInstanceOf(ExitReason.NameConflict.class);
+    assertThat(end.await(TIMEOUT)).containsInstanceOf(ExitReason.NameConflict.class);
     assertThat(second.isHeld()).isTrue();
   }
 
@@ -144,7 +144,7 @@ class LocksIT {
   }
 
   @Test
-  void an_attempt_without_an_answer_leaves_nothing_behind() {
+  void an_attempt_that_times_out_leaks_no_process() {
     store.close();
 
     assertThat(onA.lock("l", Duration.ofMillis(500))).isInstanceOf(LockResult.Unavailable.class);
@@ -152,21 +152,21 @@ class LocksIT {
   }
 
   @Test
-  void a_holder_that_was_overtaken_in_a_split_loses_the_lock_although_it_is_free_again() {
+  void a_holder_replaced_in_a_split_loses_the_lock_even_if_it_is_free() {
     var stale = onA.tryLock("l").orElseThrow();
-    await().atMost(PATIENCE).until(() -> !onB.list().isEmpty());
+    await().atMost(TIMEOUT).until(() -> !onB.list().isEmpty());
     cluster.split(a);
-    onB.lock("l", PATIENCE).orElseThrow().close();
+    onB.lock("l", TIMEOUT).orElseThrow().close();
     var _ = b.names().unregister(new ProcessName("barrier"), b.spawn());
 
     cluster.heal();
     store.merge(new InMemoryNameStore());
 
-    await().atMost(PATIENCE).until(() -> !stale.isHeld());
+    await().atMost(TIMEOUT).until(() -> !stale.isHeld());
   }
 
   @Test
-  void a_release_waits_behind_the_output_that_its_process_holds_back() {
+  void a_release_waits_for_the_delayed_output_of_its_process() {
     var output = new LinkedBlockingQueue<Runnable>();
     var done = new CompletableFuture<Boolean>();
     a.system()
@@ -182,6 +182,6 @@ class LocksIT {
 
     assertThat(onB.tryLock("l")).isEqualTo(new LockResult.Busy<>());
     output.forEach(Runnable::run);
-    assertThat(onB.lock("l", PATIENCE)).isInstanceOf(LockResult.Acquired.class);
+    assertThat(onB.lock("l", TIMEOUT)).isInstanceOf(LockResult.Acquired.class);
   }
 }

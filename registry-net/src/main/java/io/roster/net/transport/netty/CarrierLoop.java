@@ -28,47 +28,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event loop without a thread: whichever carrier has nothing else to do runs it. There is one
- * for the JVM, and it never ends.
+ * An event loop without a thread: any idle carrier runs it. There is one per JVM, and it never
+ * shuts down.
  */
 final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEventLoop, CarrierIo {
 
   /*
-   * Netty asks only that one thread at a time runs a loop and that each sees what the last one did. `holder` ensures
-   * both, so the loop can change its thread between any two runs.
-   *
-   * A carrier that is busy and has something to send takes the loop over from an idle one (`taker`): what it sends is in
-   * the caches of its core. It does the I/O between its turns until it is idle itself.
-   *
-   * No task is lost: a carrier that waits for I/O is woken, and one that lets go of the loop returns to it before it
-   * sleeps. If it computes instead, the watch has another one take over.
+   * Netty requires only that one thread at a time runs a loop and sees the writes of the previous
+   * one. `holder` ensures both. A busy carrier with output takes the loop from an idle one
+   * (`taker`), because the data is in its CPU cache. It then does the I/O between turns until it
+   * is idle. No task is lost: a carrier that waits for I/O is woken, and one that releases the
+   * loop returns to it before it sleeps. If it stays busy, the watchdog wakes another carrier.
    */
 
   private static final Logger LOG = LoggerFactory.getLogger(CarrierLoop.class);
 
-  /** Tasks between two looks at the sockets: a steady sender adds them as fast as they run. */
+  /** Tasks between two polls of the sockets. A steady sender adds them as fast as they run. */
   private static final int TASKS_MAX = 16;
 
-  /** How long the loop polls before it sleeps: about what it costs to wake a core. */
+  /** How long the loop polls before it blocks: about the time needed to wake a core. */
   private static final long SPIN_NANOS = 50_000;
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicReference<@Nullable Thread> holder = new AtomicReference<>();
 
-  /** Who does the I/O though it does not wait for it; others leave the loop alone. */
+  /** The busy carrier that does the I/O. Idle carriers do not run the loop meanwhile. */
   private final AtomicReference<@Nullable Thread> taker = new AtomicReference<>();
 
   private final IoHandler handler;
   private final Context context = new Context();
   private boolean isInitialized;
 
-  /** Whether the last wait was so short that polling is likely to save the next. */
+  /** Whether the last wait was short enough to make polling worthwhile. */
   private boolean wasQuick;
 
-  /** Whether anybody has run the loop since {@link #isNeglected} was last asked. */
+  /** Whether the loop has run since the last {@link #isNeglected}. */
   private volatile boolean hasRun;
 
-  private static final @Nullable CarrierLoop PRESENT = create();
+  private static final @Nullable CarrierLoop INSTANCE = create();
 
   private CarrierLoop(IoHandlerFactory factory) {
     handler = factory.newHandler(this);
@@ -78,19 +75,17 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
     if (!Carriers.arePresent()) {
       return null;
     }
-    var made = new CarrierLoop(EventLoops.handlers());
+    var made = new CarrierLoop(Connector.ioHandlers());
     Carriers.take(made);
     return made;
   }
 
   /**
-   * Has the carriers read and write {@code channel} from now on, where they are Roster's.
-   *
-   * @param channel one that reads nothing at present
-   * @param then runs on the channel's thread
+   * Moves {@code channel}, whose auto-read must be off, to this loop if Roster's carriers are in
+   * use. Then runs {@code then} on the channel's event loop.
    */
-  static void take(Channel channel, Runnable then) {
-    var loop = PRESENT;
+  static void adopt(Channel channel, Runnable then) {
+    var loop = INSTANCE;
     if (loop == null) {
       then.run();
       return;
@@ -115,7 +110,7 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
 
   @Override
   public boolean await(BooleanSupplier mayWait) {
-    // Cleared before the loop is asked for: who holds it looks here after it has let go.
+    // Clear it before acquiring the loop: the holder checks it after releasing the loop.
     taker.compareAndSet(Thread.currentThread(), null);
     return taker.get() == null && run(mayWait);
   }
@@ -174,19 +169,19 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
     }
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // the peer may need this core to answer
+  @SuppressWarnings("ThreadPriorityCheck") // the peer may need this core to reply
   private void awaitIo(BooleanSupplier mayWait) {
-    long begun = System.nanoTime();
-    while (wasQuick && System.nanoTime() - begun < SPIN_NANOS) {
+    long start = System.nanoTime();
+    while (wasQuick && System.nanoTime() - start < SPIN_NANOS) {
       if (runIo(null) > 0 || !tasks.isEmpty() || !mayWait.getAsBoolean()) {
         return;
       }
       Thread.yield();
     }
-    wasQuick = runIo(mayWait) > 0 && System.nanoTime() - begun < 2 * SPIN_NANOS;
+    wasQuick = runIo(mayWait) > 0 && System.nanoTime() - start < 2 * SPIN_NANOS;
   }
 
-  /** Returns how many events there were. */
+  /** Returns the number of events. */
   @CanIgnoreReturnValue
   private int runIo(@Nullable BooleanSupplier mayWait) {
     context.mayWait = mayWait;
@@ -203,7 +198,7 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    // What runs on a carrier need not wake any: the carrier comes here after the present turn.
+    // A carrier needs no wake-up: it runs the loop after its current turn.
     if (!inEventLoop() && !Carriers.isHere()) {
       handler.wakeup();
     }
@@ -312,7 +307,6 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
     return false;
   }
 
-  /** What the handler asks about one run. */
   private final class Context implements IoHandlerContext {
 
     /** Null if the run must not wait. */

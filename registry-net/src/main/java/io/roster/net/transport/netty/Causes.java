@@ -3,26 +3,23 @@ package io.roster.net.transport.netty;
 import io.netty.handler.codec.DecoderException;
 import org.jspecify.annotations.Nullable;
 
-/** What went wrong, in words. */
+/** Describes Netty's exceptions. */
 final class Causes {
 
   private Causes() {}
 
-  /** The message of {@code cause}, or its kind if it has none. */
   static String text(@Nullable Throwable cause) {
     if (cause == null) {
       return "unknown";
     }
-    var inner = withoutDecoder(cause);
+    var inner = unwrap(cause);
     String message = inner.getMessage();
     return message == null ? inner.getClass().getSimpleName() : message;
   }
 
-  /** What a decoder threw, without the exception that Netty wraps it in. */
-  static Throwable withoutDecoder(Throwable cause) {
+  /** Removes the {@link DecoderException} that Netty wraps around a decoder's failure. */
+  static Throwable unwrap(Throwable cause) {
     Throwable inner = cause.getCause();
-    return cause.getClass() == DecoderException.class && inner != null
-        ? withoutDecoder(inner)
-        : cause;
+    return cause.getClass() == DecoderException.class && inner != null ? unwrap(inner) : cause;
   }
 }

@@ -6,10 +6,7 @@ import java.security.MessageDigest;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * A secret that both ends of a connection know. Immutable. It never crosses the wire: both ends
- * prove that they know it.
- */
+/** A secret shared by both ends of a connection. It is used as an HMAC key and never sent. */
 public final class Cookie {
 
   private static final String ALGORITHM = "HmacSHA256";
@@ -20,11 +17,7 @@ public final class Cookie {
     key = new SecretKeySpec(secret, ALGORITHM);
   }
 
-  /**
-   * The cookie with the characters of {@code secret}.
-   *
-   * @throws IllegalArgumentException if it is blank
-   */
+  /** Creates a cookie from text, which must not be blank. */
   public static Cookie of(String secret) {
     if (secret.isBlank()) {
       throw new IllegalArgumentException("expected a cookie, got: a blank one");
@@ -32,19 +25,19 @@ public final class Cookie {
     return new Cookie(secret.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The cookie with these bytes, for a key that was derived for one purpose. */
+  /** Creates a cookie from a derived key. */
   public static Cookie of(byte[] key) {
     return new Cookie(key);
   }
 
-  /** Proof that {@code role} knows the cookie and has seen these bytes. */
+  /** Returns the HMAC of {@code role} and the handshake messages {@code seen}. */
   public byte[] prove(String role, byte[]... seen) {
     try {
       var mac = Mac.getInstance(ALGORITHM);
       mac.init(key);
       mac.update(role.getBytes(StandardCharsets.UTF_8));
       for (byte[] part : seen) {
-        // Digests have one length, so that no two transcripts run together into the same bytes.
+        // Digests have a fixed length, so the boundaries between messages are unambiguous.
         mac.update(MessageDigest.getInstance("SHA-256").digest(part));
       }
       return mac.doFinal();
@@ -53,7 +46,7 @@ public final class Cookie {
     }
   }
 
-  /** Whether {@code proof} is what {@link #prove} gives, in constant time. */
+  /** Checks {@code proof} in constant time. */
   public boolean verifies(byte[] proof, String role, byte[]... seen) {
     return MessageDigest.isEqual(proof, prove(role, seen));
   }

@@ -9,24 +9,23 @@ import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
 
 /**
- * Cuts the stream into frames: four bytes of length, then that many bytes. The limit is small until
- * the peer has proved itself, so that a stranger cannot make this node hold much.
+ * Splits the stream into frames with a four-byte length. The size limit is low until the peer has
+ * authenticated.
  */
 final class FrameDecoder extends ByteToMessageDecoder {
 
   static final int LENGTH_BYTES = 4;
 
-  /** The largest frame of a handshake. */
   static final int HANDSHAKE_BYTES_MAX = 4096;
 
   private int bytesMax = HANDSHAKE_BYTES_MAX;
 
   FrameDecoder() {
-    // By default the buffer grows over 16 reads, beyond what the allocator pools.
+    // By default the buffer grows for 16 reads and becomes too large for the allocator's pool.
     setDiscardAfterReads(1);
   }
 
-  /** Frames may have {@code bytesMax} bytes from the next one on. */
+  /** Sets the size limit, starting with the next frame. */
   void allow(int bytesMax) {
     this.bytesMax = bytesMax;
   }

@@ -9,45 +9,47 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
+import io.roster.net.transport.link.Link;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Goodbye;
 import io.roster.net.wire.LinkMessage.Heartbeat;
 import io.roster.net.wire.LinkWire;
+import io.roster.net.wire.RefusalCode;
 import io.roster.net.wire.WireException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/*
- * Writing: any thread puts a frame into the buffer and, if it was empty, asks the channel's thread
- * to drain it. The drain writes whatever has gathered and flushes once, so a busy
- * lane costs one system call for many frames and an idle one sends at once. It stops while the
- * socket is full and goes on when it is not.
- *
- * Reading: frames that arrive before the link is up wait; after shut() none is handed on.
- *
- * Handing over: each end writes Switch as its last frame on the old connection, and hands on frames of the
- * new one only after it has read the peer's Switch. So nothing is lost or reordered.
- */
 /**
- * One connection that has proved itself. {@link #offer} is thread-safe; the rest runs on the
- * channel's thread.
+ * An authenticated connection of a link or client. Any thread may call its package-private methods.
+ *
+ * <p>Senders append to a buffer. The event loop drains it and flushes once, so a busy connection
+ * needs one system call for many frames and an idle one sends immediately.
  */
-final class LaneConnection extends ChannelInboundHandlerAdapter {
+final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.Connection {
 
-  /** One drain packs no more, so that the other channels of its thread get their turn. */
+  /** Limits one drain, so that the event loop also serves its other channels. */
   private static final int DRAIN_BYTES_MAX = 1 << 20;
 
-  /** How long a closing lane may go on writing. */
-  private static final long FAREWELL_MILLIS = 1000;
+  /** How long a closing connection may continue to write. */
+  private static final long LINGER_MILLIS = 1000;
 
-  private final Channel channel;
+  private enum Reading {
+    WAITING,
+    OPEN,
+    STOPPED
+  }
+
+  final Channel channel;
   private final LinkOptions.Limits limits;
   private final int protocol;
   private volatile SendBuffer buffer = new SendBuffer(this::drainSoon);
@@ -55,16 +57,15 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   /** False while another connection writes the frames of {@link #buffer}. */
   private volatile boolean isWriter = true;
 
-  /** Completes when the peer has sent its last frame here. */
+  /** Completes when the peer's {@code Switch} has arrived. */
   private final CompletableFuture<Boolean> switched = new CompletableFuture<>();
 
-  /** Whether bytes have arrived since the last {@link #takeHeard}. */
-  private final AtomicBoolean heard = new AtomicBoolean(true);
-
+  private final AtomicBoolean hasActivity = new AtomicBoolean(true);
   private final Queue<Data> early = new ArrayDeque<>();
   private Reading reading = Reading.WAITING;
-  private @Nullable Owner owner;
-  private volatile @Nullable String farewell;
+  private Consumer<Data> onData = _ -> {};
+  private Runnable onHeartbeat = () -> {};
+  private volatile @Nullable String closeReason;
 
   LaneConnection(Channel channel, LinkOptions.Limits limits, int protocol) {
     this.channel = channel;
@@ -72,153 +73,143 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     this.protocol = protocol;
   }
 
-  /** The version that both ends speak. */
-  int protocol() {
+  @Override
+  public int protocol() {
     return protocol;
   }
 
-  /** Who takes what arrives and hears of the end. Set once, before {@link #open}. */
-  void ownedBy(Owner owner) {
-    this.owner = owner;
-    var _ =
-        channel
-            .closeFuture()
-            .addListener(
-                _ -> {
-                  if (switched.isDone() && !isWriter) {
-                    return;
-                  }
-                  buffer.close();
-                  String why = farewell;
-                  owner.onClosed(this, why == null ? "the connection was lost" : why);
-                });
+  /** Sets the callbacks, which run on the event loop. Call it once, before {@link #open}. */
+  void attach(Consumer<Data> onData, Runnable onHeartbeat, Consumer<String> onClosed) {
+    this.onData = onData;
+    this.onHeartbeat = onHeartbeat;
+    var _ = channel.closeFuture().addListener(_ -> reportClose(onClosed));
   }
 
-  /** Where the peer is, for people. */
-  String remoteAddress() {
-    return String.valueOf(channel.remoteAddress());
+  private void reportClose(Consumer<String> onClosed) {
+    boolean isReplaced = switched.isDone() && !isWriter;
+    if (!isReplaced) {
+      buffer.close();
+      onClosed.accept(Objects.requireNonNullElse(closeReason, "the connection was lost"));
+    }
   }
 
-  /** Runs {@code task} at intervals on the channel's thread for as long as the channel is open. */
+  void accept() {
+    endHandshake(handshake -> handshake.accept(this));
+  }
+
+  void refuse(RefusalCode code, String detail) {
+    endHandshake(handshake -> handshake.onFailure(channel, code, detail));
+  }
+
+  private void endHandshake(Consumer<AcceptHandshake> action) {
+    execute(
+        () -> {
+          if (channel.isActive()) {
+            action.accept(channel.pipeline().get(AcceptHandshake.class));
+          }
+        });
+  }
+
+  /** Repeats {@code task} on the event loop until the channel closes. */
   void every(Duration interval, Runnable task) {
-    var ticks =
-        channel
-            .eventLoop()
-            .scheduleWithFixedDelay(
-                task, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
-    var _ = channel.closeFuture().addListener(_ -> ticks.cancel(false));
+    long nanos = interval.toNanos();
+    var timer =
+        channel.eventLoop().scheduleWithFixedDelay(task, nanos, nanos, TimeUnit.NANOSECONDS);
+    var _ = channel.closeFuture().addListener(_ -> timer.cancel(false));
   }
 
-  /** Hands on what has waited and whatever comes. */
+  /** Starts to deliver frames, first those that arrived early. */
   void open() {
-    onChannelThread(
+    execute(
         () -> {
-          if (reading != Reading.WAITING) {
-            return;
+          if (reading == Reading.WAITING) {
+            reading = Reading.OPEN;
+            while (!early.isEmpty()) {
+              onData.accept(early.remove());
+            }
+            channel.config().setAutoRead(true);
           }
-          reading = Reading.OPEN;
-          for (Data data = early.poll(); data != null; data = early.poll()) {
-            handOn(data);
-          }
-          channel.config().setAutoRead(true);
         });
   }
 
-  /**
-   * Hands nothing on any more, writes what waits and a farewell, and closes.
-   *
-   * @param ended called once nothing more is handed on; the connection may close a little later
-   */
-  void shut(String reason, Runnable ended) {
-    onChannelThread(
-        () -> {
-          if (reading != Reading.SHUT) {
-            reading = Reading.SHUT;
-            early.clear();
-            farewell(reason);
-          }
-          ended.run();
-        });
+  /** Stops delivering, writes the buffered frames and a {@code Goodbye}, and closes. */
+  void close(String reason) {
+    var _ = stop(reason, false);
   }
 
   /**
-   * Closes without a farewell, for a peer that does not answer. What it has not received by now, it
-   * never will: after a split it would arrive late, behind what was sent on another way.
+   * Closes the connection. The result completes when no more frames are delivered.
    *
-   * @param ended as for {@link #shut}
+   * @param isAbort discards unsent data, which after a network split could arrive behind newer
+   *     messages
    */
-  void drop(String reason, Runnable ended) {
-    onChannelThread(
+  CompletableFuture<Boolean> stop(String reason, boolean isAbort) {
+    var stopped = new CompletableFuture<Boolean>();
+    execute(
         () -> {
-          if (reading != Reading.SHUT) {
-            reading = Reading.SHUT;
+          if (reading != Reading.STOPPED) {
+            reading = Reading.STOPPED;
             early.clear();
-            buffer.close();
-            farewell = reason;
-            if (channel.isOpen()) {
-              channel.config().setOption(ChannelOption.SO_LINGER, 0);
-              closeNow();
+            closeReason = reason;
+            if (isAbort) {
+              abort();
+            } else {
+              closeGracefully(reason);
             }
           }
-          ended.run();
+          stopped.complete(true);
         });
+    return stopped;
   }
 
-  /** Continues this lane on {@code next}, which has an owner and is not open, and then closes. */
-  void handOverTo(LaneConnection next) {
+  /**
+   * Moves this lane to {@code next}, which is attached but not open. Each end writes {@code Switch}
+   * as its last frame here, and opens {@code next} after it has read the peer's. So no frame is
+   * lost or reordered.
+   */
+  void switchTo(LaneConnection next) {
     next.isWriter = false;
     next.buffer = buffer;
     var _ = switched.thenRun(next::open);
-    onChannelThread(
+    execute(
         () -> {
           isWriter = false;
           var _ =
-              FrameWriter.write(channel, LinkWire.encode(new LinkMessage.Switch()))
+              Handshake.write(channel, LinkWire.encode(new LinkMessage.Switch()))
                   .addListener(
                       _ -> {
                         var _ = switched.thenRun(this::closeNow);
                       });
           next.isWriter = true;
-          buffer.writeBy(next::drainSoon);
+          buffer.setWriter(next::drainSoon);
         });
   }
 
-  /** The connection, for those that become part of a relayed one instead of a lane. */
-  Channel channel() {
-    return channel;
+  /** Whether any bytes have arrived since the last call. */
+  boolean pollActivity() {
+    return hasActivity.getAndSet(false);
   }
 
-  /** Whether anything has arrived since the last time this was asked. */
-  boolean takeHeard() {
-    return heard.getAndSet(false);
+  void sendHeartbeat() {
+    buffer.add(LinkWire.encode(new Heartbeat()));
   }
 
-  /** Queues a message of the link's own, whatever else waits. */
-  void say(LinkMessage message) {
-    buffer.add(LinkWire.encode(message));
-  }
-
-  /**
-   * Queues a message.
-   *
-   * @param reserveBytes how far beyond the limit the queue may grow for it
-   */
-  Sent offer(int feature, ByteString payload, long reserveBytes) {
+  /** Queues a frame, which may exceed the buffer limit by {@code reserveBytes}. */
+  Sent send(Feature feature, ByteString payload, long reserveBytes) {
     if (payload.size() > limits.frameBytesMax()) {
       return new Sent.TooLarge(payload.size(), limits.frameBytesMax());
     }
-    return buffer.offer(feature, payload, limits.bufferBytesMax() + reserveBytes);
+    return buffer.offer(feature.number(), payload, limits.bufferBytesMax() + reserveBytes);
+  }
+
+  void execute(Runnable task) {
+    if (!channel.eventLoop().isShutdown()) {
+      channel.eventLoop().execute(task);
+    }
   }
 
   private void drainSoon() {
-    onChannelThread(this::drain);
-  }
-
-  private void onChannelThread(Runnable task) {
-    if (channel.eventLoop().isShutdown()) {
-      return;
-    }
-    channel.eventLoop().execute(task);
+    execute(this::drain);
   }
 
   /** Returns whether the buffer is empty. */
@@ -258,23 +249,27 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     return bytes;
   }
 
-  private void farewell(String reason) {
-    farewell = reason;
+  private void abort() {
+    buffer.close();
+    if (channel.isOpen()) {
+      channel.config().setOption(ChannelOption.SO_LINGER, 0);
+      closeNow();
+    }
+  }
+
+  private void closeGracefully(String reason) {
     if (!channel.isActive()) {
-      var _ = channel.close();
+      closeNow();
       return;
     }
     channel.config().setAutoRead(true);
-    say(new Goodbye(reason));
+    buffer.add(LinkWire.encode(new Goodbye(reason)));
     buffer.close();
     boolean isEmpty = drain();
-    var _ = channel.eventLoop().schedule(this::closeNow, FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
-    // What is flushed above and fits into the socket's buffer is still sent after this.
+    var _ = channel.eventLoop().schedule(this::closeNow, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    // The kernel still sends the contents of the socket buffer after the close.
     if (isEmpty && channel.isWritable()) {
-      var _ =
-          channel
-              .writeAndFlush(Unpooled.EMPTY_BUFFER)
-              .addListener((ChannelFutureListener) _ -> closeNow());
+      var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
   }
 
@@ -288,42 +283,30 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       case Data data -> {
         switch (reading) {
           case WAITING -> early.add(data);
-          case OPEN -> handOn(data);
-          case SHUT -> {}
+          case OPEN -> onData.accept(data);
+          case STOPPED -> {}
         }
       }
       case Heartbeat() -> {
-        if (owner != null && reading == Reading.OPEN) {
-          owner.onBeat(this);
+        if (reading == Reading.OPEN) {
+          onHeartbeat.run();
         }
       }
       case LinkMessage.Switch() -> switched.complete(true);
       case Goodbye(String reason) -> {
-        farewell = "the peer closed: " + reason;
-        var _ = context.close();
+        closeReason = "the peer closed: " + reason;
+        closeNow();
       }
-      case LinkMessage.Hello _,
-          LinkMessage.Challenge _,
-          LinkMessage.Proof _,
-          LinkMessage.Accepted _,
-          LinkMessage.Refused _ ->
-          throw new WireException("expected data on an open link, got a message of the handshake");
+      case LinkMessage _ -> throw new WireException("expected data, got: a handshake message");
     }
   }
 
-  /** Comes after each read from the socket, also in the middle of a large message. */
+  /** Called after each read from the socket, so part of a large frame counts as activity. */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     // A shortcut that never opens must count as silent.
     if (reading == Reading.OPEN) {
-      heard.set(true);
-    }
-    context.fireChannelReadComplete();
-  }
-
-  private void handOn(Data data) {
-    if (owner != null) {
-      owner.onData(this, data);
+      hasActivity.set(true);
     }
   }
 
@@ -332,33 +315,13 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     if (channel.isWritable()) {
       drain();
     }
-    context.fireChannelWritabilityChanged();
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (farewell == null) {
-      farewell = Causes.text(cause);
+    if (closeReason == null) {
+      closeReason = Causes.text(cause);
     }
-    var _ = context.close();
-  }
-
-  /** Takes what arrives on a lane, on the channel's thread. */
-  interface Owner {
-
-    /** A message of one of the features. */
-    void onData(LaneConnection lane, Data data);
-
-    /** The peer says that it lives. */
-    void onBeat(LaneConnection lane);
-
-    /** The connection is gone. */
-    void onClosed(LaneConnection lane, String reason);
-  }
-
-  private enum Reading {
-    WAITING,
-    OPEN,
-    SHUT
+    closeNow();
   }
 }

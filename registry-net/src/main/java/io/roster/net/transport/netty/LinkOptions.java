@@ -1,164 +1,85 @@
 package io.roster.net.transport.netty;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.net.tls.Certificates;
-import java.time.Duration;
+import io.roster.net.transport.LinkTimes;
 import java.util.Optional;
 
 /**
- * How links are made. Immutable.
+ * Connection settings of a node or client.
  *
- * @param cluster the cluster's name: nodes and clients of another are refused
- * @param security how the two ends of a connection know that they may talk
- * @param limits how much may be open or waiting
- * @param times how long things take
+ * @param cluster the cluster name; peers with another one are refused
+ * @param cookie the secret that this end authenticates with
+ * @param clientCookie on a node without certificates, the secret of clients; empty refuses them
+ * @param certificates enables TLS on every connection
  */
-public record LinkOptions(String cluster, LinkSecurity security, Limits limits, Times times) {
+public record LinkOptions(
+    String cluster,
+    Cookie cookie,
+    Optional<Cookie> clientCookie,
+    Optional<Certificates> certificates,
+    Limits limits,
+    LinkTimes times) {
 
-  /** Checks the name. */
+  /** The cookie of clients that authenticate by certificate. It is not secret. */
+  private static final Cookie CERTIFIED = Cookie.of("a certificate proves the client");
+
   public LinkOptions {
-    if (cluster.isBlank() || cluster.length() > 255) {
-      throw new IllegalArgumentException(
-          "expected a cluster name of 1 to 255 characters, got: \"" + cluster + "\"");
-    }
+    checkArgument(
+        !cluster.isBlank() && cluster.length() <= 255,
+        "expected a cluster name of 1 to 255 characters, got: \"%s\"",
+        cluster);
   }
 
-  /**
-   * The defaults, without encryption: a node that knows the cluster's cookie, or a client that
-   * knows the one for clients.
-   */
+  /** Defaults without encryption. A node passes the cluster secret, a client the client secret. */
   public static LinkOptions of(String cluster, Cookie cookie) {
-    return of(cluster, new LinkSecurity(cookie, Optional.empty(), Optional.empty()));
+    return new LinkOptions(
+        cluster, cookie, Optional.empty(), Optional.empty(), Limits.DEFAULT, LinkTimes.DEFAULT);
   }
 
-  /** The defaults for a client that has a certificate. */
+  /** Defaults for a client with a certificate. */
   public static LinkOptions of(String cluster, Certificates certificates) {
-    return of(cluster, LinkSecurity.certified(certificates));
+    return of(cluster, CERTIFIED).withCertificates(certificates);
   }
 
-  private static LinkOptions of(String cluster, LinkSecurity security) {
-    return new LinkOptions(cluster, security, Limits.DEFAULT, Times.DEFAULT);
-  }
-
-  /** The same for a node that takes clients which know {@code clientCookie}. */
   public LinkOptions withClientCookie(Cookie clientCookie) {
-    return withSecurity(
-        new LinkSecurity(security.cookie(), Optional.of(clientCookie), security.certificates()));
+    return new LinkOptions(cluster, cookie, Optional.of(clientCookie), certificates, limits, times);
   }
 
-  /** The same for a node that has certificates, and takes clients which have one. */
   public LinkOptions withCertificates(Certificates certificates) {
-    return withSecurity(
-        new LinkSecurity(security.cookie(), security.clientCookie(), Optional.of(certificates)));
+    return new LinkOptions(cluster, cookie, clientCookie, Optional.of(certificates), limits, times);
   }
 
-  private LinkOptions withSecurity(LinkSecurity security) {
-    return new LinkOptions(cluster, security, limits, times);
-  }
-
-  /** What this end proves that it knows. */
-  Cookie cookie() {
-    return security.cookie();
-  }
-
-  /** The same with other limits. */
   public LinkOptions withLimits(Limits limits) {
-    return new LinkOptions(cluster, security, limits, times);
+    return new LinkOptions(cluster, cookie, clientCookie, certificates, limits, times);
   }
 
-  /** The same with other times. */
-  public LinkOptions withTimes(Times times) {
-    return new LinkOptions(cluster, security, limits, times);
+  public LinkOptions withTimes(LinkTimes times) {
+    return new LinkOptions(cluster, cookie, clientCookie, certificates, limits, times);
+  }
+
+  /** Empty if this node accepts no clients. */
+  Optional<Cookie> cookieOfClients() {
+    return certificates.isPresent() ? Optional.of(CERTIFIED) : clientCookie;
   }
 
   /**
-   * How much may be open or waiting. Immutable.
+   * Size limits.
    *
-   * @param dataLanes connections for user traffic, besides the control lane; 1 to 15, 2 by default.
-   *     More use more cores for one busy pair of nodes; fewer save sockets
-   * @param frameBytesMax the largest message, 16 MiB by default. Raised, one message holds its lane
-   *     for longer; lowered, more senders are refused
-   * @param bufferBytesMax what may wait on one lane before senders are refused, 32 MiB by default.
-   *     Raised, a slow peer costs more memory; lowered, bursts are refused sooner
-   * @param clientsMax clients that may be connected to this node, 4,096 by default; nodes do not
-   *     count, so clients cannot keep them out
+   * @param dataLanes the connections of a link for user traffic
+   * @param bufferBytesMax how much one connection buffers before it refuses senders
    */
-  public record Limits(int dataLanes, int frameBytesMax, long bufferBytesMax, int clientsMax) {
+  public record Limits(int dataLanes, int frameBytesMax, long bufferBytesMax) {
 
-    /** See the components. */
-    public static final Limits DEFAULT = new Limits(2, 16 << 20, 32L << 20, 4096);
+    public static final Limits DEFAULT = new Limits(2, 16 << 20, 32L << 20);
 
-    /** Checks the ranges. */
     public Limits {
-      if (dataLanes < 1 || dataLanes > 15) {
-        throw new IllegalArgumentException("expected 1 to 15 data lanes, got: " + dataLanes);
-      }
-      if (frameBytesMax < 1024 || frameBytesMax > 1 << 30) {
-        throw new IllegalArgumentException(
-            "expected frameBytesMax from 1 KiB to 1 GiB, got: " + frameBytesMax);
-      }
-      if (bufferBytesMax < frameBytesMax) {
-        throw new IllegalArgumentException(
-            "expected bufferBytesMax of at least frameBytesMax ("
-                + frameBytesMax
-                + "), got: "
-                + bufferBytesMax);
-      }
-      if (clientsMax < 1) {
-        throw new IllegalArgumentException(
-            "expected clientsMax to be positive, got: " + clientsMax);
-      }
-    }
-  }
-
-  /**
-   * How long things take. Immutable.
-   *
-   * @param beat how often a link says that it lives, one second by default; a client does so four
-   *     times as often, and so notices sooner that its node stands still
-   * @param silentBeatsMax how many beats may pass without a word from the peer before the link is
-   *     given up, 6 by default. Beats that this node itself was too busy to make do not count.
-   *     Raised, a peer that froze is noticed later; lowered, short pauses cost links
-   * @param handshake how long a connection may take to prove itself, 5 seconds by default
-   * @param redialMin the first pause before dialling again, 100 ms by default; it doubles, with
-   *     jitter, up to {@code redialMax}
-   * @param redialMax the longest pause, 3 seconds by default. Raised, a healed network is noticed
-   *     later; lowered, dead addresses are tried more often
-   */
-  public record Times(
-      Duration beat,
-      int silentBeatsMax,
-      Duration handshake,
-      Duration redialMin,
-      Duration redialMax) {
-
-    /** See the components. */
-    public static final Times DEFAULT =
-        new Times(
-            Duration.ofSeconds(1),
-            6,
-            Duration.ofSeconds(5),
-            Duration.ofMillis(100),
-            Duration.ofSeconds(3));
-
-    /** Checks the ranges. */
-    public Times {
-      requirePositive("beat", beat);
-      requirePositive("handshake", handshake);
-      requirePositive("redialMin", redialMin);
-      if (silentBeatsMax < 1) {
-        throw new IllegalArgumentException(
-            "expected silentBeatsMax to be positive, got: " + silentBeatsMax);
-      }
-      if (redialMax.compareTo(redialMin) < 0) {
-        throw new IllegalArgumentException(
-            "expected redialMax of at least redialMin (" + redialMin + "), got: " + redialMax);
-      }
-    }
-
-    private static void requirePositive(String what, Duration value) {
-      if (!value.isPositive()) {
-        throw new IllegalArgumentException("expected " + what + " to be positive, got: " + value);
-      }
+      checkArgument(dataLanes >= 1 && dataLanes <= 15, "dataLanes must be 1 to 15");
+      checkArgument(
+          frameBytesMax >= 1024 && frameBytesMax <= 1 << 30,
+          "frameBytesMax must be 1 KiB to 1 GiB");
+      checkArgument(bufferBytesMax >= frameBytesMax, "the buffer must hold the largest frame");
     }
   }
 }

@@ -1,116 +1,74 @@
 package io.roster.net.transport.netty;
 
 import com.google.protobuf.ByteString;
-import io.netty.bootstrap.Bootstrap;
 import io.roster.core.identity.NodeId;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Feature;
+import io.roster.net.transport.LinkTimes;
 import io.roster.net.transport.Sent;
-import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
-import io.roster.net.wire.LinkMessage.Heartbeat;
-import io.roster.net.wire.LinkMessage.Hello;
-import io.roster.net.wire.LinkMessage.LaneInfo;
-import io.roster.net.wire.RefusalCode;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
-/** Dials nodes from outside the cluster. Thread-safe. */
+/** Connects a client to nodes over TCP. Thread-safe. */
 public final class NettyClientDialer implements ClientDialer {
 
-  /**
-   * How many times as often as a node a client says that it lives, and expects an answer. Gossip
-   * tells nodes that one of them stands still; a client has to notice by itself.
-   */
-  private static final int BEATS = 4;
+  /** Clients send heartbeats more often than nodes, because no gossip reports failures to them. */
+  private static final int HEARTBEAT_FACTOR = 4;
 
-  private final String label;
-  private final LinkOptions options;
-  private final EventLoops loops;
-  private final Channels channels;
-  private final SecureRandom random = new SecureRandom();
+  private final LinkTimes times;
+  private final Connector connector;
 
-  /**
-   * @param label what the client calls itself, for the nodes' logs
-   */
+  /** {@code label} identifies the client in the nodes' logs. */
   public NettyClientDialer(String label, LinkOptions options) {
-    this.label = label;
-    this.options = options;
-    this.channels = new Channels(options);
-    this.loops = EventLoops.start(1, label);
+    times = options.times();
+    connector = new Connector(new Dialler.Client(label), label, options, 1);
   }
 
   @Override
   public void dial(InetSocketAddress address, Listener listener) {
-    var hello =
-        new Hello(
-            Handshake.PROTOCOL_MIN,
-            Handshake.PROTOCOL_MAX,
-            options.cluster(),
-            new Dialler.Client(label),
-            new LaneInfo(0, 0, 1, Optional.empty()),
-            Handshake.nonce(random));
-    var outcome =
-        new DialHandshake.Outcome() {
-          @Override
-          public void onOpen(LaneConnection lane, NodeId peer) {
-            var line = new Line(peer, lane, listener);
-            lane.ownedBy(line);
-            listener.onOpen(line);
-            lane.open();
-            lane.every(options.times().beat().dividedBy(BEATS), line::beat);
-          }
-
-          @Override
-          public void onFailed(RefusalCode code, String detail) {
-            listener.onFailed(code.isLasting(), detail);
-          }
-        };
-    channels.dial(
-        new Bootstrap().group(loops.group()).channel(loops.client()),
+    connector.dial(
         address,
-        options.times().handshake(),
-        new DialHandshake(options, hello, Optional.empty(), outcome),
-        outcome::onFailed);
+        new DialHandshake.Callbacks(
+            () -> {},
+            (lane, node) -> new OpenConnection(node, lane).start(listener),
+            (code, detail) -> listener.onFailed(code.isPermanent(), detail)));
   }
 
   @Override
   public void close() {
-    var _ = loops.group().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+    connector.close();
   }
 
-  private final class Line implements NodeConnection, LaneConnection.Owner {
-
+  private final class OpenConnection implements NodeConnection {
     private final NodeId node;
     private final LaneConnection lane;
-    private final Listener listener;
+    private int unanswered;
+    private int silentIntervals;
 
-    /** Since the node last answered one. */
-    private int unansweredBeats;
-
-    /** Since anything last came. */
-    private int silentBeats;
-
-    Line(NodeId node, LaneConnection lane, Listener listener) {
+    OpenConnection(NodeId node, LaneConnection lane) {
       this.node = node;
       this.lane = lane;
-      this.listener = listener;
     }
 
-    /*
-     * After a short failure of the network, one direction may work again seconds before the other.
-     * And the answer to a beat waits behind everything that the node sends, which takes long on a slow
-     * network.
+    void start(Listener listener) {
+      lane.attach(
+          data -> listener.onFrame(data.payload()), () -> unanswered = 0, listener::onClosed);
+      listener.onOpen(this);
+      lane.open();
+      lane.every(times.heartbeat().dividedBy(HEARTBEAT_FACTOR), this::heartbeat);
+    }
+
+    /**
+     * Counts replies, because one direction may recover seconds before the other. Also requires
+     * silence, because on a slow network a reply waits behind the node's other frames.
      */
-    void beat() {
-      silentBeats = lane.takeHeard() ? 0 : silentBeats + 1;
-      if (unansweredBeats > options.times().silentBeatsMax() && silentBeats > 1) {
-        lane.drop("no answer to " + unansweredBeats + " beats", () -> {});
+    private void heartbeat() {
+      silentIntervals = lane.pollActivity() ? 0 : silentIntervals + 1;
+      if (unanswered > times.missedHeartbeatsMax() && silentIntervals > 1) {
+        var _ = lane.stop("no reply to " + unanswered + " heartbeats", true);
       } else {
-        unansweredBeats++;
-        lane.say(new Heartbeat());
+        unanswered++;
+        lane.sendHeartbeat();
       }
     }
 
@@ -121,27 +79,12 @@ public final class NettyClientDialer implements ClientDialer {
 
     @Override
     public Sent send(ByteString payload) {
-      return lane.offer(Feature.CLIENT.number(), payload, 0);
+      return lane.send(Feature.CLIENT, payload, 0);
     }
 
     @Override
     public void close() {
-      lane.shut("closed by the client", () -> {});
-    }
-
-    @Override
-    public void onData(LaneConnection from, Data data) {
-      listener.onFrame(data.payload());
-    }
-
-    @Override
-    public void onBeat(LaneConnection from) {
-      unansweredBeats = 0;
-    }
-
-    @Override
-    public void onClosed(LaneConnection from, String reason) {
-      listener.onClosed(reason);
+      lane.close("closed by the client");
     }
   }
 }

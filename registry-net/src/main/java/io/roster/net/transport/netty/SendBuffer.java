@@ -16,12 +16,12 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The frames of a lane that wait for its connection, as bytes. Thread-safe. */
+/** The encoded frames that wait to be written to one connection. Thread-safe. */
 final class SendBuffer {
 
   /*
-   * The lock spins: it is held for one short copy, and both virtual threads and their carriers take it. A carrier that
-   * parked for it could not run the virtual thread that is next in line.
+   * A spin lock: it is held for one short copy, by both virtual threads and carriers. A carrier
+   * that parked for the lock could not run the virtual thread that gets it next.
    */
 
   /** Larger payloads are queued without a copy. */
@@ -37,36 +37,33 @@ final class SendBuffer {
 
   private final AtomicBoolean locked = new AtomicBoolean();
 
-  /**
-   * Older than {@link #tail}. Each holds whole frames, so a lane can change its connection between
-   * two.
-   */
+  /** Older than {@link #tail}. Each holds whole frames, so a lane can switch between chunks. */
   private final Queue<ByteBuf> chunks = new ArrayDeque<>();
 
   private byte[] tail = new byte[CHUNK_BYTES_MIN];
   private int size;
 
-  /** What waits here, or has been taken and is not written yet. */
+  /** Includes bytes that were taken but are not yet written. */
   private long bufferedBytes;
 
-  /** Whether the next frame has to wake the writer. */
+  /** Whether the next frame must wake the writer. */
   private boolean isIdle = true;
 
   private boolean closed;
   private volatile Runnable writer;
 
-  /** An empty buffer that runs {@code writer} when there is something to {@link #take} again. */
+  /** {@code writer} runs when the buffer stops being empty. */
   SendBuffer(Runnable writer) {
     this.writer = writer;
   }
 
   /** Replaces the writer and runs the new one. */
-  void writeBy(Runnable next) {
+  void setWriter(Runnable next) {
     writer = next;
     next.run();
   }
 
-  /** Queues a data frame unless more than {@code bytesMax} would wait. */
+  /** Queues a data frame unless the buffer would exceed {@code bytesMax}. */
   Sent offer(int feature, ByteString payload, long bytesMax) {
     boolean wasIdle;
     lock();
@@ -91,7 +88,7 @@ final class SendBuffer {
     return new Sent.Queued();
   }
 
-  /** Queues an encoded frame, however much waits. */
+  /** Queues an encoded frame regardless of the limit. */
   void add(ByteString frame) {
     lock();
     try {
@@ -136,7 +133,7 @@ final class SendBuffer {
     return wasIdle;
   }
 
-  /** Takes the oldest frames; null if there are none. The writer is run again only after null. */
+  /** Removes the oldest frames. Returns null if there are none; the next frame wakes the writer. */
   @Nullable ByteBuf take(ByteBufAllocator allocator) {
     lock();
     try {
@@ -152,21 +149,20 @@ final class SendBuffer {
     }
   }
 
-  /** Frees the room of bytes that were taken. */
   void written(int bytes) {
     lock();
     bufferedBytes -= bytes;
     unlock();
   }
 
-  /** Refuses further frames. Those that wait can still be taken. */
+  /** Refuses new frames. Queued frames can still be taken. */
   void close() {
     lock();
     closed = true;
     unlock();
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // the holder may have lost its core
+  @SuppressWarnings("ThreadPriorityCheck") // the holder may have been preempted
   private void lock() {
     for (int spins = 1; !locked.compareAndSet(false, true); spins++) {
       if (spins % SPINS_MAX == 0) {

@@ -12,8 +12,8 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.roster.net.tls.Certificates;
 
 /**
- * Passes the bytes of one connection of a relay on to the other. It reads only while the other can
- * write, so a relay buffers little. Both connections have the same thread.
+ * Copies bytes from one connection of a relay to the other. It reads only while the other is
+ * writable, so a relay buffers little. Both share one event loop.
  */
 final class Splice extends ChannelInboundHandlerAdapter {
 
@@ -24,9 +24,9 @@ final class Splice extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * A handler that joins its own connection with {@code inbound} when it is active.
+   * Returns a handler that splices its connection to {@code inbound} once it is active.
    *
-   * @param accept ends the handshake of {@code inbound} by a task on their thread
+   * @param accept queues the task that completes the handshake of {@code inbound}
    */
   static ChannelHandler onceActive(Channel inbound, Runnable accept) {
     inbound.config().setAutoRead(false);
@@ -57,7 +57,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
       var _ = to.close();
       return;
     }
-    // Heartbeats are between the two ends; this frees the relay if both have vanished.
+    // Heartbeats are end to end. Keep-alive frees the relay if both ends have failed.
     from.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     from.pipeline().removeLast();
     from.pipeline().replace(FrameDecoder.class, "splice", new Splice(to));
@@ -79,7 +79,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
     other.config().setAutoRead(context.channel().isWritable());
   }
 
-  /** The dialler sees the relay's certificate only, so the relay checks the target's. */
+  /** The dialler sees only the relay's certificate, so the relay checks the target's. */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent done
@@ -94,7 +94,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
     var _ = other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }
 
-  /** A reset is passed on: its sender wants nothing to arrive late. */
+  /** Forwards a reset, so that no data arrives after an abort. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (other.isOpen()) {

@@ -10,20 +10,17 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
- * Compares what a peer speaks with what this node expects, by the first byte. A peer that speaks
- * the other is refused in plain text, which it can read or show. Until that byte arrives, a
- * connection costs no TLS engine.
+ * Detects TLS by the first byte, and creates the TLS engine only then. On a mismatch with this
+ * node's configuration, the peer is refused in plain text.
  */
 final class TlsDetector extends ByteToMessageDecoder {
 
-  /** How a TLS record with a handshake begins. A frame of a handshake begins with zero. */
+  /** The first byte of a TLS handshake. A plain handshake starts with zero. */
   private static final int TLS_HANDSHAKE = 22;
 
   private final Optional<Supplier<SslHandler>> tls;
 
-  /**
-   * @param tls makes the handler for a connection; empty if this node has no certificates
-   */
+  /** {@code tls} is empty if this node has no certificates. */
   TlsDetector(Optional<Supplier<SslHandler>> tls) {
     this.tls = tls;
   }
@@ -36,7 +33,7 @@ final class TlsDetector extends ByteToMessageDecoder {
     }
     boolean speaksTls = in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE;
     if (tls.isPresent() && speaksTls) {
-      // What was read so far is handed on to the new handler when this one is removed.
+      // Netty passes the buffered bytes to the new handler.
       context.pipeline().replace(this, "tls", tls.get().get());
       return;
     }
@@ -52,7 +49,7 @@ final class TlsDetector extends ByteToMessageDecoder {
                 + " connection");
   }
 
-  /** One end speaks TLS and the other does not. The message quotes nothing that the peer sent. */
+  /** Only one end uses TLS. The message contains no input from the peer. */
   static final class Mismatch extends SSLException {
 
     private static final long serialVersionUID = 1;

@@ -7,7 +7,6 @@ import io.netty.handler.codec.DecoderException;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.transport.RefusalLog;
-import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -19,11 +18,7 @@ class AcceptHandshakeTest {
   private EmbeddedChannel accept() {
     return new EmbeddedChannel(
         new AcceptHandshake(
-            new NodeId(new NodeName("a"), 1),
-            LinkProbe.OPTIONS,
-            new SecureRandom(),
-            refusals,
-            (_, _, _) -> {}));
+            new NodeId(new NodeName("a"), 1), LinkProbe.OPTIONS, refusals, (_, _) -> {}));
   }
 
   @Test

@@ -21,7 +21,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What strangers and broken peers send to the link port, while two nodes are linked. */
+/** Sends invalid input to the link port while two nodes are linked. */
 @Timeout(60)
 class BadInputIT {
 
@@ -64,7 +63,7 @@ class BadInputIT {
   }
 
   private static Hello hello(String cluster, Dialler dialler, LaneInfo laneInfo) {
-    return new Hello(1, 1, cluster, dialler, laneInfo, Handshake.nonce(new SecureRandom()));
+    return new Hello(1, 1, cluster, dialler, laneInfo, Handshake.nonce());
   }
 
   private static Hello client() {
@@ -126,7 +125,7 @@ class BadInputIT {
               "test",
               new Dialler.Client("raw"),
               new LaneInfo(0, 0, 1, Optional.empty()),
-              Handshake.nonce(new SecureRandom()));
+              Handshake.nonce());
       write(socket, LinkWire.encode(future));
 
       assertThat(refusal(socket).code()).isEqualTo(RefusalCode.PROTOCOL);
@@ -144,7 +143,7 @@ class BadInputIT {
   }
 
   @Test
-  void the_cookie_of_clients_makes_no_node() throws Exception {
+  void the_client_secret_does_not_authenticate_a_node() throws Exception {
     try (var socket = dial()) {
       var node = new Dialler.Node(new NodeId(new NodeName("x"), 1));
       var hello = LinkWire.encode(hello("test", node, new LaneInfo(1, 0, 3, Optional.empty())));
@@ -175,7 +174,7 @@ class BadInputIT {
   }
 
   @Test
-  void another_protocols_bytes_are_refused_with_what_came() throws Exception {
+  void an_http_request_is_refused_with_a_hex_dump() throws Exception {
     try (var socket = dial()) {
       socket
           .getOutputStream()
@@ -188,7 +187,7 @@ class BadInputIT {
   }
 
   @Test
-  void random_bytes_end_the_connection_alone() throws Exception {
+  void random_bytes_close_only_their_connection() throws Exception {
     long seed = System.nanoTime();
     var random = new Random(seed);
     for (int round = 0; round < 50; round++) {
@@ -222,7 +221,7 @@ class BadInputIT {
   @Test
   void a_peer_that_sends_byte_by_byte_is_understood() throws Exception {
     var clients = new java.util.concurrent.LinkedBlockingQueue<String>();
-    a.transport.onClients(new NotingClients(clients));
+    a.transport.onClients(new RecordingClients(clients));
     try (var socket = dial()) {
       socket.setTcpNoDelay(true);
       var hello = LinkWire.encode(client());
@@ -251,8 +250,8 @@ class BadInputIT {
   }
 
   @Test
-  void a_client_that_sends_nonsense_after_the_handshake_is_cut_off() throws Exception {
-    a.transport.onClients(new NotingClients(new java.util.concurrent.LinkedBlockingQueue<>()));
+  void an_invalid_frame_after_the_handshake_disconnects_the_client() throws Exception {
+    a.transport.onClients(new RecordingClients(new java.util.concurrent.LinkedBlockingQueue<>()));
     try (var socket = dial()) {
       var hello = LinkWire.encode(client());
       prove(socket, hello, LinkProbe.CLIENT_COOKIE, Handshake.DIALLER);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What arrives on a link port before anybody has authenticated, damaged in every way. */
+/** Fuzzes the input of a link port before authentication. */
 class FrameDecoderFuzzTest {
 
   @Test

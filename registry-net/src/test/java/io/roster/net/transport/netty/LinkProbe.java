@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
+import io.roster.net.transport.LinkTimes;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import java.net.BindException;
@@ -17,24 +18,24 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A transport on loopback that notes what it is told, in order. */
+/** A transport on loopback that records its events in order. */
 final class LinkProbe implements AutoCloseable {
 
-  /** What clients prove that have no certificate. */
+  /** The secret of clients without a certificate. */
   static final Cookie CLIENT_COOKIE = Cookie.of("a cookie for clients");
 
   static final LinkOptions OPTIONS =
       LinkOptions.of("test", Cookie.of("a cookie for tests"))
           .withClientCookie(CLIENT_COOKIE)
           .withTimes(
-              new LinkOptions.Times(
+              new LinkTimes(
                   Duration.ofMillis(200),
                   50,
                   Duration.ofSeconds(10),
                   Duration.ofMillis(20),
                   Duration.ofMillis(200)));
 
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long TIMEOUT_SECONDS = 20;
 
   final NettyTransport transport;
   final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -69,7 +70,7 @@ final class LinkProbe implements AutoCloseable {
             self, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), options));
   }
 
-  /** Takes no more frames after the first of {@code feature}, until the latch is counted down. */
+  /** Blocks on the first frame of {@code feature} until the latch is counted down. */
   CountDownLatch stall(Feature feature) {
     var reading = new CountDownLatch(1);
     transport.onFrames(
@@ -102,9 +103,9 @@ final class LinkProbe implements AutoCloseable {
   }
 
   String next() throws InterruptedException {
-    String event = events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    String event = events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (event == null) {
-      throw new AssertionError(id() + " heard nothing for " + PATIENCE_SECONDS + " s");
+      throw new AssertionError(id() + " received nothing for " + TIMEOUT_SECONDS + " s");
     }
     return event;
   }

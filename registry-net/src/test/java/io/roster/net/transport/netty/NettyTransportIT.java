@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class NettyTransportIT {
 
   private static final LinkOptions SMALL_BUFFER =
-      LinkProbe.OPTIONS.withLimits(new LinkOptions.Limits(1, 1 << 20, 2 << 20, 64));
+      LinkProbe.OPTIONS.withLimits(new LinkOptions.Limits(1, 1 << 20, 2 << 20));
 
   private final List<LinkProbe> started = new ArrayList<>();
 
@@ -37,7 +37,7 @@ class NettyTransportIT {
     return probe;
   }
 
-  /** A node that {@code peer} has linked itself with, as both have heard. */
+  /** Starts a node, connects {@code peer} to it, and waits until the link is up at both ends. */
   private LinkProbe linked(LinkProbe peer, String name, long incarnation) throws Exception {
     var probe = start(name, incarnation);
     peer.connect(probe);
@@ -46,7 +46,7 @@ class NettyTransportIT {
     return probe;
   }
 
-  /** Sends half a megabyte again and again until it is refused. */
+  /** Sends frames of half a megabyte until one is refused. */
   private static Sent flood(Function<Frame, Sent> send) {
     var frame = new Frame(Feature.GROUPS, ByteString.copyFrom(new byte[512 << 10]));
     Sent sent = new Sent.Queued();
@@ -78,7 +78,7 @@ class NettyTransportIT {
   }
 
   @Test
-  void the_node_of_the_higher_name_dials_too_if_it_alone_knows() throws Exception {
+  void the_higher_name_dials_if_its_peer_does_not() throws Exception {
     var a = start("a", 1);
     var b = start("b", 1);
 
@@ -90,7 +90,7 @@ class NettyTransportIT {
 
   @RepeatedTest(10)
   void two_dials_at_once_leave_one_link() throws Exception {
-    var options = LinkProbe.OPTIONS.withLimits(new LinkOptions.Limits(3, 1 << 20, 4 << 20, 64));
+    var options = LinkProbe.OPTIONS.withLimits(new LinkOptions.Limits(3, 1 << 20, 4 << 20));
     var a = start("a", 1, options);
     var b = start("b", 1, options);
 
@@ -135,7 +135,7 @@ class NettyTransportIT {
   }
 
   @Test
-  void a_later_start_replaces_the_earlier_one_and_down_comes_before_up() throws Exception {
+  void a_later_incarnation_replaces_the_link_with_down_before_up() throws Exception {
     var a = start("a", 1);
     var first = start("b", 1);
     a.connect(first);
@@ -152,7 +152,7 @@ class NettyTransportIT {
   }
 
   @Test
-  void an_earlier_start_is_refused_while_a_later_one_is_linked() throws Exception {
+  void an_earlier_incarnation_is_refused_while_a_later_one_is_linked() throws Exception {
     var a = start("a", 1);
     var later = start("b", 2);
     a.connect(later);
@@ -169,14 +169,14 @@ class NettyTransportIT {
   }
 
   @Test
-  void a_forgotten_peer_goes_down_and_a_wanted_one_is_dialled_again() throws Exception {
+  void a_forgotten_peer_goes_down_and_may_redial() throws Exception {
     var a = start("a", 1);
     var b = start("b", 1);
     b.connect(a);
     assertThat(a.next()).isEqualTo("up b#1");
     assertThat(b.next()).isEqualTo("up a#1");
 
-    a.transport.forget(b.id().name());
+    a.transport.forget(b.id());
 
     assertThat(a.next()).isEqualTo("down b#1");
     assertThat(b.next()).isEqualTo("down a#1");
@@ -185,7 +185,7 @@ class NettyTransportIT {
   }
 
   @Test
-  void forgetting_a_past_start_leaves_the_present_one() throws Exception {
+  void forgetting_an_earlier_incarnation_keeps_the_link() throws Exception {
     var a = start("a", 1);
     var b = linked(a, "b", 5);
 
@@ -210,7 +210,7 @@ class NettyTransportIT {
   }
 
   @Test
-  void a_node_that_starts_again_elsewhere_is_linked_again() throws Exception {
+  void a_node_that_restarts_at_another_address_is_linked_again() throws Exception {
     var a = start("a", 1);
     var first = start("b", 1);
     a.connect(first);
@@ -261,7 +261,7 @@ class NettyTransportIT {
   }
 
   @Test
-  void what_must_not_be_missing_breaks_a_link_that_takes_nothing() throws Exception {
+  void send_or_break_closes_a_link_whose_buffer_is_full() throws Exception {
     var a = start("a", 1, SMALL_BUFFER);
     var b = start("b", 1, SMALL_BUFFER);
     var reading = b.stall(Feature.GROUPS);
@@ -276,7 +276,7 @@ class NettyTransportIT {
   }
 
   @Test
-  void a_port_in_use_is_said_clearly() throws Exception {
+  void a_bind_failure_names_the_port_and_the_cause() throws Exception {
     var a = start("a", 1);
     var b = new NodeId(new NodeName("b"), 1);
 

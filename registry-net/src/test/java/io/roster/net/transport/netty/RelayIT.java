@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
+import io.roster.net.transport.LinkTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,12 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RelayIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private LinkOptions options =
       LinkProbe.OPTIONS.withTimes(
-          new LinkOptions.Times(
+          new LinkTimes(
               Duration.ofMillis(200),
               10,
               Duration.ofSeconds(10),
@@ -105,7 +106,7 @@ class RelayIT {
   }
 
   @Test
-  void a_node_that_was_given_up_is_not_dialled_through_relays_until_it_is_back() throws Exception {
+  void a_dead_node_is_not_dialled_through_relays_until_it_returns() throws Exception {
     var a = node("a");
     var b = node("b");
     var c = node("c");
@@ -116,7 +117,7 @@ class RelayIT {
     a.transport.disconnect(b.id(), "given up");
 
     assertThat(a.next()).isEqualTo("down b#1");
-    await().during(Duration.ofSeconds(1)).atMost(PATIENCE).until(a.events::isEmpty);
+    await().during(Duration.ofSeconds(1)).atMost(TIMEOUT).until(a.events::isEmpty);
     a.transport.connect(b.id(), cable.address());
     assertThat(a.next()).isEqualTo("up b#1");
   }

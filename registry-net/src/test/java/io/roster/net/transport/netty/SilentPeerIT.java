@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.transport.LinkTimes;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Heartbeat;
@@ -17,19 +18,18 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A peer that has linked and then says nothing, as one whose machine has frozen. */
+/** A peer that connects and then sends nothing, like a frozen machine. */
 @Timeout(60)
 class SilentPeerIT {
 
-  private static final LinkOptions IMPATIENT =
+  private static final LinkOptions FAST_HEARTBEATS =
       LinkProbe.OPTIONS.withTimes(
-          new LinkOptions.Times(
+          new LinkTimes(
               Duration.ofMillis(50),
               3,
               Duration.ofSeconds(10),
@@ -48,11 +48,13 @@ class SilentPeerIT {
                 "test",
                 new Dialler.Node(new NodeId(new NodeName("frozen"), 9)),
                 new LaneInfo(77, lane, 2, Optional.empty()),
-                Handshake.nonce(new SecureRandom())));
+                Handshake.nonce()));
     write(socket, hello);
     var challenge = read(socket);
     var mac =
-        IMPATIENT.cookie().prove(Handshake.DIALLER, hello.toByteArray(), challenge.toByteArray());
+        FAST_HEARTBEATS
+            .cookie()
+            .prove(Handshake.DIALLER, hello.toByteArray(), challenge.toByteArray());
     write(socket, LinkWire.encode(new Proof(ByteString.copyFrom(mac))));
     assertThat(LinkWire.decode(read(socket))).isInstanceOf(Accepted.class);
     return socket;
@@ -73,8 +75,8 @@ class SilentPeerIT {
   }
 
   @Test
-  void its_link_is_given_up_after_some_beats() throws Exception {
-    try (var node = LinkProbe.start("a", 1, IMPATIENT);
+  void the_link_is_aborted_after_missed_heartbeats() throws Exception {
+    try (var node = LinkProbe.start("a", 1, FAST_HEARTBEATS);
         var control = lane(node, 0);
         var data = lane(node, 1)) {
       assertThat(node.next()).isEqualTo("up frozen#9");
@@ -82,14 +84,14 @@ class SilentPeerIT {
       assertThat(LinkWire.decode(read(control))).isEqualTo(new Heartbeat());
 
       assertThat(node.next()).isEqualTo("down frozen#9");
-      // A farewell would follow what was sent before, and all of it could arrive much later.
+      // After a graceful close, buffered frames could still arrive much later.
       assertThatThrownBy(() -> read(data)).hasMessage("Connection reset");
     }
   }
 
   @Test
   void a_link_is_up_only_when_all_its_lanes_are() throws Exception {
-    try (var node = LinkProbe.start("a", 1, IMPATIENT);
+    try (var node = LinkProbe.start("a", 1, FAST_HEARTBEATS);
         var _ = lane(node, 0)) {
       assertThat(node.transport.peers()).isEmpty();
 

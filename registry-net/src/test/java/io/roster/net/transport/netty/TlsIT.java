@@ -62,7 +62,7 @@ class TlsIT {
   }
 
   @Test
-  void a_client_certificate_makes_no_node_even_with_the_clusters_cookie() throws Exception {
+  void a_client_certificate_is_refused_as_a_node_even_with_the_cluster_secret() throws Exception {
     var impostor = start("impostor", options("shop", Role.CLIENT));
 
     assertThat(refusal(impostor)).contains("expected a node's certificate");
@@ -71,7 +71,7 @@ class TlsIT {
   @Test
   void a_client_needs_a_certificate_and_no_cookie() throws Exception {
     var frames = new LinkedBlockingQueue<String>();
-    a.transport.onClients(new NotingClients(frames));
+    a.transport.onClients(new RecordingClients(frames));
     var certificates = issue("ours", "shop", Role.CLIENT);
 
     assertThat(dial(LinkOptions.of("test", certificates))).isEqualTo("connected to a#1");
@@ -82,14 +82,14 @@ class TlsIT {
   }
 
   @Test
-  void a_peer_with_tls_hears_that_a_node_has_none() throws Exception {
+  void dialling_a_plain_node_with_tls_reports_the_mismatch() throws Exception {
     var plain = start("plain", LinkProbe.OPTIONS);
 
     assertThat(refusal(a, plain)).contains("expected TLS, got: a node without certificates");
   }
 
   @Test
-  void connections_that_say_nothing_do_not_keep_others_out() throws Exception {
+  void idle_connections_do_not_lock_out_nodes() throws Exception {
     var idle = new ArrayList<Socket>();
     for (int i = 0; i < 1_000; i++) {
       var socket = new Socket();
@@ -132,7 +132,7 @@ class TlsIT {
     from.connect(to);
     await().until(() -> from.transport.problems().containsKey(to.id().name()));
     var reasons = from.transport.problems();
-    from.transport.forget(to.id().name());
+    from.transport.forget(to.id());
     assertThat(from.events).isEmpty();
     return String.valueOf(reasons.get(to.id().name()));
   }

@@ -13,7 +13,6 @@ import java.util.List;
 /** Processes of one node that join or leave one group. */
 public record GroupChange(ProcessName scope, ProcessName group, boolean isLeave, List<Pid> pids) {
 
-  /** One frame with {@code changes}. */
   public static ByteString encode(List<GroupChange> changes) {
     var frame = GroupFrame.newBuilder();
     for (var change : changes) {
@@ -28,7 +27,6 @@ public record GroupChange(ProcessName scope, ProcessName group, boolean isLeave,
     return frame.build().toByteString();
   }
 
-  /** The changes in a frame that {@code from} has sent. */
   public static List<GroupChange> decode(NodeId from, ByteString frame) throws WireException {
     try {
       return GroupFrame.parseFrom(frame).getChangesList().stream()

@@ -7,7 +7,6 @@ import io.roster.net.wire.WireException;
 /** An encoded message, with the alias of its type, for the subscribers of a topic. */
 public record Publication(String topic, String type, ByteString value) {
 
-  /** This as a frame. */
   public ByteString encode() {
     return io.roster.proto.groups.Publication.newBuilder()
         .setTopic(topic)
@@ -17,7 +16,6 @@ public record Publication(String topic, String type, ByteString value) {
         .toByteString();
   }
 
-  /** The publication in {@code frame}. */
   public static Publication decode(ByteString frame) throws WireException {
     try {
       var parsed = io.roster.proto.groups.Publication.parseFrom(frame);

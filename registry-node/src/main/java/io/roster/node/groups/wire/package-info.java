@@ -1,4 +1,4 @@
-/** Frames of groups and topics, to bytes and back. */
+/** The protobuf encoding of group changes and publications. */
 @NullMarked
 package io.roster.node.groups.wire;
 

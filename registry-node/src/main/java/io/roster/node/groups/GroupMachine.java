@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Machine;
 import io.roster.node.groups.wire.GroupChange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,58 +18,86 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The members of all groups as one node knows them. Has no clock, thread or socket; not
- * thread-safe.
+ * One node's view of all groups.
+ *
+ * <p>A node reports only its own processes: all of them when a link comes up, then each change. The
+ * peer removes them when the link goes down. A link neither loses nor repeats frames, so there are
+ * no sequence numbers.
  */
-final class GroupTable {
-
-  /*
-   * A node speaks only for its own processes. When a link comes up it sends them all, then every change; when the link
-   * ends the peer drops them all. A link loses and repeats nothing while it is up, so no sequence numbers are needed.
-   */
+final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Effect> {
 
   private static final int PIDS_PER_FRAME_MAX = 1_000;
 
-  /** Identifies a group. */
+  /**
+   * A single change is sent immediately. In a burst, the changes of this interval share a frame.
+   */
+  private static final long FLUSH_INTERVAL_NANOS = 1_000_000;
+
   record GroupId(ProcessName scope, ProcessName group) {}
 
-  /** What the table has its host do. */
-  interface Effects {
+  sealed interface Input {}
 
-    /** Sends one frame to each of {@code peers}. */
-    void send(Collection<NodeId> peers, List<GroupChange> changes);
+  /** A local process joins or leaves once. To leave, it must be a member. */
+  record Local(GroupId key, Pid pid, boolean isLeave) implements Input {}
 
-    /** The members have changed. */
-    void changed(GroupChange change);
-  }
+  record Received(NodeId peer, List<GroupChange> changes) implements Input {}
+
+  record LinkUp(NodeId peer) implements Input {}
+
+  record LinkDown(NodeId peer) implements Input {}
+
+  sealed interface Effect {}
+
+  record Send(List<NodeId> peers, List<GroupChange> changes) implements Effect {}
+
+  record Notify(GroupChange change) implements Effect {}
 
   private final NodeId self;
-  private final Effects effects;
   private final Set<NodeId> peers = new HashSet<>();
 
-  /** Has no empty group, and no node without members. */
+  /** Contains no empty group and no node without members. */
   private final Map<GroupId, Map<NodeId, Multiset<Pid>>> groups = new HashMap<>();
 
-  /** The next frame. */
+  private List<Effect> effects = new ArrayList<>();
   private List<GroupChange> unsent = new ArrayList<>();
-
   private int unsentPids;
+  private long nextFlushNanos = Long.MIN_VALUE;
 
-  GroupTable(NodeId self, Effects effects) {
+  GroupMachine(NodeId self) {
     this.self = self;
-    this.effects = effects;
   }
 
-  /** A process of this node joins or leaves once. To leave, it must be a member. */
-  void change(GroupId key, Pid pid, boolean isLeave) {
-    apply(self, new GroupChange(key.scope, key.group, isLeave, List.of(pid)));
-    if (!peers.isEmpty()) {
-      enqueue(peers, key, pid, isLeave);
+  @Override
+  public List<Effect> handle(Input input, long nowNanos) {
+    effects = new ArrayList<>(2);
+    switch (input) {
+      case Local(var key, var pid, boolean isLeave) -> {
+        apply(self, new GroupChange(key.scope, key.group, isLeave, List.of(pid)));
+        if (!peers.isEmpty()) {
+          enqueue(peers, key, pid, isLeave);
+        }
+      }
+      case Received(var peer, var changes) -> changes.forEach(change -> apply(peer, change));
+      case LinkUp(var peer) -> linkUp(peer);
+      case LinkDown(var peer) -> linkDown(peer);
     }
+    return effects;
   }
 
-  /** Applies a change of {@code node}'s processes. */
-  void apply(NodeId node, GroupChange change) {
+  @Override
+  public List<Effect> tick(long nowNanos) {
+    effects = new ArrayList<>(1);
+    nextFlushNanos = nowNanos + FLUSH_INTERVAL_NANOS;
+    flushTo(peers);
+    return effects;
+  }
+
+  @Override
+  public long wakeNanos() {
+    return unsentPids > 0 ? nextFlushNanos : NEVER;
+  }
+
+  private void apply(NodeId node, GroupChange change) {
     var key = new GroupId(change.scope(), change.group());
     var group = groups.computeIfAbsent(key, _ -> new HashMap<>(2));
     var members = group.computeIfAbsent(node, _ -> HashMultiset.create(1));
@@ -85,12 +114,12 @@ final class GroupTable {
     if (group.isEmpty()) {
       groups.remove(key);
     }
-    effects.changed(change);
+    effects.add(new Notify(change));
   }
 
-  void linkUp(NodeId peer) {
-    // The full list includes what is unsent, so the new peer must not get that too.
-    flush();
+  private void linkUp(NodeId peer) {
+    // The full list includes the unsent changes, so send those to the other peers first.
+    flushTo(peers);
     var only = List.of(peer);
     for (GroupId key : groups.keySet()) {
       members(key, self).forEach(pid -> enqueue(only, key, pid, false));
@@ -99,7 +128,7 @@ final class GroupTable {
     peers.add(peer);
   }
 
-  void linkDown(NodeId peer) {
+  private void linkDown(NodeId peer) {
     peers.remove(peer);
     for (GroupId key : keys()) {
       var gone = members(key, peer);
@@ -107,15 +136,6 @@ final class GroupTable {
         apply(peer, new GroupChange(key.scope, key.group, true, gone));
       }
     }
-  }
-
-  boolean hasUnsent() {
-    return unsentPids > 0;
-  }
-
-  /** Sends the changes that have gathered. */
-  void flush() {
-    flushTo(peers);
   }
 
   private void enqueue(Collection<NodeId> to, GroupId key, Pid pid, boolean isLeave) {
@@ -132,8 +152,8 @@ final class GroupTable {
   }
 
   private void flushTo(Collection<NodeId> to) {
-    if (hasUnsent()) {
-      effects.send(to, unsent);
+    if (unsentPids > 0) {
+      effects.add(new Send(List.copyOf(to), unsent));
       unsent = new ArrayList<>();
       unsentPids = 0;
     }
@@ -143,7 +163,7 @@ final class GroupTable {
     return List.copyOf(groups.keySet());
   }
 
-  /** How often {@code pid} is a member. */
+  /** How many times {@code pid} has joined. */
   int count(GroupId key, Pid pid) {
     return of(key, pid.node()).count(pid);
   }

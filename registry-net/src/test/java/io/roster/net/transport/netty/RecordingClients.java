@@ -5,15 +5,15 @@ import io.roster.net.transport.ClientPort.ClientListener;
 import io.roster.net.transport.ClientPort.ClientSession;
 import java.util.Queue;
 
-/** Notes what clients say. */
-record NotingClients(Queue<String> said) implements ClientListener {
+/** Records the frames of clients. */
+record RecordingClients(Queue<String> frames) implements ClientListener {
 
   @Override
   public void onOpen(ClientSession session) {}
 
   @Override
   public void onFrame(ClientSession session, ByteString payload) {
-    said.add(payload.toStringUtf8());
+    frames.add(payload.toStringUtf8());
   }
 
   @Override

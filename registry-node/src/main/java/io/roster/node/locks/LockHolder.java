@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The process that has a lock's name on behalf of the process or thread that asked. Ending it
- * releases the lock, and also cancels a registration that is still under way. Thread-safe.
+ * The process that registers a lock's name for the lock's owner. Its exit releases the lock or
+ * cancels the pending registration. Thread-safe.
  */
-final class Holder {
+final class LockHolder {
 
   private final ProcessSystem system;
   private final Pid pid;
@@ -24,7 +24,7 @@ final class Holder {
   private volatile boolean isReleased;
   private volatile long token;
 
-  private Holder(ProcessSystem system, Pid pid) {
+  private LockHolder(ProcessSystem system, Pid pid) {
     this.system = system;
     this.pid = pid;
   }
@@ -45,9 +45,9 @@ final class Holder {
     }
   }
 
-  /** Starts one that ends with {@code owner}, a {@link Pid} or a {@link Thread}. */
-  static Holder start(ProcessSystem system, Object owner) {
-    var holder = new Holder(system, system.spawn(new Waiting(owner)));
+  /** Starts a holder that exits with {@code owner}, a {@link Pid} or a {@link Thread}. */
+  static LockHolder start(ProcessSystem system, Object owner) {
+    var holder = new LockHolder(system, system.spawn(new Waiting(owner)));
     if (owner instanceof Pid process) {
       holder.tieTo(process);
     }
@@ -104,8 +104,8 @@ final class Holder {
       @Override
       public void close() {
         if (!closed.getAndSet(true) && isAlive()) {
-          // What a worker has sent under the lock leaves first.
-          system.sendsThrough().orElse(Runnable::run).execute(Holder.this::releaseOne);
+          // The messages that a worker sent under the lock go out before the release.
+          system.sendsThrough().orElse(Runnable::run).execute(LockHolder.this::releaseOne);
         }
       }
     };
@@ -122,7 +122,7 @@ final class Holder {
     signal(pid, ExitReason.shutdown());
   }
 
-  /** At once, also if the caller has ended or is a worker that holds its output back. */
+  /** Delivers immediately, even if the caller has exited or is a worker that delays its output. */
   private void signal(Pid to, ExitReason reason) {
     var _ = SignalGateway.of(system).deliver(pid, to, new Signal.Exit(pid, reason, false));
   }

@@ -9,11 +9,11 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Machine;
 import io.roster.net.wire.WireException;
-import io.roster.node.groups.GroupTable.GroupId;
+import io.roster.node.groups.GroupMachine.GroupId;
 import io.roster.node.groups.wire.GroupChange;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,34 +23,43 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class GroupTableTest {
+class GroupMachineTest {
 
   private static final List<GroupId> GROUPS =
       Stream.of("x", "y").map(ProcessName::new).map(name -> new GroupId(name, name)).toList();
 
-  /**
-   * A table, with what its processes have joined, what a monitor has seen, and the frames on their
-   * way to each peer.
-   */
-  private static final class SimNode implements GroupTable.Effects {
+  /** A machine with its local members, the events that a monitor saw, and its frames in flight. */
+  private static final class SimNode {
     final NodeId id;
-    final GroupTable table;
+    final GroupMachine machine;
     final Multimap<GroupId, Pid> joined = ArrayListMultimap.create();
     final Multimap<GroupId, Pid> seen = ArrayListMultimap.create();
     final Map<NodeId, Queue<ByteString>> links = new HashMap<>();
 
     SimNode(int number) {
       id = new NodeId(new NodeName("n" + number), 1);
-      table = new GroupTable(id, this);
+      machine = new GroupMachine(id);
     }
 
-    @Override
-    public void send(Collection<NodeId> peers, List<GroupChange> changes) {
-      peers.forEach(peer -> frames(peer).add(GroupChange.encode(changes)));
+    void handle(GroupMachine.Input input) {
+      machine.handle(input, 0).forEach(this::perform);
     }
 
-    @Override
-    public void changed(GroupChange change) {
+    void flush() {
+      if (machine.wakeNanos() != Machine.NEVER) {
+        machine.tick(0).forEach(this::perform);
+      }
+    }
+
+    void perform(GroupMachine.Effect effect) {
+      switch (effect) {
+        case GroupMachine.Send(var peers, var changes) ->
+            peers.forEach(peer -> frames(peer).add(GroupChange.encode(changes)));
+        case GroupMachine.Notify(var change) -> changed(change);
+      }
+    }
+
+    void changed(GroupChange change) {
       var group = new GroupId(change.scope(), change.group());
       for (Pid pid : change.pids()) {
         assertThat(change.isLeave() ? seen.remove(group, pid) : seen.put(group, pid)).isTrue();
@@ -63,30 +72,29 @@ class GroupTableTest {
 
     void toggleLink(SimNode peer) {
       if (links.remove(peer.id) != null) {
-        table.linkDown(peer.id);
+        handle(new GroupMachine.LinkDown(peer.id));
       } else {
         links.put(peer.id, new ArrayDeque<>());
-        table.linkUp(peer.id);
+        handle(new GroupMachine.LinkUp(peer.id));
       }
     }
 
     void deliver(SimNode to, int count) throws WireException {
       for (int i = 0; i < count && !frames(to.id).isEmpty(); i++) {
-        GroupChange.decode(id, frames(to.id).remove())
-            .forEach(change -> to.table.apply(id, change));
+        to.handle(new GroupMachine.Received(id, GroupChange.decode(id, frames(to.id).remove())));
       }
     }
 
     void change(GroupId group, int serial, boolean isLeave) {
       var pid = new Pid(id, serial);
       if (isLeave ? joined.remove(group, pid) : joined.put(group, pid)) {
-        table.change(group, pid, isLeave);
+        handle(new GroupMachine.Local(group, pid, isLeave));
       }
     }
   }
 
   @Test
-  void no_join_or_leave_is_lost_or_doubled_however_links_come_and_go() throws WireException {
+  void link_failures_neither_lose_nor_duplicate_joins_and_leaves() throws WireException {
     for (int seed = 0; seed < 300; seed++) {
       var random = new Random(seed);
       var nodes = IntStream.range(0, 4).mapToObj(SimNode::new).toList();
@@ -99,7 +107,7 @@ class GroupTableTest {
             one.toggleLink(other);
             other.toggleLink(one);
           }
-          case 1 -> one.table.flush();
+          case 1 -> one.flush();
           case 2, 3 -> one.deliver(other, 1);
           default ->
               one.change(GROUPS.get(random.nextInt(2)), random.nextInt(3), random.nextBoolean());
@@ -127,14 +135,14 @@ class GroupTableTest {
       Multimap<GroupId, Pid> expected = ArrayListMultimap.create(node.joined);
       for (var peer : nodes) {
         if (peer.links.containsKey(node.id)) {
-          peer.table.flush();
+          peer.flush();
           peer.deliver(node, Integer.MAX_VALUE);
           expected.putAll(peer.joined);
         }
       }
-      assertThat(node.table.keys()).as(run).hasSameElementsAs(expected.keySet());
+      assertThat(node.machine.keys()).as(run).hasSameElementsAs(expected.keySet());
       for (var group : GROUPS) {
-        assertThat(node.table.members(group))
+        assertThat(node.machine.members(group))
             .as(run)
             .containsExactlyInAnyOrderElementsOf(expected.get(group))
             .containsExactlyInAnyOrderElementsOf(node.seen.get(group));

@@ -5,26 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class LaneTest {
+class LaneConnectionTest {
 
-  /** Gossip and the system may find out about a lost peer at the same moment. */
+  /** Gossip and TCP may detect a lost peer at the same time. */
   @Test
-  void dropping_a_lane_whose_connection_is_closed_tells_that_it_has_ended()
-      throws InterruptedException {
+  void aborting_a_closed_connection_completes() throws InterruptedException {
     var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try {
       var channel = new NioSocketChannel();
       loops.register(channel).sync();
       channel.close().sync();
-      var ended = new CountDownLatch(1);
 
-      new LaneConnection(channel, LinkOptions.Limits.DEFAULT, 1).drop("silent", ended::countDown);
+      var stopped = new LaneConnection(channel, LinkOptions.Limits.DEFAULT, 1).stop("silent", true);
 
-      assertThat(ended.await(5, TimeUnit.SECONDS)).isTrue();
+      assertThat(stopped).succeedsWithin(5, TimeUnit.SECONDS);
     } finally {
       loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
     }
