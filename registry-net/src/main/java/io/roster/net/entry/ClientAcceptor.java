@@ -59,7 +59,7 @@ public final class ClientAcceptor {
   public void leave() {
     leaving = true;
     // On the caller's thread, because the caller may close the connections next.
-    conversations.values().forEach(conversation -> conversation.send(LEAVING));
+    announceToAll();
   }
 
   /** The number of connected clients. */
