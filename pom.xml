@@ -34,6 +34,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <checkstyle.version>12.1.2</checkstyle.version>
     <config.version>1.4.9</config.version>
+    <echarts.version>5.3.1</echarts.version>
     <errorprone.version>2.50.0</errorprone.version>
     <gson.version>2.13.2</gson.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -106,6 +107,18 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Page names this version in a resource path. The bundle includes its dependencies. -->
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>echarts</artifactId>
+        <version>${echarts.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

@@ -3,7 +3,7 @@ package io.roster.deploy;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.model.Frame;
 import io.roster.testkit.agent.DrillModule;
-import io.roster.testkit.drill.DrillHosts;
+import io.roster.testkit.cluster.NodeHandle;
 import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -27,7 +27,7 @@ import org.testcontainers.utility.MountableFile;
  * A node in a container, with the drill's agent, to which lines are written through the engine:
  * whatever becomes of the container's network, they arrive.
  */
-final class ContainerNode implements DrillHosts.Node {
+final class ContainerNode implements NodeHandle {
 
   static final int LINK_PORT = 7101;
 
@@ -98,13 +98,14 @@ final class ContainerNode implements DrillHosts.Node {
 
   /** By the image's own health check. */
   @Override
-  public void awaitReady(Duration within) {
+  public String awaitReady(Duration within) {
     try {
       Awaitility.await()
           .atMost(within)
           .pollInterval(Duration.ofMillis(200))
           .failFast("it has ended", () -> !container.isRunning())
           .until(container::isHealthy);
+      return "healthy";
     } catch (ConditionTimeoutException | TerminalFailureException e) {
       throw new IllegalStateException(
           "node %s: not healthy within %d s%n%s".formatted(name, within.toSeconds(), logTail()), e);

@@ -8,35 +8,35 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a drill asks for over this program's standard input. Stateless. */
+/** Reads a drill's commands from standard input. */
 public final class AgentInput {
 
   private static final Logger LOG = LoggerFactory.getLogger(AgentInput.class);
 
   private AgentInput() {}
 
-  /** Has {@code agent} perform every line, on a thread of its own; returns at once. */
+  /** Passes every command to {@code agent} on a new thread. */
   public static void listen(String thread, Consumer<AgentLine> agent) {
     Thread.ofPlatform().daemon().name(thread).start(() -> readAll(agent));
   }
 
-  /** Has {@code agent} perform every line until the drill has ended. */
+  /** Passes every command to {@code agent} until the input ends. */
   public static void readAll(Consumer<AgentLine> agent) {
     try {
       var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       for (var line = in.readLine(); line != null; line = in.readLine()) {
-        AgentLine.parse(line).ifPresent(asked -> perform(agent, asked));
+        AgentLine.parse(line).ifPresent(command -> perform(agent, command));
       }
     } catch (IOException e) {
-      LOG.debug("the drill is gone: {}", e.getMessage());
+      LOG.debug("cannot read commands from the drill: {}", e.getMessage());
     }
   }
 
-  private static void perform(Consumer<AgentLine> agent, AgentLine asked) {
+  private static void perform(Consumer<AgentLine> agent, AgentLine command) {
     try {
-      agent.accept(asked);
+      agent.accept(command);
     } catch (RuntimeException e) {
-      LOG.warn("cannot do what the drill asks for: {}", asked, e);
+      LOG.warn("drill command failed: {}", command, e);
     }
   }
 }

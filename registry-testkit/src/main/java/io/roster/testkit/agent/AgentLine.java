@@ -5,27 +5,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One line between a drill and its agent: words separated by tabs, after a mark that tells it from
- * whatever else a node prints. Immutable.
- *
- * @param verb what is asked for or told
- * @param words what it is about
+ * A message between a drill and an agent: tab-separated words, after a prefix that distinguishes it
+ * from other output of the node.
  */
 public record AgentLine(String verb, List<String> words) {
 
   private static final String MARK = "@drill\t";
 
-  /** Checks the words: a tab or a line break in one would make it two. */
   public AgentLine {
     words = List.copyOf(words);
     for (var word : words) {
       if (word.indexOf('\t') >= 0 || word.indexOf('\n') >= 0) {
-        throw new IllegalArgumentException("expected words without tabs or lines, got: " + word);
+        throw new IllegalArgumentException(
+            "expected words without tabs or line breaks, got: " + word);
       }
     }
   }
 
-  /** A line of this verb and these words. */
   public static AgentLine of(String verb, Object... words) {
     var texts = new ArrayList<String>();
     for (var word : words) {
@@ -34,7 +30,7 @@ public record AgentLine(String verb, List<String> words) {
     return new AgentLine(verb, texts);
   }
 
-  /** Reads a line, or nothing if it is of somebody else. */
+  /** Returns empty if the line lacks the prefix. */
   public static Optional<AgentLine> parse(String line) {
     if (!line.startsWith(MARK)) {
       return Optional.empty();
@@ -43,7 +39,6 @@ public record AgentLine(String verb, List<String> words) {
     return Optional.of(new AgentLine(words.getFirst(), words.subList(1, words.size())));
   }
 
-  /** The word at {@code index}. */
   public String word(int index) {
     if (index >= words.size()) {
       throw new IllegalArgumentException(
@@ -52,7 +47,6 @@ public record AgentLine(String verb, List<String> words) {
     return words.get(index);
   }
 
-  /** The whole number at {@code index}. */
   public int number(int index) {
     try {
       return Integer.parseInt(word(index));
@@ -62,7 +56,6 @@ public record AgentLine(String verb, List<String> words) {
     }
   }
 
-  /** The line as it is written. */
   @Override
   public String toString() {
     return words.isEmpty() ? MARK + verb : MARK + verb + "\t" + String.join("\t", words);

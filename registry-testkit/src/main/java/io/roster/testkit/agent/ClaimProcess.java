@@ -12,21 +12,15 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * The process of one claim: it registers, holds its name, and tells what becomes of it. An answer
- * that leaves the outcome open is asked for again, which for the same process is no second claim.
- *
- * @param id the claim's number
- * @param name the name
- * @param names where it is registered
- * @param tell takes what happens
+ * Registers a name, holds it and reports what happens to it. Retries after an unknown outcome,
+ * which is safe because registration is idempotent for one process.
  */
-record ClaimProcess(int id, ProcessName name, NameRegistry names, Consumer<AgentLine> tell)
+record ClaimProcess(int id, ProcessName name, NameRegistry names, Consumer<AgentLine> output)
     implements ProcessBody {
 
-  /** Asks a holder to give its name up. */
-  record GiveUp() {}
+  record Release() {}
 
-  private static final Duration AGAIN = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   @Override
   public void run(ProcessContext self) {
@@ -40,22 +34,22 @@ record ClaimProcess(int id, ProcessName name, NameRegistry names, Consumer<Agent
     while (true) {
       switch (names.register(name, self.pid())) {
         case Registration.Registered(ProcessName _, Pid pid) -> {
-          tell.accept(AgentLine.of("granted", id, pid));
+          output.accept(AgentLine.of("granted", id, pid));
           return true;
         }
         case Registration.AlreadyRegistered(ProcessName _, Pid owner) -> {
-          tell.accept(AgentLine.of("denied", id, owner));
+          output.accept(AgentLine.of("denied", id, owner));
           return false;
         }
         case Registration.NotAlive _ -> {
           return false;
         }
         case Registration.Refused(ProcessName _, String detail) ->
-            tell.accept(AgentLine.of("retrying", id, detail));
+            output.accept(AgentLine.of("retrying", id, detail));
         case Registration.Unknown(ProcessName _, String detail) ->
-            tell.accept(AgentLine.of("retrying", id, detail));
+            output.accept(AgentLine.of("retrying", id, detail));
       }
-      if (self.receive(Signal.Exit.class, AGAIN).isPresent()) {
+      if (self.receive(Signal.Exit.class, RETRY_DELAY).isPresent()) {
         return false;
       }
     }
@@ -66,21 +60,19 @@ record ClaimProcess(int id, ProcessName name, NameRegistry names, Consumer<Agent
       switch (self.receive()) {
         case Signal.Exit(Pid _, ExitReason.NameConflict(ProcessName lost, Pid winner), boolean _)
             when lost.equals(name) -> {
-          tell.accept(AgentLine.of("told", id, winner));
+          output.accept(AgentLine.of("lost", id, winner));
           return;
         }
         case Signal.Exit(Pid _, ExitReason reason, boolean _) -> {
-          tell.accept(AgentLine.of("ended", id, reason));
+          output.accept(AgentLine.of("ended", id, reason));
           return;
         }
-        case GiveUp() -> {
+        case Release() -> {
           boolean held = names.unregister(name, self.pid());
-          tell.accept(held ? AgentLine.of("removed", id) : AgentLine.of("not-removed", id));
+          output.accept(held ? AgentLine.of("removed", id) : AgentLine.of("not-removed", id));
           return;
         }
-        default -> {
-          /* Nobody else writes to it; what comes astray changes nothing. */
-        }
+        default -> {}
       }
     }
   }

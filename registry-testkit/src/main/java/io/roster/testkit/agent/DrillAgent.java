@@ -12,46 +12,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Does what a drill asks for: {@code claim ID NAME}, {@code remove ID}, {@code replica N}, {@code
- * alive N}; and tells {@code up NODE} and {@code down NODE} as its node sees others come and go.
- * Thread-safe.
+ * Executes {@code claim ID NAME}, {@code remove ID}, {@code replica N} and {@code alive N}, and
+ * reports membership changes as {@code up NODE} and {@code down NODE}. Thread-safe.
  */
-public final class DrillAgent {
+final class DrillAgent {
 
   private final ProcessSystem system;
   private final GlobalNames names;
-  private final Consumer<AgentLine> tell;
+  private final Consumer<AgentLine> output;
   private final Map<Integer, Pid> holders = new ConcurrentHashMap<>();
 
-  /**
-   * An agent that tells of members from now on.
-   *
-   * @param tell takes lines; called by many threads
-   */
-  public DrillAgent(
-      ProcessSystem system, GlobalNames names, Membership membership, Consumer<AgentLine> tell) {
+  DrillAgent(
+      ProcessSystem system, GlobalNames names, Membership membership, Consumer<AgentLine> output) {
     this.system = system;
     this.names = names;
-    this.tell = tell;
+    this.output = output;
     membership.subscribe(this::onMember);
   }
 
-  /**
-   * Does what a line asks for; does not wait for it.
-   *
-   * @throws IllegalArgumentException if the line makes no sense
-   */
-  public void on(AgentLine line) {
+  void on(AgentLine line) {
     switch (line.verb()) {
       case "claim" -> claim(line.number(0), new ProcessName(line.word(1)));
       case "remove" -> {
         var holder = holders.get(line.number(0));
         if (holder != null) {
-          var _ = system.send(holder, new ClaimProcess.GiveUp());
+          var _ = system.send(holder, new ClaimProcess.Release());
         }
       }
-      case "replica" -> tell.accept(replica(line.number(0)));
-      case "alive" -> tell.accept(alive(line.number(0)));
+      case "replica" -> output.accept(replica(line.number(0)));
+      case "alive" -> output.accept(alive(line.number(0)));
       default ->
           throw new IllegalArgumentException(
               "expected claim, remove, replica or alive, got: " + line.verb());
@@ -59,9 +48,9 @@ public final class DrillAgent {
   }
 
   private void claim(int id, ProcessName name) {
-    var pid = system.spawn(new ClaimProcess(id, name, names, tell));
+    var pid = system.spawn(new ClaimProcess(id, name, names, output));
     holders.put(id, pid);
-    system.whenExited(pid, reason -> tell.accept(AgentLine.of("ended", id, reason)));
+    system.whenExited(pid, reason -> output.accept(AgentLine.of("ended", id, reason)));
   }
 
   private AgentLine replica(int request) {
@@ -94,8 +83,8 @@ public final class DrillAgent {
   private void onMember(MemberEvent event) {
     var name = event.member().id().name();
     switch (event) {
-      case MemberEvent.Up _ -> tell.accept(AgentLine.of("up", name));
-      case MemberEvent.Down _ -> tell.accept(AgentLine.of("down", name));
+      case MemberEvent.Up _ -> output.accept(AgentLine.of("up", name));
+      case MemberEvent.Down _ -> output.accept(AgentLine.of("down", name));
       case MemberEvent.Suspected _, MemberEvent.Refuted _, MemberEvent.Updated _ -> {}
     }
   }

@@ -5,13 +5,15 @@ import io.roster.node.RosterModule;
 import io.roster.node.RosterNode;
 
 /**
- * Puts a {@link DrillAgent} and an {@link Echo} on a node that a drill started. On any other node,
- * where {@value #PROPERTY} is not set to {@code on}, it does nothing.
+ * Installs the drill agents and an {@link EchoServer} if the system property {@value #PROPERTY} is
+ * {@code on}.
  */
 public final class DrillModule implements RosterModule {
 
-  /** The system property by which a drill asks for an agent. */
   public static final String PROPERTY = "roster.drill.agent";
+
+  /** The JVM option that sets the property. */
+  public static final String ENABLE = "-D" + PROPERTY + "=on";
 
   @Override
   public String name() {
@@ -22,14 +24,14 @@ public final class DrillModule implements RosterModule {
   public void install(ModuleContext context) {
     if ("on".equals(System.getProperty(PROPERTY))) {
       context
-          .message(Echo.ALIAS, Echo.Ask.class)
-          .message("drill.news", TrafficAgent.News.class)
+          .message(EchoServer.ALIAS, EchoServer.Ask.class)
+          .message("drill.news", TrafficAgent.Publication.class)
           .onStart(DrillModule::start);
     }
   }
 
   private static void start(RosterNode node) {
-    Echo.start(node);
+    EchoServer.start(node);
     var agent = new DrillAgent(node.system(), node.names(), node.membership(), System.out::println);
     var traffic = new TrafficAgent(node, System.out::println);
     AgentInput.listen(

@@ -34,32 +34,30 @@ import java.util.stream.Stream;
  */
 public final class TrafficAgent {
 
-  /** How the names begin that all nodes compete for. */
+  /** The prefix of the names that all nodes compete for. */
   static final String RACE = "race-";
 
   private static final String SHARED = "drill";
   private static final Duration PAUSE = Duration.ofMillis(200);
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final Duration LOCKED = Duration.ofMillis(20);
   private static final int MEMBERS_MAX = 10;
 
-  /** The {@code number}th publication of {@code node}. */
-  public record News(String node, long number) {}
+  public record Publication(String node, long number) {}
 
   private final RosterNode node;
-  private final Consumer<AgentLine> tell;
+  private final Consumer<AgentLine> output;
   private final Map<ProcessName, Pid> owned = new ConcurrentHashMap<>();
   private final Queue<Pid> joined = new ConcurrentLinkedQueue<>();
   private final Queue<Pid> monitored = new ConcurrentLinkedQueue<>();
   private final AtomicLong published = new AtomicLong();
   private volatile boolean isStopped;
 
-  TrafficAgent(RosterNode node, Consumer<AgentLine> tell) {
+  TrafficAgent(RosterNode node, Consumer<AgentLine> output) {
     this.node = node;
-    this.tell = tell;
+    this.output = output;
   }
 
-  /** Performs {@code traffic start}, {@code traffic stop} or {@code traffic state}. */
   void on(AgentLine line) {
     switch (line.word(0)) {
       case "start" -> start();
@@ -77,7 +75,7 @@ public final class TrafficAgent {
                     options.cluster(),
                     Cookie.of(options.security().clientSecret().orElseThrow().text())))
             .address(node.linkAddress())
-            .types(MessageTypes.builder().register(Echo.ALIAS, Echo.Ask.class).build())
+            .types(MessageTypes.builder().register(EchoServer.ALIAS, EchoServer.Ask.class).build())
             .open();
     node.membership()
         .members()
@@ -89,10 +87,12 @@ public final class TrafficAgent {
     repeat(
         _ ->
             node.topics()
-                .publish(SHARED, new News(node.id().name().value(), published.incrementAndGet())));
+                .publish(
+                    SHARED,
+                    new Publication(node.id().name().value(), published.incrementAndGet())));
   }
 
-  /** Runs {@code step} on all nodes at the same moments, so that they really compete. */
+  /** Runs {@code step} at the same times on all nodes, so that they compete. */
   private void repeat(ProcessBody step) {
     var _ =
         node.system()
@@ -110,9 +110,9 @@ public final class TrafficAgent {
     long begun = System.nanoTime();
     CallResult<Long> result =
         client.call(
-            ClientTarget.global(Echo.nameOn(target)),
-            reply -> new Echo.Ask(begun, reply),
-            PATIENCE);
+            ClientTarget.global(EchoServer.nameOn(target)),
+            reply -> new EchoServer.Ask(begun, reply),
+            TIMEOUT);
     if (result instanceof CallResult.Replied<Long>(Long answer)) {
       report(answer == begun ? "called" : "wrong", target);
     } else {
@@ -151,7 +151,7 @@ public final class TrafficAgent {
         node.locks()
             .withLock(
                 SHARED,
-                PATIENCE,
+                TIMEOUT,
                 lock -> {
                   long from = System.nanoTime();
                   Thread.sleep(LOCKED);
@@ -169,7 +169,7 @@ public final class TrafficAgent {
     monitored.addAll(node.groups().monitor(SHARED, self.pid()));
     while (true) {
       switch (self.receive()) {
-        case News(String from, long number) -> report("heard", from, number);
+        case Publication(String from, long number) -> report("heard", from, number);
         case NodeEvent.Down(NodeId peer) -> report("down", peer.name());
         case GroupEvent.Joined event -> monitored.addAll(event.pids());
         case GroupEvent.Left event ->
@@ -199,6 +199,6 @@ public final class TrafficAgent {
   }
 
   private void report(Object... words) {
-    tell.accept(AgentLine.of("traffic", words));
+    output.accept(AgentLine.of("traffic", words));
   }
 }

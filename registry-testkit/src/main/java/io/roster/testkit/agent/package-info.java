@@ -1,7 +1,6 @@
 /**
- * What a drill has on each node: it does there what the drill asks for over the node's standard
- * input and tells over its standard output what happens, so that no cut of the network comes
- * between them.
+ * The agent on each node of a drill, controlled over standard input and output so that network cuts
+ * do not affect it.
  */
 @NullMarked
 package io.roster.testkit.agent;

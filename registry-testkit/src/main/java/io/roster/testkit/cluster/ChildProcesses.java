@@ -1,7 +1,6 @@
 package io.roster.testkit.cluster;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -9,18 +8,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Processes that this program started, none of which outlives it. Thread-safe.
+ * Child processes that do not outlive this JVM. Thread-safe.
  *
- * <p>{@link #close} ends them; a shutdown hook does so when the program is ended by a signal; and
- * when it is killed outright, a small shell that reads its end of a pipe sees the pipe close and
- * kills what is left.
+ * <p>{@link #close} or a shutdown hook kills them. If this JVM is killed, a small shell sees its
+ * input close and kills them.
  */
 public final class ChildProcesses implements AutoCloseable {
 
   /*
-   * The shell keeps the list itself, so that nothing has to be read from a program that is gone. A
-   * pid is struck off as soon as its process has ended, which keeps the shell from killing a
-   * stranger that was given the number later.
+   * The shell keeps its own list of pids. A pid is removed when its process exits, so that the
+   * shell cannot kill an unrelated process that reuses it.
    */
   private static final String REAPER =
       """
@@ -35,7 +32,7 @@ public final class ChildProcesses implements AutoCloseable {
       [ "$pids" = ' ' ] || kill -9 $pids 2>/dev/null
       """;
 
-  private static final long END_SECONDS_MAX = 10;
+  private static final long EXIT_TIMEOUT_SECONDS = 10;
 
   private final Set<Process> running = ConcurrentHashMap.newKeySet();
   private final Process reaper;
@@ -46,7 +43,6 @@ public final class ChildProcesses implements AutoCloseable {
     this.hook = new Thread(this::killAll, "end-children");
   }
 
-  /** Begins with no process but the one that watches over the others. */
   public static ChildProcesses open() {
     try {
       var reaper = new ProcessBuilder("sh", "-c", REAPER);
@@ -60,43 +56,38 @@ public final class ChildProcesses implements AutoCloseable {
     }
   }
 
-  /** Starts a process that will not outlive this program. */
   public Process start(ProcessBuilder builder) throws IOException {
     var process = builder.start();
     running.add(process);
-    tell('+', process);
+    notifyReaper('+', process);
     var _ =
         process
             .onExit()
             .thenAccept(
                 ended -> {
                   running.remove(ended);
-                  tell('-', ended);
+                  notifyReaper('-', ended);
                 });
     return process;
   }
 
-  /** How many still run. */
-  public int running() {
-    return running.size();
-  }
-
-  /** Kills what still runs and waits until it has ended. */
+  /** Kills all processes and waits for them to exit. */
   @Override
   public void close() {
     killAll();
-    boolean interrupted = false;
-    for (var process : running) {
-      interrupted |= !awaitEnd(process);
+    try (var _ = reaper.getOutputStream()) {
+      for (var process : running) {
+        var _ = process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      // The reaper has exited already.
     }
-    closeQuietly(reaper.getOutputStream());
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The program is ending: the hook runs, or has run.
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+      // The JVM is already shutting down.
     }
   }
 
@@ -104,32 +95,15 @@ public final class ChildProcesses implements AutoCloseable {
     running.forEach(Process::destroyForcibly);
   }
 
-  private static boolean awaitEnd(Process process) {
-    try {
-      var _ = process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS);
-      return true;
-    } catch (InterruptedException e) {
-      return false;
-    }
-  }
-
-  private void tell(char sign, Process process) {
+  private void notifyReaper(char sign, Process process) {
     synchronized (reaper) {
       try {
         var pipe = reaper.getOutputStream();
         pipe.write((sign + " " + process.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
         pipe.flush();
       } catch (IOException e) {
-        // The reaper is gone, or closed: the hook and close() remain.
+        // The reaper has exited. The hook and close() still kill the process.
       }
-    }
-  }
-
-  private static void closeQuietly(OutputStream pipe) {
-    try {
-      pipe.close();
-    } catch (IOException e) {
-      // Nothing was buffered.
     }
   }
 }

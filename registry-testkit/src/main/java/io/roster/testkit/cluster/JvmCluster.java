@@ -10,10 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Real JVMs that belong together, with a folder for their logs. Thread-safe.
- *
- * <p>Everything that it started has ended when {@link #close} returns, and soon after this program
- * has ended in whatever way.
+ * A group of child JVMs with a folder for their logs. They are killed when the cluster is closed or
+ * this JVM exits. Thread-safe.
  */
 public final class JvmCluster implements AutoCloseable {
 
@@ -29,29 +27,26 @@ public final class JvmCluster implements AutoCloseable {
   }
 
   /**
-   * A cluster without nodes.
+   * Creates an empty cluster, and {@code folder} if necessary.
    *
-   * @param folder where logs go; made if it is missing
-   * @param isReadyLine tells the line by which a JVM says that it is ready
+   * @param isReadyLine recognizes the line that a JVM prints when it is ready
    */
   public static JvmCluster open(Path folder, Predicate<String> isReadyLine) {
     try {
       Files.createDirectories(folder);
       return new JvmCluster(folder, isReadyLine, ChildProcesses.open());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make the folder for logs: " + folder, e);
+      throw new UncheckedIOException("cannot create the log folder: " + folder, e);
     }
   }
 
-  /** Starts a JVM and returns at once; {@link JvmNode#awaitReady} waits for it. */
+  /** Starts a JVM without waiting until it is ready. */
   public JvmNode start(JvmLaunch launch) {
     return start(launch, line -> {});
   }
 
   /**
-   * Starts a JVM and returns at once.
-   *
-   * @param listener hears every line of its standard output, in order, on a thread of its own
+   * Starts a JVM. {@code listener} receives each line of its standard output on a separate thread.
    */
   public JvmNode start(JvmLaunch launch, Consumer<String> listener) {
     try {
@@ -64,17 +59,15 @@ public final class JvmCluster implements AutoCloseable {
     }
   }
 
-  /** Every JVM that was started, in order, whether it still runs or not. */
+  /** All started JVMs, including those that have exited. */
   public List<JvmNode> nodes() {
     return List.copyOf(nodes);
   }
 
-  /** Where the logs are. */
   public Path folder() {
     return folder;
   }
 
-  /** Kills what still runs. */
   @Override
   public void close() {
     children.close();

@@ -1,51 +1,55 @@
 package io.roster.testkit.cluster;
 
+import io.roster.node.cli.Main;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a JVM of a cluster is started: with this JVM's own {@code java}, class path and module flags.
- * Immutable.
+ * The command line of a child JVM. It inherits this JVM's executable, class path and module flags.
  *
- * @param name what the JVM is called in messages and log files
- * @param mainClass the class whose {@code main} runs
- * @param arguments what {@code main} gets
- * @param jvmOptions further options of the JVM, such as {@code -Xmx256m} or {@code -Dkey=value}
- * @param place where it runs
+ * @param name used in messages and for the log files
  */
 public record JvmLaunch(
     String name, String mainClass, List<String> arguments, List<String> jvmOptions, Place place) {
 
-  /** The option for a JVM to log as a node does. Without it, Logback prints every debug line. */
+  /** Makes a JVM log like a node. Without it, Logback prints every debug line. */
   public static final String NODE_LOGGING =
       "-Dlogback.configurationFile=io/roster/node/cli/logback.xml";
 
-  /** Copies the lists. */
   public JvmLaunch {
     arguments = List.copyOf(arguments);
     jvmOptions = List.copyOf(jvmOptions);
   }
 
-  /** A JVM on this machine without further options. */
   public static JvmLaunch of(String name, String mainClass, List<String> arguments) {
     return new JvmLaunch(name, mainClass, arguments, List.of(), Place.HERE);
   }
 
-  /** The same with these options of the JVM added. */
+  /** Runs {@code roster node --json --name=NAME} with further arguments in a small JVM. */
+  public static JvmLaunch node(String name, List<String> arguments) {
+    var all = new ArrayList<>(List.of("node", "--json", "--name=" + name));
+    all.addAll(arguments);
+    return of(name, Main.class.getName(), all).withSmallJvm(256);
+  }
+
+  /** Limits the heap, and uses one GC thread and one compiler because many JVMs share few cores. */
+  public JvmLaunch withSmallJvm(int heapMb) {
+    return withJvmOptions(
+        List.of("-Xmx" + heapMb + "m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+  }
+
   public JvmLaunch withJvmOptions(List<String> more) {
     var options = new ArrayList<>(jvmOptions);
     options.addAll(more);
     return new JvmLaunch(name, mainClass, arguments, options, place);
   }
 
-  /** The same elsewhere. */
   public JvmLaunch withPlace(Place elsewhere) {
     return new JvmLaunch(name, mainClass, arguments, jvmOptions, elsewhere);
   }
 
-  /** The whole command line. */
   List<String> command() {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -1,6 +1,5 @@
 package io.roster.testkit.cluster;
 
-import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,12 +16,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One JVM of a cluster. Thread-safe.
- *
- * <p>What it prints goes to its log file; each line of its standard output also goes to a listener,
- * and the first one that looks like it is the ready line.
+ * A child JVM. Its standard error goes to {@code NAME.log}, and its standard output to {@code
+ * NAME.out} and a listener. Thread-safe.
  */
-public final class JvmNode {
+public final class JvmNode implements NodeHandle {
 
   private static final int LOG_TAIL_LINES = 25;
 
@@ -46,7 +43,7 @@ public final class JvmNode {
       Predicate<String> isReadyLine,
       Consumer<String> listener)
       throws IOException {
-    // A node that is killed leaves its admin token there; the user's home is not for such files.
+    // A killed node leaves its admin token behind, so keep it out of the user's home.
     var home = "-Duser.home=" + log.toAbsolutePath().getParent();
     var builder = new ProcessBuilder(launch.withJvmOptions(List.of(home)).command());
     builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
@@ -59,33 +56,25 @@ public final class JvmNode {
     return node;
   }
 
-  /** Its name. */
+  @Override
   public String name() {
     return name;
   }
 
-  /** The operating system's number for it. */
   public long pid() {
     return process.pid();
   }
 
-  /** Where its standard error goes; its standard output is in {@code NAME.out} beside it. */
   public Path log() {
     return log;
   }
 
-  /** Whether it runs. */
+  @Override
   public boolean isAlive() {
     return process.isAlive();
   }
 
-  /**
-   * Waits for the ready line.
-   *
-   * @return that line
-   * @throws IllegalStateException if the JVM ends first or the line does not come in time; the
-   *     message has the end of the log
-   */
+  @Override
   public String awaitReady(Duration within) throws InterruptedException {
     try {
       return ready.get(within.toMillis(), TimeUnit.MILLISECONDS);
@@ -94,15 +83,13 @@ public final class JvmNode {
           "node %s: not ready within %d s%n%s".formatted(name, within.toSeconds(), logTail()), e);
     } catch (ExecutionException e) {
       throw new IllegalStateException(
-          "node %s: ended before it was ready, exit code %s%n%s"
+          "node %s: exited before it was ready, exit code %s%n%s"
               .formatted(name, exitCode(), logTail()),
           e);
     }
   }
 
-  /**
-   * Writes a line to its standard input. A JVM that is gone takes no line, and that is no error.
-   */
+  @Override
   public void writeLine(String line) {
     synchronized (input) {
       try {
@@ -110,21 +97,17 @@ public final class JvmNode {
         input.write('\n');
         input.flush();
       } catch (IOException e) {
-        // The pipe is broken because the JVM has ended; whoever needs to know asks isAlive().
+        // The JVM has exited.
       }
     }
   }
 
-  /** Asks it to end, as Ctrl-C would, and returns at once. */
+  /** Sends SIGTERM and does not wait. */
   public void askToEnd() {
     process.destroy();
   }
 
-  /**
-   * Asks it to end, as Ctrl-C would, and kills it if it has not ended in time.
-   *
-   * @return whether it ended by itself
-   */
+  /** Sends SIGTERM. Kills the JVM and returns false if it does not exit in time. */
   public boolean stop(Duration within) throws InterruptedException {
     askToEnd();
     if (process.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -134,23 +117,20 @@ public final class JvmNode {
     return false;
   }
 
-  /** Ends it at once, as {@code kill -9} would, and waits until it is gone. */
+  /** Sends SIGKILL and waits for the exit. */
   public void kill() throws InterruptedException {
     process.destroyForcibly();
     process.waitFor();
   }
 
-  /** Stops it from running until {@link #resume}: {@code SIGSTOP}. */
   public void pause() throws InterruptedException {
     signal("STOP");
   }
 
-  /** Lets it run on: {@code SIGCONT}. */
   public void resume() throws InterruptedException {
     signal("CONT");
   }
 
-  /** Waits until it has ended. */
   public int awaitExit(Duration within) throws InterruptedException, TimeoutException {
     if (!process.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new TimeoutException(
@@ -159,7 +139,7 @@ public final class JvmNode {
     return process.exitValue();
   }
 
-  /** The last lines of its log. */
+  @Override
   public String logTail() {
     try {
       List<String> lines = Files.readAllLines(log);
@@ -186,7 +166,7 @@ public final class JvmNode {
   }
 
   private void readOutput(Path outLog, Predicate<String> isReadyLine, Consumer<String> listener) {
-    try (var reader = new BufferedReader(process.inputReader(StandardCharsets.UTF_8));
+    try (var reader = process.inputReader(StandardCharsets.UTF_8);
         var copy = Files.newBufferedWriter(outLog)) {
       for (var line = reader.readLine(); line != null; line = reader.readLine()) {
         copy.write(line);
@@ -198,7 +178,7 @@ public final class JvmNode {
         }
       }
     } catch (IOException e) {
-      // The stream closes when the JVM is killed; what matters is told below.
+      // The stream closes when the JVM is killed.
     } finally {
       ready.completeExceptionally(new IllegalStateException("node " + name + ": output ended"));
     }

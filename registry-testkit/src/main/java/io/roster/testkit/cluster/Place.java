@@ -4,22 +4,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where a command runs: a prefix that takes it there. The command must become the prefix's own
- * process, as {@code nsenter} does, so that a signal to the one reaches the other. Immutable.
+ * Where a command runs.
  *
- * @param prefix what comes before the command; empty for this machine's own network
+ * @param prefix a wrapper such as {@code nsenter}. It must exec the command, so that signals reach
+ *     it
  */
 public record Place(List<String> prefix) {
 
-  /** This machine, as it is. */
   public static final Place HERE = new Place(List.of());
 
-  /** Copies the prefix. */
   public Place {
     prefix = List.copyOf(prefix);
   }
 
-  /** The command line that runs {@code command} here. */
   public List<String> command(List<String> command) {
     return Stream.concat(prefix.stream(), command.stream()).toList();
   }

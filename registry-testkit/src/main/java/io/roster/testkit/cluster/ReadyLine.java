@@ -1,27 +1,17 @@
 package io.roster.testkit.cluster;
 
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What {@code roster node --json} says when it is ready. Immutable.
+ * The addresses that {@code roster node --json} prints when it is ready.
  *
- * @param gossip its gossip address, as host and port
- * @param link its link address
- * @param admin its admin address
- * @param arbiter where its Hazelcast member listens
+ * @param arbiter the address of the Hazelcast member
  */
 public record ReadyLine(
     HostAndPort gossip, HostAndPort link, HostAndPort admin, HostAndPort arbiter) {
 
-  private static final String BEGIN = "{\"event\":\"ready\"";
+  public static final String PREFIX = "{\"event\":\"ready\"";
 
-  /**
-   * An address.
-   *
-   * @param host a name or a number
-   * @param port from 1
-   */
   public record HostAndPort(String host, int port) {
     @Override
     public String toString() {
@@ -29,16 +19,10 @@ public record ReadyLine(
     }
   }
 
-  /** Whether a node says by this line that it is ready. */
   public static boolean is(String line) {
-    return line.startsWith(BEGIN);
+    return line.startsWith(PREFIX);
   }
 
-  /**
-   * Reads the line.
-   *
-   * @throws IllegalArgumentException if it is another one
-   */
   public static ReadyLine parse(String line) {
     return new ReadyLine(
         address(line, "gossip"),
@@ -49,12 +33,9 @@ public record ReadyLine(
 
   private static HostAndPort address(String line, String key) {
     var matcher = Pattern.compile("\"" + key + "\":\"([^\"]+):(\\d+)\"").matcher(line);
-    return Optional.of(matcher)
-        .filter(m -> is(line) && m.find())
-        .map(m -> new HostAndPort(m.group(1), Integer.parseInt(m.group(2))))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "expected a ready line with " + key + ", got: " + line));
+    if (!is(line) || !matcher.find()) {
+      throw new IllegalArgumentException("expected a ready line with " + key + ", got: " + line);
+    }
+    return new HostAndPort(matcher.group(1), Integer.parseInt(matcher.group(2)));
   }
 }

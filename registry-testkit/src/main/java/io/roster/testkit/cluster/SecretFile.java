@@ -8,17 +8,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/**
- * A throw-away secret for one cluster, in a file that its owner alone can read. Immutable.
- *
- * @param path the file
- * @param text what is in it
- */
+/** A random secret in a file that only its owner can read. */
 public record SecretFile(Path path, String text) {
 
   private static final int BYTES = 32;
 
-  /** Makes a secret and writes it to a file called {@code name} in {@code folder}. */
   public static SecretFile create(Path folder, String name) {
     var bytes = new byte[BYTES];
     new SecureRandom().nextBytes(bytes);

@@ -6,7 +6,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code roster drill}: faults on purpose, judged from outside. */
 @Command(
     name = "drill",
     description = "Injects faults and attacks into real nodes and checks the result.",

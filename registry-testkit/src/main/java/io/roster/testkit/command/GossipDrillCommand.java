@@ -1,45 +1,39 @@
 package io.roster.testkit.command;
 
-import io.roster.node.cli.CommandFailure;
+import static io.roster.testkit.report.Numbers.millis;
+
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
 import io.roster.testkit.drill.gossip.GossipDrill;
 import io.roster.testkit.drill.gossip.GossipDrillOptions;
 import io.roster.testkit.drill.gossip.GossipFault;
 import io.roster.testkit.drill.gossip.GossipVerdict;
-import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code roster drill gossip}: a fault, and who saw whom go and come back, and when. */
 @Command(
     name = "gossip",
     description = {
-      "Starts nodes that do nothing but gossip, does something to them, and "
-          + "judges: who is gone for others is seen to go by each of them, once and in "
-          + "time, and to come back as often; nobody else is, from the first calm on. "
-          + "Exit code 0 only then. Deaths before it, while the JVMs start, are no "
-          + "failure: startDeaths in the JSON counts them.",
+      "Starts nodes that run only gossip, injects a fault and checks failure detection.",
+      "Exit code 0 only if every node reports each unreachable node as down and up once and in"
+          + " time, and no other node as down. Deaths during JVM startup only count as startDeaths.",
       "Needs Linux network namespaces: root, or a user who may create namespaces."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class GossipDrillCommand implements RosterCommand {
 
-  @Spec private CommandSpec spec;
+  @Mixin private final DrillRunner runner = new DrillRunner();
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "8",
-      description = "How many nodes. Default: ${DEFAULT-VALUE}.")
+      description = "Number of nodes. Default: ${DEFAULT-VALUE}.")
   private int nodes;
 
   @Option(
@@ -47,10 +41,9 @@ public final class GossipDrillCommand implements RosterCommand {
       paramLabel = "FAULT",
       defaultValue = "kill",
       description =
-          "kill: kill -9 of one, started again later; stop: SIGSTOP of one; cut: "
-              + "nothing passes between two sides; oneway: what one node sends is lost; "
-              + "partial: nothing passes between two nodes; busy: other programs keep every "
-              + "core busy. Default: ${DEFAULT-VALUE}.")
+          "kill: kill -9 and restart a node; stop: SIGSTOP a node; cut: split the network;"
+              + " oneway: drop one node's outgoing traffic; partial: cut between two nodes;"
+              + " busy: keep every core busy. Default: ${DEFAULT-VALUE}.")
   private GossipFault fault;
 
   @Option(
@@ -58,14 +51,14 @@ public final class GossipDrillCommand implements RosterCommand {
       paramLabel = "TIME",
       defaultValue = "10s",
       converter = DurationConverter.class,
-      description = "How long it lasts at least, such as 5s, 90s, 2m. Default: 10s.")
+      description = "Minimum duration of the fault, such as 5s, 90s, 2m. Default: 10s.")
   private Duration hold;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "1",
-      description = "How often, each time to another node. Default: ${DEFAULT-VALUE}.")
+      description = "Number of faults, each on another node. Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
   @Option(
@@ -73,49 +66,23 @@ public final class GossipDrillCommand implements RosterCommand {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = DurationConverter.class,
-      description =
-          "For how long nobody may suspect anybody before a fault; longer also lets "
-              + "the JVMs warm up. Default: 5s.")
+      description = "Required time without suspicions before a fault. Default: 5s.")
   private Duration calm;
-
-  @Option(names = "--json", description = "Print nothing but the last line, which is JSON.")
-  private boolean json;
-
-  @Option(
-      names = "--logs",
-      paramLabel = "FOLDER",
-      description = "Keep the nodes' logs here. Default: a temporary folder, kept on failure.")
-  private @Nullable Path logs;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
     var options = new GossipDrillOptions(nodes, fault, hold, rounds, calm);
-    NetnsSupport.missing()
-        .ifPresent(
-            reason -> {
-              throw CommandFailure.failed("drill gossip: " + reason);
-            });
-    var folder = DrillLogs.open(logs);
-    GossipVerdict verdict;
-    try {
-      verdict = GossipDrill.run(options, folder.path(), DrillLogs.progress(spec));
-    } catch (IllegalStateException e) {
-      throw CommandFailure.failed(
-          "drill gossip: %s%nlogs: %s".formatted(e.getMessage(), folder.path()));
-    }
-    print(verdict);
-    folder.close(verdict.isPass(), spec);
-    spec.commandLine().getOut().println(verdict.toJson());
-    spec.commandLine().getOut().flush();
-    return verdict.isPass() ? OK : FAILED;
+    runner.requireNamespaces();
+    return runner.run(
+        (logs, out) -> {
+          var verdict = GossipDrill.run(options, logs, runner::progress);
+          print(verdict, out);
+          return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
+        });
   }
 
-  private void print(GossipVerdict verdict) {
-    if (json) {
-      return;
-    }
-    var out = spec.commandLine().getOut();
-    var table = new Table("round", "node", "saw the last one go after", "saw it back after");
+  private static void print(GossipVerdict verdict, PrintWriter out) {
+    var table = new Table("round", "node", "detected after", "recovered after");
     for (int round = 0; round < verdict.rounds().size(); round++) {
       for (var seen : verdict.rounds().get(round).seen()) {
         table.row(round + 1, "n" + seen.observer(), millis(seen.downMs()), millis(seen.backMs()));
@@ -125,21 +92,17 @@ public final class GossipDrillCommand implements RosterCommand {
       table.print(out);
     }
     for (int round = 0; round < verdict.rounds().size(); round++) {
-      var judgement = verdict.rounds().get(round);
+      var result = verdict.rounds().get(round);
       out.printf(
           Locale.ROOT,
-          "round %d: seen first after %s, by all after %s, back everywhere after %s; %d false deaths, %d suspicions of nodes that could be reached%n",
+          "round %d: detected first after %s, by all after %s, recovered after %s; %d false deaths, %d suspicions of reachable nodes%n",
           round + 1,
-          millis(judgement.firstMs()),
-          millis(judgement.allMs()),
-          millis(judgement.backMs()),
-          judgement.falseDeaths(),
-          judgement.accusations());
+          millis(result.firstMs()),
+          millis(result.allMs()),
+          millis(result.backMs()),
+          result.falseDeaths(),
+          result.accusations());
     }
     verdict.complaints().forEach(complaint -> out.println("complaint: " + complaint));
-  }
-
-  private static String millis(OptionalLong millis) {
-    return millis.isPresent() ? millis.getAsLong() + " ms" : "-";
   }
 }

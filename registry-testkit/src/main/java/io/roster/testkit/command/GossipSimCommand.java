@@ -7,12 +7,12 @@ import io.roster.node.cli.RosterCommand;
 import io.roster.testkit.gossip.Scenario;
 import io.roster.testkit.gossip.TrialOptions;
 import io.roster.testkit.gossip.report.Cell;
-import io.roster.testkit.gossip.report.Goal;
-import io.roster.testkit.gossip.report.Goals;
+import io.roster.testkit.gossip.report.CellResult;
 import io.roster.testkit.gossip.report.GossipJson;
 import io.roster.testkit.gossip.report.GossipReport;
-import io.roster.testkit.gossip.report.Row;
 import io.roster.testkit.gossip.report.Sweep;
+import io.roster.testkit.gossip.report.SweepGoal;
+import io.roster.testkit.gossip.report.SweepGoals;
 import io.roster.testkit.gossip.report.SweepRun;
 import io.roster.testkit.sim.LinkQuality;
 import java.io.IOException;
@@ -28,27 +28,27 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code roster sim gossip}: how soon, how surely and at what cost nodes know who is up. */
 @Command(
     name = "gossip",
     description =
-        "Simulates the gossip of many nodes and prints how soon, how surely and at "
-            + "what cost they know who is up. The nodes run the code that real nodes run. "
-            + "Equal seeds give equal runs.",
+        "Simulates gossip with the production code, and prints detection times, false"
+            + " positives and network load. The same seed gives the same run.",
     footer = {
       "",
-      "Times are milliseconds of simulated time after the fault: until the first node saw it, until"
-          + " all did; of a split, until all of the larger and of the smaller side did, and from its"
-          + " end until all views were equal; p50 and p99 over the seeds. false: how often a node"
-          + " that ran and could be reached was declared dead, at healthy: by healthy ones; slow"
-          + " deaths: the same of slow ones. Bytes and packets are sent and received, in the time"
-          + " of the fault and shortly after; --scenario quiet has those of a quiet cluster."
+      "Times are simulated milliseconds, as percentiles over the seeds.",
+      "first, all: from the fault until the first node or all nodes detect it.",
+      "larger, smaller: until all nodes on that side of a split detect it.",
+      "heal: from the end of the fault until all views are equal.",
+      "false: how often a running, reachable node was declared dead.",
+      "at healthy: false deaths that a healthy node declared.",
+      "slow deaths: how often a slow node was declared dead.",
+      "Bytes and packets count both directions, during or shortly after the fault."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class GossipSimCommand implements RosterCommand {
 
-  /** What says of one scenario what a sweep says of each of its own. */
-  private static final List<String> OF_ONE_SCENARIO =
+  /** The options that cannot be combined with {@code --sweep}. */
+  private static final List<String> SCENARIO_OPTIONS =
       List.of(
           "--nodes",
           "--scenario",
@@ -67,7 +67,7 @@ public final class GossipSimCommand implements RosterCommand {
       paramLabel = "N",
       split = ",",
       defaultValue = "10",
-      description = "How many nodes; several, separated by commas, for a row each.")
+      description = "Number of nodes. A comma-separated list gives one row for each.")
   private List<Integer> nodes;
 
   @Option(
@@ -103,7 +103,7 @@ public final class GossipSimCommand implements RosterCommand {
       names = "--runs",
       paramLabel = "R",
       defaultValue = "20",
-      description = "How many seeds, from the first one up. Default: ${DEFAULT-VALUE}.")
+      description = "Number of consecutive seeds. Default: ${DEFAULT-VALUE}.")
   private int runs;
 
   @Option(
@@ -132,7 +132,7 @@ public final class GossipSimCommand implements RosterCommand {
 
   @Option(
       names = "--no-bytes",
-      description = "Count neither bytes nor invariants, which is faster for many nodes.")
+      description = "Skip byte counts and invariant checks, which is faster for many nodes.")
   private boolean noBytes;
 
   @Option(
@@ -140,9 +140,8 @@ public final class GossipSimCommand implements RosterCommand {
       paramLabel = "NAME",
       split = ",",
       description =
-          "Instead of one scenario, all that answer a question: nodes, presets, "
-              + "ablation, loss, splits, restart or cuts; several, separated by commas, or "
-              + "all. A sweep chooses its own nodes, presets, times and seeds.")
+          "Run sweeps instead of one scenario: nodes, presets, ablation, loss, splits, restart,"
+              + " cuts or all. A sweep sets its own nodes, presets, times and number of seeds.")
   private List<String> sweeps = List.of();
 
   @Option(
@@ -150,21 +149,22 @@ public final class GossipSimCommand implements RosterCommand {
       paramLabel = "TIME",
       defaultValue = "20m",
       converter = DurationConverter.class,
-      description =
-          "How long all runs together may take; what does not fit is left out, and "
-              + "named. Default: ${DEFAULT-VALUE}.")
+      description = "Time limit. Runs that do not fit are skipped. Default: ${DEFAULT-VALUE}.")
   private Duration budget;
 
   @Option(
       names = "--threads",
       paramLabel = "T",
-      description = "How many runs at once. Default: one for each core.")
+      description = "Number of parallel runs. Default: one for each core.")
   private int threads = Runtime.getRuntime().availableProcessors();
 
-  @Option(names = "--report", paramLabel = "FILE", description = "Write a page with plots.")
+  @Option(
+      names = "--report",
+      paramLabel = "FILE",
+      description = "Write an HTML report with charts.")
   private @Nullable Path report;
 
-  @Option(names = "--json", description = "End with one line for programs.")
+  @Option(names = "--json", description = "Print a final line of JSON.")
   private boolean json;
 
   @Override
@@ -173,22 +173,14 @@ public final class GossipSimCommand implements RosterCommand {
     ReportFile.check(report);
     var out = spec.commandLine().getOut();
     var err = spec.commandLine().getErr();
-    var run =
-        new SweepRun(
-            cells,
-            seed,
-            Ticker.SYSTEM,
-            line -> {
-              err.println(line);
-              err.flush();
-            });
+    var run = new SweepRun(cells, seed, Ticker.SYSTEM, line -> err.format("%s%n", line).flush());
     var outcome = run.run(budget, threads);
-    out.print(Row.table(outcome.rows()).text());
+    out.print(CellResult.table(outcome.rows()).text());
     if (!sweeps.isEmpty()) {
       out.println();
-      out.print(Goal.table(Goals.of(outcome.rows())).text());
+      out.print(SweepGoal.table(SweepGoals.of(outcome.rows())).text());
     }
-    outcome.leftOut().forEach(line -> out.println("left out by the budget: " + line));
+    outcome.skipped().forEach(line -> out.println("skipped by the budget: " + line));
     failures(outcome.rows()).forEach(out::println);
     if (report != null) {
       Files.writeString(report, GossipReport.html(commandLine(), outcome));
@@ -205,7 +197,7 @@ public final class GossipSimCommand implements RosterCommand {
     atLeastOne("--threads", threads);
     try {
       if (!sweeps.isEmpty()) {
-        refuseOfOneScenario();
+        rejectScenarioOptions();
         var asked = EnumSet.noneOf(Sweep.class);
         sweeps.forEach(name -> asked.addAll(Sweep.named(name)));
         return Sweep.cells(asked);
@@ -235,12 +227,12 @@ public final class GossipSimCommand implements RosterCommand {
         !noBytes);
   }
 
-  private void refuseOfOneScenario() {
+  private void rejectScenarioOptions() {
     var given = spec.commandLine().getParseResult();
-    var refused = OF_ONE_SCENARIO.stream().filter(given::hasMatchedOption).toList();
+    var refused = SCENARIO_OPTIONS.stream().filter(given::hasMatchedOption).toList();
     if (!refused.isEmpty()) {
       throw CommandFailure.usage(
-          "expected nothing that --sweep chooses itself, got: " + String.join(", ", refused));
+          "expected no scenario options with --sweep, got: " + String.join(", ", refused));
     }
   }
 
@@ -259,7 +251,7 @@ public final class GossipSimCommand implements RosterCommand {
     return "./roster " + String.join(" ", arguments);
   }
 
-  private static List<String> failures(List<Row> rows) {
-    return rows.stream().flatMap(row -> row.summary().failures().stream()).toList();
+  private static List<String> failures(List<CellResult> rows) {
+    return rows.stream().flatMap(row -> row.failures().stream()).toList();
   }
 }

@@ -3,54 +3,50 @@ package io.roster.testkit.command;
 import io.roster.core.time.Ticker;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
-import io.roster.testkit.drill.History;
-import io.roster.testkit.drill.NetnsDrillCluster;
-import io.roster.testkit.drill.PartitionDrill;
-import io.roster.testkit.drill.PartitionOptions;
-import io.roster.testkit.drill.PartitionReport;
-import io.roster.testkit.drill.PartitionVerdict;
+import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.Split;
-import io.roster.testkit.drill.Traffic;
-import io.roster.testkit.network.NetnsSupport;
+import io.roster.testkit.drill.partition.AgentDrillCluster;
+import io.roster.testkit.drill.partition.DrillTraffic;
+import io.roster.testkit.drill.partition.History;
+import io.roster.testkit.drill.partition.PartitionDrill;
+import io.roster.testkit.drill.partition.PartitionOptions;
+import io.roster.testkit.drill.partition.PartitionReport;
+import io.roster.testkit.drill.partition.PartitionVerdict;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code roster drill partition}: a network split, and what became of every name. */
 @Command(
     name = "partition",
     description = {
-      "Starts nodes, registers names, cuts the network, lets every side go on by "
-          + "itself, heals, and judges: every name has one owner that all agree on, "
-          + "every loser was told once, what was given up stays away. Exit code 0 only "
-          + "then.",
-      "Calls, names, groups, a lock and a topic are used and judged throughout.",
+      "Starts nodes, registers names, cuts the network, lets each side work and heals the cut.",
+      "Exit code 0 only if all nodes agree on one owner per name, every loser was notified once,"
+          + " and no released name reappears.",
+      "Calls, names, groups, a lock and a topic are used and checked throughout.",
       "Needs Linux network namespaces: root, or a user who may create namespaces."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class PartitionDrillCommand implements RosterCommand {
 
-  @Spec private CommandSpec spec;
+  @Mixin private final DrillRunner runner = new DrillRunner();
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "5",
-      description = "How many nodes. Default: ${DEFAULT-VALUE}.")
+      description = "Number of nodes. Default: ${DEFAULT-VALUE}.")
   private int nodes;
 
   @Option(
       names = "--split",
       paramLabel = "N,N…",
-      description = "How many of them on each side of the cut. Default: two halves, such as 3,2.")
+      description = "Nodes on each side of the cut. Default: two halves, such as 3,2.")
   private @Nullable String split;
 
   @Option(
@@ -84,38 +80,18 @@ public final class PartitionDrillCommand implements RosterCommand {
       paramLabel = "TIME",
       defaultValue = "10s",
       converter = DurationConverter.class,
-      description = "How long the cut lasts at least, such as 500ms, 10s, 2m. Default: 10s.")
+      description = "Minimum duration of the cut, such as 500ms, 10s, 2m. Default: 10s.")
   private Duration hold;
 
-  @Option(names = "--json", description = "Print nothing but the last line, which is JSON.")
-  private boolean json;
-
-  @Option(names = "--report", paramLabel = "FILE", description = "Write a page for people.")
+  @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
   private @Nullable Path report;
-
-  @Option(
-      names = "--logs",
-      paramLabel = "FOLDER",
-      description = "Keep the nodes' logs here. Default: a temporary folder, kept on failure.")
-  private @Nullable Path logs;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
     var options = new PartitionOptions(oneWay ? split().oneWay() : split(), names, hold, flap);
     ReportFile.check(report);
-    NetnsSupport.missing()
-        .ifPresent(
-            reason -> {
-              throw CommandFailure.failed("drill partition: " + reason);
-            });
-    var folder = DrillLogs.open(logs);
-    var history = new History(Ticker.SYSTEM);
-    var verdict = run(options, history, folder.path());
-    if (report != null) {
-      Files.writeString(report, PartitionReport.html(options, history.entries(), verdict));
-    }
-    print(verdict, folder);
-    return verdict.isPass() ? OK : FAILED;
+    runner.requireNamespaces();
+    return runner.run((logs, out) -> run(options, logs, out));
   }
 
   private Split split() {
@@ -127,47 +103,18 @@ public final class PartitionDrillCommand implements RosterCommand {
         : Split.parse(split != null ? split : (nodes - nodes / 2) + "," + nodes / 2, nodes);
   }
 
-  private PartitionVerdict run(PartitionOptions options, History history, Path folder)
-      throws InterruptedException {
-    try (var cluster = NetnsDrillCluster.start(options.split(), history, folder)) {
-      var progress = DrillLogs.progress(spec);
-      return new PartitionDrill(options, cluster, history, progress)
-          .run(new Traffic(cluster, options.split(), progress));
-    } catch (IllegalStateException e) {
-      throw CommandFailure.failed(
-          "drill partition: %s%nlogs: %s".formatted(e.getMessage(), folder));
+  private DrillRunner.Result run(PartitionOptions options, Path logs, PrintWriter out)
+      throws IOException, InterruptedException {
+    var history = new History(Ticker.SYSTEM);
+    PartitionVerdict verdict;
+    try (var cluster = AgentDrillCluster.start(new NetnsHosts(nodes, logs), nodes, history)) {
+      var traffic = new DrillTraffic(cluster, options.split(), runner::progress);
+      verdict = new PartitionDrill(options, cluster, history, runner::progress).run(traffic);
     }
-  }
-
-  private void print(PartitionVerdict verdict, DrillLogs folder) throws IOException {
-    var out = spec.commandLine().getOut();
-    if (!json) {
-      out.printf(
-          Locale.ROOT,
-          "%d names with one owner of %d, %d without, %d with several; %d removed ones back%n",
-          verdict.one(),
-          verdict.names(),
-          verdict.none(),
-          verdict.many(),
-          verdict.removedBack());
-      out.printf(
-          Locale.ROOT,
-          "%d names contested, %d claims gave way, %d of them were told once%n",
-          verdict.conflicts(),
-          verdict.losers(),
-          verdict.losersTold());
-      out.printf(
-          Locale.ROOT,
-          "%s, replicas agreed %s after its end%n",
-          cut == null ? "cut noticed by all after " + millis(verdict.detectMs()) : "cut " + cut,
-          millis(verdict.healMs()));
+    if (report != null) {
+      Files.writeString(report, PartitionReport.html(options, history.entries(), verdict));
     }
-    folder.close(verdict.isPass(), spec);
-    out.println(verdict.toJson());
-    out.flush();
-  }
-
-  private static String millis(OptionalLong millis) {
-    return millis.isPresent() ? millis.getAsLong() + " ms" : "never";
+    out.println(verdict.summary());
+    return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
   }
 }

@@ -5,12 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Where a command writes its page. Stateless. */
 final class ReportFile {
 
   private ReportFile() {}
 
-  /** Refuses a file that could not be written, before anything is run for it. */
+  /** Rejects an invalid {@code --report} before the long run starts. */
   static void check(@Nullable Path file) {
     if (file == null) {
       return;

@@ -6,7 +6,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code roster sim}: what the parts decide, under a made-up network and clock. */
 @Command(
     name = "sim",
     description = "Simulates many nodes in one thread, from a seed.",

@@ -1,24 +1,17 @@
 package io.roster.testkit.command;
 
-import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.testkit.drill.workers.WorkerDrill;
 import io.roster.testkit.drill.workers.WorkerDrillOptions;
 import io.roster.testkit.drill.workers.WorkerFault;
-import io.roster.testkit.drill.workers.WorkerVerdict;
-import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code roster drill workers}: faults of nodes, and what became of every acknowledged write. */
 @Command(
     name = "workers",
     description = {
@@ -32,13 +25,13 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class WorkerDrillCommand implements RosterCommand {
 
-  @Spec private CommandSpec spec;
+  @Mixin private final DrillRunner runner = new DrillRunner();
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "4",
-      description = "How many nodes. Default: ${DEFAULT-VALUE}.")
+      description = "Number of nodes. Default: ${DEFAULT-VALUE}.")
   private int nodes;
 
   @Option(
@@ -50,7 +43,7 @@ public final class WorkerDrillCommand implements RosterCommand {
       description =
           "pause: SIGSTOP of a node for up to 12 s; kill: kill -9; sigterm: a node leaves;"
               + " drain-kill: a node leaves, and another is killed meanwhile; join: a node joins;"
-              + " split: nothing passes between two sides; link: nothing passes between two nodes."
+              + " split: traffic is dropped between two sides; link: traffic is dropped between two nodes."
               + " Default: all.")
   private List<WorkerFault> faults;
 
@@ -59,53 +52,29 @@ public final class WorkerDrillCommand implements RosterCommand {
       paramLabel = "S",
       defaultValue = "120",
       description =
-          "For how long new faults begin; each happens once at least. Default: ${DEFAULT-VALUE}.")
+          "How long to inject faults; each occurs at least once. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Decides the order of the faults and whom they hit. Default: a random one.")
+      description = "Determines the order and targets of the faults. Default: random.")
   private long seed = new Random().nextInt(1_000_000);
-
-  @Option(names = "--json", description = "Print nothing but the last line, which is JSON.")
-  private boolean json;
-
-  @Option(
-      names = "--logs",
-      paramLabel = "FOLDER",
-      description = "Keep the nodes' logs here. Default: a temporary folder, kept on failure.")
-  private @Nullable Path logs;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
     var options = new WorkerDrillOptions(nodes, faults, Duration.ofSeconds(seconds), seed);
     if (options.needsNetwork()) {
-      NetnsSupport.missing()
-          .ifPresent(
-              reason -> {
-                throw CommandFailure.failed("drill workers: " + reason);
-              });
+      runner.requireNamespaces();
     }
-    var folder = DrillLogs.open(logs);
-    WorkerVerdict verdict;
-    try {
-      var progress = DrillLogs.progress(spec);
-      progress.accept("seed " + seed);
-      verdict = WorkerDrill.run(options, folder.path(), progress);
-    } catch (IllegalStateException e) {
-      throw CommandFailure.failed(
-          "drill workers: %s%nlogs: %s".formatted(e.getMessage(), folder.path()));
-    }
-    var out = spec.commandLine().getOut();
-    if (!json) {
-      out.print(verdict.table().text());
-      out.println(verdict.summary());
-      verdict.complaints().forEach(complaint -> out.println("complaint: " + complaint));
-    }
-    folder.close(verdict.isPass(), spec);
-    out.println(verdict.toJson());
-    out.flush();
-    return verdict.isPass() ? OK : FAILED;
+    return runner.run(
+        (logs, out) -> {
+          runner.progress("seed " + seed);
+          var verdict = WorkerDrill.run(options, logs, runner::progress);
+          out.print(verdict.table().text());
+          out.println(verdict.summary());
+          verdict.complaints().forEach(complaint -> out.println("complaint: " + complaint));
+          return new DrillRunner.Result(verdict.isPass(), verdict.toJson().toString());
+        });
   }
 }

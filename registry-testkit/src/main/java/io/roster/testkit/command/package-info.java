@@ -1,4 +1,4 @@
-/** {@code roster drill …}: the commands of the testkit. */
+/** The commands {@code roster drill} and {@code roster sim}. */
 @NullMarked
 package io.roster.testkit.command;
 

@@ -10,21 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Questions to agents that wait for their answers. Thread-safe. */
+/** Matches the replies of agents to pending requests. Thread-safe. */
 public final class NodeReplies {
 
   private final AtomicInteger requests = new AtomicInteger();
   private final Map<Integer, CompletableFuture<AgentLine>> waiting = new ConcurrentHashMap<>();
 
-  /**
-   * A question that has been given a number.
-   *
-   * @param id the number, by which the answer is known
-   * @param answer comes with the answer
-   */
   public record Question(int id, CompletableFuture<AgentLine> answer) {}
 
-  /** A question that gets the next number. */
   public Question ask() {
     int id = requests.incrementAndGet();
     var answer = new CompletableFuture<AgentLine>();
@@ -32,7 +25,7 @@ public final class NodeReplies {
     return new Question(id, answer);
   }
 
-  /** Takes an answer, whose first word is the question's number. */
+  /** Accepts a reply. Its first word is the id of the request. */
   public void on(AgentLine answer) {
     var question = waiting.remove(answer.number(0));
     if (question != null) {
@@ -40,11 +33,7 @@ public final class NodeReplies {
     }
   }
 
-  /**
-   * Waits for an answer.
-   *
-   * @throws IllegalStateException if {@code who} does not give it in time
-   */
+  /** Throws {@link IllegalStateException} on timeout. */
   public AgentLine await(Question question, Duration within, String who)
       throws InterruptedException {
     try {
@@ -52,7 +41,7 @@ public final class NodeReplies {
     } catch (TimeoutException | ExecutionException e) {
       waiting.remove(question.id());
       throw new IllegalStateException(
-          "%s: no answer within %d s".formatted(who, within.toSeconds()), e);
+          "%s: no reply within %d s".formatted(who, within.toSeconds()), e);
     }
   }
 }

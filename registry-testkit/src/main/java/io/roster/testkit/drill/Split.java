@@ -1,6 +1,7 @@
 package io.roster.testkit.drill;
 
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
 import io.roster.testkit.network.NetnsNetwork;
 import io.roster.testkit.network.NetnsNetwork.Direction;
 import java.util.ArrayList;
@@ -11,26 +12,24 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * How nodes are divided by a cut. Immutable.
+ * A network cut.
  *
- * @param sides the nodes of each side; nodes count from one
- * @param dropped where nothing passes
+ * @param sides the nodes of each side, numbered from 1
+ * @param dropped the directions in which traffic is dropped
  */
 public record Split(List<List<Integer>> sides, List<Direction> dropped) {
 
-  /** Copies the sides. */
   public Split {
     sides = sides.stream().map(List::copyOf).toList();
     dropped = List.copyOf(dropped);
   }
 
-  /** Sides between which nothing passes. */
   public Split(List<List<Integer>> sides) {
     this(sides, NetnsNetwork.directions(sides));
   }
 
   /**
-   * Reads connections, such as {@code a-b}, {@code n1-n2} or {@code 1-2,3-4}. All nodes stay on one
+   * Parses connections such as {@code a-b}, {@code n1-n2} or {@code 1-2,3-4}. All nodes stay on one
    * side.
    */
   public static Split parseCut(String text, int nodes) {
@@ -52,7 +51,7 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
     return new Split(List.of(all), dropped);
   }
 
-  /** Both directions, the one from the first node first. */
+  /** Returns the forward direction, then the reverse one. */
   private static List<Direction> parseConnection(String text, List<Integer> all) {
     int nodes = all.size();
     var ends = Arrays.stream(text.split("-", -1)).map(Split::parseNode).toList();
@@ -76,8 +75,7 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
   }
 
   /**
-   * The same in one direction: from the first node of a connection, or from earlier sides to later
-   * ones.
+   * Drops only traffic from the first node of a connection, or from earlier sides to later ones.
    */
   public Split oneWay() {
     return new Split(
@@ -87,7 +85,6 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
             : dropped.stream().filter(way -> sideOf(way.from()) < sideOf(way.to())).toList());
   }
 
-  /** What is cut, for people. */
   @Override
   public String toString() {
     return dropped.equals(NetnsNetwork.directions(sides))
@@ -97,12 +94,7 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
             .collect(Collectors.joining(", "));
   }
 
-  /**
-   * Reads the sizes of the sides, such as {@code 3,2}: the first three nodes on one side, the other
-   * two on the other.
-   *
-   * @param nodes how many nodes there are; the sizes must add up to it
-   */
+  /** Parses the sizes of the sides, such as {@code 3,2}. They must add up to {@code nodes}. */
   public static Split parse(String text, int nodes) {
     var sizes = Arrays.stream(text.split(",", -1)).map(size -> parseSize(size, text)).toList();
     int sum = sizes.stream().mapToInt(Integer::intValue).sum();
@@ -121,24 +113,19 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
   }
 
   private static int parseSize(String size, String text) {
-    try {
-      int parsed = Integer.parseInt(size.strip());
-      if (parsed > 0) {
-        return parsed;
-      }
-    } catch (NumberFormatException e) {
-      // Reported like any other size that is none.
+    Integer parsed = Ints.tryParse(size.strip());
+    if (parsed != null && parsed > 0) {
+      return parsed;
     }
     throw new IllegalArgumentException(
         "expected the sizes of the sides, such as 3,2, got: " + text);
   }
 
-  /** How many nodes there are. */
   public int nodes() {
     return sides.stream().mapToInt(List::size).sum();
   }
 
-  /** The number of the side that a node is on, from zero. */
+  /** The index of a node's side, from 0. */
   public int sideOf(int node) {
     for (int side = 0; side < sides.size(); side++) {
       if (sides.get(side).contains(node)) {
@@ -149,7 +136,7 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
         "expected a node from 1 to %d, got: %d".formatted(nodes(), node));
   }
 
-  /** A node of a side: the {@code turn}th, round and round. */
+  /** Picks the nodes of a side round-robin. */
   public int nodeOf(int side, int turn) {
     var nodes = sides.get(side);
     return nodes.get(turn % nodes.size());

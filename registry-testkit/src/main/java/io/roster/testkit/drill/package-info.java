@@ -1,10 +1,4 @@
-/**
- * Drills: a workload on real nodes, a fault, a history of what was told, and a checker that judges
- * it afterwards from outside the cluster.
- *
- * <p>Begin with {@link io.roster.testkit.drill.PartitionChecker}, which says what a split must not
- * do to names.
- */
+/** Hosts, network cuts and polling, shared by the drills that inject faults into real nodes. */
 @NullMarked
 package io.roster.testkit.drill;
 

@@ -56,7 +56,7 @@ public final class Trial {
   }
 
   /** Runs it. */
-  public Figures run() {
+  public TrialResult run() {
     if (options.bytesCounted()) {
       cluster.observe(new GossipInvariants(cluster));
     }
@@ -77,11 +77,11 @@ public final class Trial {
     };
   }
 
-  private Figures quiet() {
+  private TrialResult quiet() {
     return figures(options.hold(), List.of(), List.of(), List.of());
   }
 
-  private Figures gone(Consumer<SimNode> end) {
+  private TrialResult gone(Consumer<SimNode> end) {
     var victim = cluster.node("n" + (options.nodes() / 2));
     // Not in step with anybody's probes.
     simulation.runFor(Duration.ofMillis(simulation.random().nextLong(1_000)));
@@ -95,7 +95,7 @@ public final class Trial {
     return figures(Duration.ZERO, List.of(), List.of(), List.of());
   }
 
-  private Figures cut() {
+  private TrialResult cut() {
     var smaller = nodes(0, options.affected());
     var larger = nodes(options.affected(), options.nodes());
     simulation.runFor(Duration.ofMillis(simulation.random().nextLong(1_000)));
@@ -113,20 +113,20 @@ public final class Trial {
     return figures(Duration.ZERO, largerMillis, smallerMillis, List.of(healMillis));
   }
 
-  private Figures oneWay() {
+  private TrialResult oneWay() {
     var mute = cluster.node("n0");
     nodes(1, 1 + options.nodes() / 2)
         .forEach(node -> network.cutOneWay(mute.address(), node.address()));
     return figures(options.hold(), List.of(), List.of(), List.of());
   }
 
-  private Figures partial() {
+  private TrialResult partial() {
     network.cut(GossipSim.address(0), GossipSim.address(1));
     return figures(options.hold(), List.of(), List.of(), List.of());
   }
 
   /** All begin at once, as in the evaluation of Lifeguard. */
-  private Figures slow() {
+  private TrialResult slow() {
     for (SimNode node : nodes(0, options.affected())) {
       slow.add(node.id());
       stall(node, simulation.nowNanos() + options.hold().toNanos());
@@ -142,7 +142,7 @@ public final class Trial {
     }
   }
 
-  private Figures starved() {
+  private TrialResult starved() {
     long until = simulation.nowNanos() + options.hold().toNanos();
     for (SimNode node : cluster.nodes()) {
       slow.add(node.id());
@@ -164,7 +164,7 @@ public final class Trial {
     }
   }
 
-  private Figures restart() {
+  private TrialResult restart() {
     for (SimNode node : List.copyOf(cluster.nodes())) {
       cluster.restart(node, List.of(GossipSim.address(0), GossipSim.address(1)));
     }
@@ -173,14 +173,14 @@ public final class Trial {
   }
 
   /** Runs on for {@code more} and says what was seen; costs are those of that time. */
-  private Figures figures(
+  private TrialResult figures(
       Duration more, List<Long> larger, List<Long> smaller, List<Long> healMillis) {
     long from = simulation.nowNanos();
     long bytes = cluster.nodes().stream().mapToLong(SimNode::bytes).sum();
     long packets = cluster.nodes().stream().mapToLong(SimNode::packets).sum();
     simulation.runFor(more.isZero() ? Duration.ofSeconds(1) : more);
     double nodeSeconds = (simulation.nowNanos() - from) / 1e9 * options.nodes();
-    return new Figures(
+    return new TrialResult(
         options.nodes(),
         simulation.seed(),
         seenMicros.values().stream().sorted().toList(),

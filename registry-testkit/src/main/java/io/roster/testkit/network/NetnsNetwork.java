@@ -7,23 +7,21 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.StringJoiner;
 
 /**
- * Hosts {@code 10.77.0.1} to {@code 10.77.0.N} on one bridge, whose traffic can be cut between any
- * two of them and in one direction alone. Needs root or a user namespace; see {@link
- * NetnsSupport#missing}. Confined to one thread.
+ * Hosts {@code 10.77.0.1} to {@code 10.77.0.N} on one bridge. Traffic can be dropped between any
+ * two, in either direction. Needs root or a user namespace. Not thread-safe.
  *
- * <p>The bridge has a namespace of its own, where no firewall of the machine's reaches it, and all
- * rules live there: a cut of any shape is one transaction and takes effect everywhere at once.
- * Namespaces have no names. Each is held by one small process, so that networks of programs that
- * run at the same time cannot collide, and the kernel clears everything away when the holders end.
+ * <p>All rules are in the bridge's own namespace, so every cut is atomic and the machine's firewall
+ * does not apply. Namespaces are unnamed and cannot collide. A small process holds each one, and
+ * the kernel removes it when that process exits.
  */
 public final class NetnsNetwork implements AutoCloseable {
 
-  /** Traffic from one host to another, in that direction alone. Hosts count from one. */
+  /** Traffic from one host to another. Host numbers start at 1. */
   public record Direction(int from, int to) {}
 
   private static final int HOSTS_MAX = 250;
@@ -38,11 +36,7 @@ public final class NetnsNetwork implements AutoCloseable {
     this.hosts = hosts;
   }
 
-  /**
-   * Makes a network.
-   *
-   * @throws IllegalStateException if this machine does not allow it; the message says what to do
-   */
+  /** Throws {@link IllegalStateException}, with instructions, if namespaces are unavailable. */
   public static NetnsNetwork open(int hosts) {
     if (hosts < 1 || hosts > HOSTS_MAX) {
       throw new IllegalArgumentException(
@@ -58,7 +52,7 @@ public final class NetnsNetwork implements AutoCloseable {
       return build(holders, hosts);
     } catch (IOException e) {
       holders.close();
-      throw new UncheckedIOException("cannot make network namespaces: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot create network namespaces: " + e.getMessage(), e);
     } catch (RuntimeException e) {
       holders.close();
       throw e;
@@ -79,16 +73,18 @@ public final class NetnsNetwork implements AutoCloseable {
     return network;
   }
 
-  /* The holder says when it is in its namespace, and ends when its standard input closes. */
+  /*
+   * The holder prints a line once it is in its namespace, and exits when its input closes.
+   */
   private static long hold(ChildProcesses holders, List<String> enter) throws IOException {
     var command = new ArrayList<>(enter);
     command.addAll(List.of("sh", "-c", "trap '' INT; echo in; exec cat"));
     var builder = new ProcessBuilder(command);
     builder.redirectErrorStream(true);
     var holder = holders.start(builder);
-    var said = holder.inputReader(StandardCharsets.UTF_8).readLine();
-    if (!"in".equals(said)) {
-      throw new IOException("expected a namespace from " + enter + ", got: " + said);
+    var output = holder.inputReader(StandardCharsets.UTF_8).readLine();
+    if (!"in".equals(output)) {
+      throw new IOException("expected a namespace from " + enter + ", got: " + output);
     }
     return holder.pid();
   }
@@ -112,27 +108,24 @@ public final class NetnsNetwork implements AutoCloseable {
     }
   }
 
-  /** How many hosts there are. */
   public int size() {
     return hosts.size();
   }
 
-  /** The address of a host, which counts from one. */
   public String address(int host) {
     return "10.77.0." + checked(host);
   }
 
-  /** Where to run what shall run on a host. */
   public Place place(int host) {
     return place(hosts.get(checked(host) - 1).longValue());
   }
 
-  /** Drops exactly these directions from now on, and no others. */
+  /** Drops all traffic in these directions. Replaces the previous cut. */
   public void cut(Collection<Direction> directions) {
     drop(directions, List.of(""));
   }
 
-  /** Drops the connections to one port in exactly these directions from now on, nothing else. */
+  /** Drops TCP traffic of one port in these directions. Replaces the previous cut. */
   public void cutPort(Collection<Direction> directions, int port) {
     drop(
         directions,
@@ -141,17 +134,15 @@ public final class NetnsNetwork implements AutoCloseable {
   }
 
   private void drop(Collection<Direction> directions, List<String> packets) {
-    var rules =
-        directions.stream()
-            .flatMap(
-                way ->
-                    packets.stream()
-                        .map(
-                            packet ->
-                                "iifname \"v%d\" oifname \"v%d\" %sdrop"
-                                    .formatted(way.from(), way.to(), packet)))
-            .collect(Collectors.joining("\n"));
-    /* Declared, deleted and declared again: one transaction, whether the table was there or not. */
+    var rules = new StringJoiner("\n");
+    for (var way : directions) {
+      for (var packet : packets) {
+        rules.add("iifname \"v%d\" oifname \"v%d\" %sdrop".formatted(way.from(), way.to(), packet));
+      }
+    }
+    /*
+     * Declaring the table first lets the transaction delete it whether or not it existed.
+     */
     run(
         place(bridge),
         List.of(NetnsSupport.tool("nft"), "-f", "-"),
@@ -168,35 +159,27 @@ public final class NetnsNetwork implements AutoCloseable {
             .formatted(rules));
   }
 
-  /** Drops everything between hosts of different sides, both ways. */
   public void split(List<? extends Collection<Integer>> sides) {
     cut(directions(sides));
   }
 
-  /** Lets everything pass again. */
   public void heal() {
     cut(List.of());
   }
 
-  /** The directions that lead from one side to another. */
+  /** All directions between hosts of different sides. */
   public static List<Direction> directions(List<? extends Collection<Integer>> sides) {
-    return IntStream.range(0, sides.size())
-        .boxed()
-        .flatMap(
-            a ->
-                IntStream.range(0, sides.size())
-                    .filter(b -> b != a)
-                    .boxed()
-                    .flatMap(
-                        b ->
-                            sides.get(a).stream()
-                                .flatMap(
-                                    from ->
-                                        sides.get(b).stream().map(to -> new Direction(from, to)))))
-        .toList();
+    var directions = new ArrayList<Direction>();
+    for (var side : sides) {
+      for (var other : sides) {
+        if (Collections.disjoint(side, other)) {
+          side.forEach(from -> other.forEach(to -> directions.add(new Direction(from, to))));
+        }
+      }
+    }
+    return List.copyOf(directions);
   }
 
-  /** Ends the processes that hold the namespaces; the kernel takes the rest away. */
   @Override
   public void close() {
     holders.close();
@@ -222,9 +205,9 @@ public final class NetnsNetwork implements AutoCloseable {
       try (var stdin = process.outputWriter(StandardCharsets.UTF_8)) {
         stdin.write(input);
       }
-      var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.waitFor() != 0) {
-        throw new IllegalStateException("%s: failed: %s".formatted(command, said.strip()));
+        throw new IllegalStateException("%s: failed: %s".formatted(command, output.strip()));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(command + ": " + e.getMessage(), e);

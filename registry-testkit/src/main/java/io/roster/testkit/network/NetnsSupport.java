@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Whether this machine lets this user make network namespaces, and how to get there if not. */
+/** Checks whether the user can create network namespaces, and builds the commands for it. */
 public final class NetnsSupport {
 
   private static final List<String> TOOLS = List.of("unshare", "nsenter", "ip", "nft");
 
   private NetnsSupport() {}
 
-  /** What is missing and how to get it, for people; empty if nothing is. */
+  /** Explains what is missing and how to get it; empty if namespaces work. */
   public static Optional<String> missing() {
     if (!System.getProperty("os.name").equals("Linux")) {
       return Optional.of("network namespaces need Linux, got: " + System.getProperty("os.name"));
@@ -36,14 +36,16 @@ public final class NetnsSupport {
     return Optional.empty();
   }
 
-  /** The first namespace: as root a network alone, otherwise with a user namespace around it. */
+  /**
+   * The command prefix for the first namespace. Other users than root also need a user namespace.
+   */
   static List<String> unshareFirst() {
     return isRoot()
         ? List.of(tool("unshare"), "--net", "--")
         : List.of(tool("unshare"), "--user", "--map-root-user", "--net", "--");
   }
 
-  /** What enters the namespaces of {@code pid}. */
+  /** The command prefix that enters the namespaces of {@code pid}. */
   static List<String> enter(long pid) {
     var command = new ArrayList<>(List.of(tool("nsenter"), "--target", String.valueOf(pid)));
     if (!isRoot()) {
@@ -53,7 +55,6 @@ public final class NetnsSupport {
     return command;
   }
 
-  /** The path of a tool, or its bare name if it is nowhere to be found. */
   static String tool(String name) {
     return find(name).map(Path::toString).orElse(name);
   }
@@ -74,7 +75,7 @@ public final class NetnsSupport {
     }
   }
 
-  /** Root here, which within a user namespace of somebody else's making is enough. */
+  /** Root inside an existing user namespace is sufficient. */
   private static boolean isRoot() {
     try {
       return Files.getAttribute(Path.of("/proc/self"), "unix:uid") instanceof Integer uid
@@ -84,7 +85,9 @@ public final class NetnsSupport {
     }
   }
 
-  /* The system's folders too: an ordinary user's PATH often lacks them, and the tools live there. */
+  /*
+   * Also searches the system folders, which are often not in a normal user's PATH.
+   */
   private static Optional<Path> find(String tool) {
     var folders = new ArrayList<>(List.of(System.getenv().getOrDefault("PATH", "").split(":")));
     folders.addAll(List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin"));

@@ -1,9 +1,4 @@
-/**
- * Networks of one machine that can really be cut: hosts as network namespaces, joined by a bridge
- * in a namespace of its own, cut by nftables.
- *
- * <p>Begin with {@link io.roster.testkit.network.NetnsNetwork}.
- */
+/** A network on one machine that can be cut: Linux network namespaces, a bridge and nftables. */
 @NullMarked
 package io.roster.testkit.network;
 

@@ -1,80 +1,41 @@
 package io.roster.testkit.report;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import java.util.StringJoiner;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** One JSON object on one line, with its keys in the order of the puts. Not thread-safe. */
+/** A JSON object on one line. Doubles get three decimals, and empty optionals become null. */
 public final class JsonLine {
+  private static final Gson GSON =
+      new GsonBuilder().serializeNulls().disableHtmlEscaping().create();
 
-  private final StringJoiner fields = new StringJoiner(",", "{", "}");
+  private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
-  /** Adds a text. */
-  public JsonLine put(String key, String value) {
-    return raw(key, quoted(value));
-  }
-
-  /** Adds a whole number. */
-  public JsonLine put(String key, long value) {
-    return raw(key, Long.toString(value));
-  }
-
-  /** Adds a number with three digits behind the point. */
-  public JsonLine put(String key, double value) {
-    return raw(key, String.format(Locale.ROOT, "%.3f", value));
-  }
-
-  /** Adds a truth. */
-  public JsonLine put(String key, boolean value) {
-    return raw(key, Boolean.toString(value));
-  }
-
-  /** Adds a whole number, or {@code null} where there is none. */
-  public JsonLine put(String key, OptionalLong value) {
-    return raw(key, value.isPresent() ? Long.toString(value.getAsLong()) : "null");
-  }
-
-  /** Adds a number with three digits behind the point, or {@code null} where there is none. */
-  public JsonLine put(String key, OptionalDouble value) {
-    return value.isPresent() ? put(key, value.getAsDouble()) : raw(key, "null");
-  }
-
-  /** Adds objects. */
-  public JsonLine put(String key, List<JsonLine> values) {
-    return raw(
-        key, values.stream().map(JsonLine::toString).collect(Collectors.joining(",", "[", "]")));
-  }
-
-  private JsonLine raw(String key, String value) {
-    fields.add(quoted(key) + ":" + value);
+  public JsonLine put(String key, Object value) {
+    fields.put(key, plain(value));
     return this;
   }
 
-  private static String quoted(String text) {
-    var json = new StringBuilder("\"");
-    text.chars()
-        .forEach(
-            c -> {
-              switch (c) {
-                case '"' -> json.append("\\\"");
-                case '\\' -> json.append("\\\\");
-                default -> {
-                  if (c < ' ') {
-                    json.append("\\u%04x".formatted(c));
-                  } else {
-                    json.append((char) c);
-                  }
-                }
-              }
-            });
-    return json.append('"').toString();
+  private static @Nullable Object plain(Object value) {
+    return switch (value) {
+      case Double number -> BigDecimal.valueOf(number).setScale(3, RoundingMode.HALF_UP);
+      case OptionalLong number -> number.isPresent() ? number.getAsLong() : null;
+      case OptionalDouble number -> number.isPresent() ? plain(number.getAsDouble()) : null;
+      case JsonLine nested -> nested.fields;
+      case List<?> list -> list.stream().map(JsonLine::plain).toList();
+      default -> value;
+    };
   }
 
   @Override
   public String toString() {
-    return fields.toString();
+    return GSON.toJson(fields);
   }
 }

@@ -8,17 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * Rows of texts under one header. Immutable.
- *
- * @param header the names of the columns
- * @param rows as many texts in each as there are columns
- */
+/** A table that renders as Markdown or HTML. Numeric columns are right-aligned. */
 public record ReportTable(List<String> header, List<List<String>> rows) {
 
   private static final Pattern NUMBER = Pattern.compile("[-+]?[\\d,.]+( (ms|s|m|h|%|×))?|-|");
 
-  /** Checks that every row has every column. */
   public ReportTable {
     for (List<String> row : rows) {
       if (row.size() != header.size()) {
@@ -28,13 +22,8 @@ public record ReportTable(List<String> header, List<List<String>> rows) {
     }
   }
 
-  /** For a page; columns of numbers are set to the right. */
-  public String html() {
-    return html(_ -> "");
-  }
-
-  /** The same, where {@code tone} gives a cell's text the name of a style, or none. */
-  public String html(UnaryOperator<String> tone) {
+  /** Renders HTML. {@code cssClass} maps the text of a cell to a CSS class or an empty string. */
+  String html(UnaryOperator<String> cssClass) {
     var html = new StringBuilder("<div class=\"wide\"><table>\n<thead><tr>");
     for (int column = 0; column < header.size(); column++) {
       html.append(cell("th scope=\"col\"", column, header.get(column), ""));
@@ -43,14 +32,14 @@ public record ReportTable(List<String> header, List<List<String>> rows) {
     for (List<String> row : rows) {
       html.append("<tr>");
       for (int column = 0; column < row.size(); column++) {
-        html.append(cell("td", column, row.get(column), tone.apply(row.get(column))));
+        html.append(cell("td", column, row.get(column), cssClass.apply(row.get(column))));
       }
       html.append("</tr>\n");
     }
     return html.append("</tbody></table></div>\n").toString();
   }
 
-  /** For a terminal, and for Markdown, which the same lines are. */
+  /** Renders Markdown with aligned columns, which is also readable in a terminal. */
   public String text() {
     var widths = IntStream.range(0, header.size()).mapToObj(this::width).toList();
     var lines = new ArrayList<String>();
@@ -92,8 +81,8 @@ public record ReportTable(List<String> header, List<List<String>> rows) {
     return rows.stream().allMatch(row -> NUMBER.matcher(row.get(column)).matches());
   }
 
-  private String cell(String element, int column, String text, String tone) {
-    var style = (isNumeric(column) ? "number " : "") + tone;
+  private String cell(String element, int column, String text, String cssClass) {
+    var style = (isNumeric(column) ? "number " : "") + cssClass;
     return "<%s%s>%s</%s>"
         .formatted(
             element,

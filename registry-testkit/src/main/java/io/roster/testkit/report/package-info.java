@@ -1,4 +1,4 @@
-/** What drills and demos print and write for people and for programs. */
+/** Output of drills and simulations: JSON lines, tables and HTML pages with charts. */
 @NullMarked
 package io.roster.testkit.report;
 

@@ -12,25 +12,12 @@ import org.jspecify.annotations.Nullable;
 /** Something outside the JVM that a test may need. */
 public enum Requirement {
 
-  /**
-   * Network namespaces that this user may create, with {@code ip} and {@code nft} to furnish them.
-   */
-  NETNS("run as root, with iproute2 and nftables installed") {
-    @Override
-    public Optional<String> missing() {
-      return NetnsSupport.missing();
-    }
-  },
+  /** Permission to create network namespaces, and the tools {@code ip} and {@code nft}. */
+  NETNS("run as root, with iproute2 and nftables installed"),
 
-  /** A Docker engine that answers on its socket. */
-  DOCKER("start a Docker engine, or: export DOCKER_HOST=$(deploy/engine start)") {
-    @Override
-    public Optional<String> missing() {
-      return Probe.dockerEngine(System.getenv());
-    }
-  };
+  DOCKER("start a Docker engine, or: export DOCKER_HOST=$(deploy/engine start)");
 
-  /** The variable that lists what must not be missing, separated by commas. */
+  /** The environment variable that lists the mandatory requirements, separated by commas. */
   public static final String VARIABLE = "ROSTER_REQUIRE";
 
   private final String remedy;
@@ -39,29 +26,23 @@ public enum Requirement {
     this.remedy = remedy;
   }
 
-  /**
-   * Looks whether it is there. Blocks for at most some seconds.
-   *
-   * @return why it is not, or empty where it is
-   */
-  public abstract Optional<String> missing();
-
-  /** What to do so that it is there. */
-  public String remedy() {
-    return remedy;
+  /** Returns the problem, or empty if the requirement is met. May block for a few seconds. */
+  public Optional<String> missing() {
+    return switch (this) {
+      case NETNS -> NetnsSupport.missing();
+      case DOCKER -> DockerProbe.dockerEngine(System.getenv());
+    };
   }
 
-  /** The name by which {@link #VARIABLE} calls it. */
+  String explain(String problem) {
+    return "needs %s: %s; to run it, %s".formatted(label(), problem, remedy);
+  }
+
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Reads the value of {@link #VARIABLE}.
-   *
-   * @param list labels separated by commas; null or blank names none
-   * @throws IllegalArgumentException if a label is unknown: a misspelt one would forbid nothing
-   */
+  /** Parses {@link #VARIABLE}. Rejects unknown labels, so that a typo cannot disable the check. */
   public static Set<Requirement> parse(@Nullable String list) {
     var named = EnumSet.noneOf(Requirement.class);
     if (list == null || list.isBlank()) {

@@ -10,11 +10,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Marks a test that needs something that not every machine has.
  *
- * <p>Where all of it is there, the test runs like any other. Where something is missing, the test
- * is left out: a block on standard error says what and how to run it, and the build repeats it at
- * its end. Where the environment variable {@code ROSTER_REQUIRE} (a list such as {@code
- * netns,docker}) names what is missing, the test fails instead, so that a machine that is meant to
- * run everything cannot leave anything out unnoticed.
+ * <p>If a requirement is missing, the test is skipped, and the reason is printed both then and at
+ * the end of the build. The test fails instead if the environment variable {@code ROSTER_REQUIRE}
+ * (for example {@code netns,docker}) lists that requirement.
  */
 @Documented
 @Target({ElementType.TYPE, ElementType.METHOD})
@@ -22,6 +20,5 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(RequiresCondition.class)
 public @interface Requires {
 
-  /** What the test needs. */
   Requirement[] value();
 }

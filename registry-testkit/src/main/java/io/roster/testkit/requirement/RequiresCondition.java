@@ -6,24 +6,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.AssertionFailedError;
 
-/**
- * Enforces {@link Requires}. The decision is {@link Verdict}'s; this class asks, prints and
- * records.
- */
+/** Enforces {@link Requires}. */
 final class RequiresCondition implements ExecutionCondition {
 
-  /** The folder in which each test that was left out leaves a line, for the end of the build. */
+  /**
+   * The system property with the folder in which skipped tests are recorded for the build summary.
+   */
   static final String LEFT_OUT_FOLDER = "roster.leftOut";
 
-  private static final ExtensionContext.Namespace STORE =
-      ExtensionContext.Namespace.create(RequiresCondition.class);
+  /** Cached, because a probe can take seconds. */
+  private static final Map<Requirement, Optional<String>> PROBED = new ConcurrentHashMap<>();
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
@@ -35,33 +38,29 @@ final class RequiresCondition implements ExecutionCondition {
       return ConditionEvaluationResult.enabled("nothing required");
     }
     var test = test(context);
-    return switch (Verdict.on(
-        required,
-        requirement -> missing(context, requirement),
-        Requirement.parse(System.getenv(Requirement.VARIABLE)))) {
-      case Verdict.Run() -> {
-        record(test, List.of());
-        yield ConditionEvaluationResult.enabled("all of it is there: " + required);
-      }
-      case Verdict.LeaveOut(var reasons) -> {
-        record(test, reasons);
-        System.err.println(banner(test, reasons));
-        yield ConditionEvaluationResult.disabled(String.join("; ", reasons));
-      }
-      case Verdict.Fail(var reasons) ->
-          throw new AssertionFailedError(
-              "%s forbids to leave out %s: %s"
-                  .formatted(Requirement.VARIABLE, test, String.join("; ", reasons)));
-    };
+    var mandatory = Requirement.parse(System.getenv(Requirement.VARIABLE));
+    var reasons =
+        skipReasons(required, it -> PROBED.computeIfAbsent(it, Requirement::missing), mandatory);
+    record(test, reasons);
+    if (reasons.isEmpty()) {
+      return ConditionEvaluationResult.enabled("available: " + required);
+    }
+    System.err.println(banner(test, reasons));
+    return ConditionEvaluationResult.disabled(String.join("; ", reasons));
   }
 
-  /** Asked once per JVM: a probe takes up to some seconds. */
-  private static Optional<String> missing(ExtensionContext context, Requirement requirement) {
-    return context
-        .getRoot()
-        .getStore(STORE)
-        .getOrComputeIfAbsent(requirement, it -> new Probed(it.missing()), Probed.class)
-        .missing();
+  /** Returns an empty list if the test can run. Fails if a mandatory requirement is missing. */
+  static List<String> skipReasons(
+      List<Requirement> required,
+      Function<Requirement, Optional<String>> missing,
+      Set<Requirement> mandatory) {
+    var absent = required.stream().filter(it -> missing.apply(it).isPresent()).toList();
+    var reasons = absent.stream().map(it -> it.explain(missing.apply(it).orElseThrow())).toList();
+    if (absent.stream().anyMatch(mandatory::contains)) {
+      throw new AssertionFailedError(
+          Requirement.VARIABLE + " forbids skipping this test: " + reasons);
+    }
+    return reasons;
   }
 
   private static String test(ExtensionContext context) {
@@ -73,11 +72,11 @@ final class RequiresCondition implements ExecutionCondition {
 
   private static String banner(String test, List<String> reasons) {
     var line = "*".repeat(100);
-    return "%n%s%n  LEFT OUT: %s%n    %s%n%s%n"
+    return "%n%s%n  SKIPPED: %s%n    %s%n%s%n"
         .formatted(line, test, String.join(System.lineSeparator() + "    ", reasons), line);
   }
 
-  /** A test that runs takes its line back, so that the folder never tells of an earlier build. */
+  /** A test that runs deletes its record from an earlier build. */
   private static void record(String test, List<String> reasons) {
     var folder = System.getProperty(LEFT_OUT_FOLDER);
     if (folder == null) {
@@ -94,10 +93,7 @@ final class RequiresCondition implements ExecutionCondition {
           file,
           "%s%n    %s%n".formatted(test, String.join(System.lineSeparator() + "    ", reasons)));
     } catch (IOException failure) {
-      throw new IllegalStateException("expected to write " + file, failure);
+      throw new IllegalStateException("cannot write " + file, failure);
     }
   }
-
-  /** What a probe found. */
-  private record Probed(Optional<String> missing) {}
 }

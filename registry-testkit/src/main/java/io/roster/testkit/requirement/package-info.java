@@ -1,8 +1,6 @@
 /**
- * Tests that need more than a JVM: run where they can, left out loudly where they cannot, failed
- * where that is forbidden.
- *
- * <p>Begin with {@link io.roster.testkit.requirement.Requires}.
+ * Skips or fails tests that need more than a JVM; see {@link
+ * io.roster.testkit.requirement.Requires}.
  */
 @NullMarked
 package io.roster.testkit.requirement;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class AgentLineTest {
 
   @Test
-  void a_line_is_read_as_it_was_written() {
+  void a_line_survives_a_round_trip() {
     var line = AgentLine.of("granted", 7, "<n1#3.4>");
 
     assertThat(AgentLine.parse(line.toString())).contains(line);
@@ -16,19 +16,19 @@ class AgentLineTest {
   }
 
   @Test
-  void lines_of_others_are_left_alone() {
+  void lines_without_the_prefix_are_ignored() {
     assertThat(AgentLine.parse("{\"event\":\"ready\"}")).isEmpty();
     assertThat(AgentLine.parse("")).isEmpty();
   }
 
   @Test
-  void a_word_cannot_smuggle_in_another() {
+  void a_word_must_not_contain_a_tab() {
     assertThatThrownBy(() -> AgentLine.of("claim", 1, "a\tb"))
-        .hasMessage("expected words without tabs or lines, got: a\tb");
+        .hasMessage("expected words without tabs or line breaks, got: a\tb");
   }
 
   @Test
-  void missing_and_malformed_words_are_named() {
+  void missing_and_malformed_words_are_reported() {
     assertThatThrownBy(() -> AgentLine.of("claim", "x").number(0))
         .hasMessage("expected a number after claim, got: x");
     assertThatThrownBy(() -> AgentLine.of("claim", 1).word(1))

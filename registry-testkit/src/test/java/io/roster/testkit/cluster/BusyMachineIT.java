@@ -17,12 +17,12 @@ class BusyMachineIT {
 
   private static final int PROGRAMS = 15;
   private static final Duration BUSY = Duration.ofSeconds(30);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path folder;
 
   @Test
-  void a_busy_machine_is_no_death_and_a_killed_node_is_still_noticed() throws Exception {
+  void a_busy_machine_causes_no_false_deaths_and_a_kill_is_still_detected() throws Exception {
     try (var nodes = new RealNodes(folder);
         var programs = ChildProcesses.open()) {
       for (var name : List.of("a", "b", "c")) {
@@ -33,11 +33,11 @@ class BusyMachineIT {
 
       await()
           .during(BUSY)
-          .atMost(BUSY.plus(PATIENCE))
+          .atMost(BUSY.plus(TIMEOUT))
           .untilAsserted(() -> assertThat(deaths(nodes)).isEmpty());
       nodes.kill("c");
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(deaths(nodes))
@@ -48,8 +48,8 @@ class BusyMachineIT {
   }
 
   /**
-   * Each in a session of its own, as programs of other users are: Linux shares the processor among
-   * sessions, so that all three nodes together get as much as one of these.
+   * Linux shares the CPU among sessions. With a session for each program, the three nodes together
+   * get as much as one program.
    */
   private static void keepBusy(ChildProcesses programs) throws IOException {
     for (int i = 0; i < PROGRAMS; i++) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 
-/** A JVM that says it is ready, repeats what it is told, and can be told how to end. */
+/** Echoes its input. The argument selects how it exits. */
 final class EchoMain {
 
   private EchoMain() {}

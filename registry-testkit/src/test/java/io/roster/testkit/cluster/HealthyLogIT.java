@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator who does nothing wrong finds no warning in the log. */
+/** Normal operations log no warnings. */
 @Timeout(600)
 class HealthyLogIT {
 
@@ -20,7 +20,7 @@ class HealthyLogIT {
   void a_start_a_join_a_leave_and_a_rolling_restart_log_no_warning_and_no_suspicion()
       throws Exception {
     var log = lifecycle(1);
-    // Nodes that did not run for seconds warn of that, rightly: the machine was not healthy.
+    // Retry if the machine stalled: the nodes are right to warn about that.
     for (int attempt = 2; attempt <= ATTEMPTS && hasPauses(log); attempt++) {
       log = lifecycle(attempt);
     }

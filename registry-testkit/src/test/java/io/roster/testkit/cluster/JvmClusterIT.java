@@ -34,7 +34,7 @@ class JvmClusterIT {
   }
 
   @Test
-  void a_jvm_says_that_it_is_ready_and_talks_over_its_pipes() throws Exception {
+  void a_jvm_becomes_ready_and_communicates_over_pipes() throws Exception {
     var heard = new LinkedBlockingQueue<String>();
     var node = cluster.start(echo("a"), heard::add);
 
@@ -47,17 +47,17 @@ class JvmClusterIT {
   }
 
   @Test
-  void a_jvm_that_ends_before_it_is_ready_is_reported_with_its_log() {
+  void an_early_exit_is_reported_with_the_log() {
     var node = cluster.start(echo("broken"));
 
     assertThatThrownBy(() -> node.awaitReady(LONG))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("node broken: ended before it was ready, exit code 3")
+        .hasMessageContaining("node broken: exited before it was ready, exit code 3")
         .hasMessageContaining("log of broken");
   }
 
   @Test
-  void a_jvm_stops_when_it_is_asked_to_and_is_killed_when_it_does_not() throws Exception {
+  void stop_kills_a_jvm_that_ignores_sigterm() throws Exception {
     var gentle = cluster.start(echo("gentle"));
     var stubborn = cluster.start(echo("stubborn"));
     gentle.awaitReady(LONG);
@@ -71,7 +71,7 @@ class JvmClusterIT {
   }
 
   @Test
-  void a_paused_jvm_answers_nothing_until_it_runs_on() throws Exception {
+  void a_paused_jvm_replies_after_it_resumes() throws Exception {
     var heard = new LinkedBlockingQueue<String>();
     var node = cluster.start(echo("a"), heard::add);
     node.awaitReady(LONG);
@@ -86,7 +86,7 @@ class JvmClusterIT {
   }
 
   @Test
-  void nothing_runs_once_the_cluster_is_closed() throws Exception {
+  void close_kills_all_jvms() throws Exception {
     var node = cluster.start(echo("stubborn"));
     node.awaitReady(LONG);
 
@@ -96,7 +96,7 @@ class JvmClusterIT {
   }
 
   @Test
-  void nothing_outlives_a_program_that_is_killed() throws Exception {
+  void children_exit_when_their_parent_is_killed() throws Exception {
     var parent =
         cluster.start(JvmLaunch.of("parent", ParentMain.class.getName(), List.of("" + folder)));
     long child = Long.parseLong(parent.awaitReady(LONG).substring("ready ".length()));

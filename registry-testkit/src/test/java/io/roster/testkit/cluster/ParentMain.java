@@ -9,7 +9,7 @@ final class ParentMain {
 
   private ParentMain() {}
 
-  @SuppressWarnings("MustBeClosedChecker") // being killed without closing is what it is for
+  @SuppressWarnings("MustBeClosedChecker") // the test kills this JVM while the cluster is open
   public static void main(String[] args) throws InterruptedException {
     var cluster = JvmCluster.open(Path.of(args[0]), line -> line.startsWith("ready"));
     var child = cluster.start(JvmLaunch.of("child", EchoMain.class.getName(), List.of("child")));

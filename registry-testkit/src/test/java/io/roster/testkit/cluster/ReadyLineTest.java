@@ -21,7 +21,7 @@ class ReadyLineTest {
   }
 
   @Test
-  void another_line_is_none() {
+  void other_lines_are_rejected() {
     assertThat(ReadyLine.is("{\"event\":\"left\"}")).isFalse();
     assertThatThrownBy(() -> ReadyLine.parse("hello"))
         .hasMessage("expected a ready line with gossip, got: hello");

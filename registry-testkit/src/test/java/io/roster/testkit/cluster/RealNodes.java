@@ -14,11 +14,7 @@ import java.util.stream.Collectors;
 /** Nodes of {@code roster node} on loopback, with one log file for all starts of a name. */
 final class RealNodes implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-
-  /* Several JVMs share few cores here: one collector thread and one compiler each are enough. */
-  private static final List<String> JVM_OPTIONS =
-      List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final JvmCluster cluster;
   private final SecretFile secret;
@@ -30,9 +26,9 @@ final class RealNodes implements AutoCloseable {
     secret = SecretFile.create(folder, "secret");
   }
 
-  /** Starts a node, again at its ports if it ran before, and waits until it is ready. */
+  /** Starts a node and waits until it is ready. A restarted node reuses its ports. */
   void start(String name, String... more) throws InterruptedException {
-    var arguments = new ArrayList<>(List.of("node", "--json", "--name=" + name));
+    var arguments = new ArrayList<String>();
     arguments.add("--secret-file=" + secret.path());
     arguments.addAll(List.of(more));
     if (!running.isEmpty()) {
@@ -45,16 +41,14 @@ final class RealNodes implements AutoCloseable {
       arguments.add("--link-port=" + before.link().port());
       arguments.add("--admin-port=" + before.admin().port());
     }
-    var node =
-        cluster.start(
-            JvmLaunch.of(name, "io.roster.node.cli.Main", arguments).withJvmOptions(JVM_OPTIONS));
-    addresses.put(name, ReadyLine.parse(node.awaitReady(PATIENCE)));
+    var node = cluster.start(JvmLaunch.node(name, arguments));
+    addresses.put(name, ReadyLine.parse(node.awaitReady(TIMEOUT)));
     running.put(name, node);
   }
 
-  /** Has a node leave gracefully; whether it did. */
+  /** Returns whether the node left gracefully. */
   boolean leave(String name) throws InterruptedException {
-    return remove(name).stop(PATIENCE);
+    return remove(name).stop(TIMEOUT);
   }
 
   void kill(String name) throws InterruptedException {
@@ -69,7 +63,7 @@ final class RealNodes implements AutoCloseable {
     return node;
   }
 
-  /** What all nodes have logged, each line with the name of its file. */
+  /** The log lines of all nodes, each prefixed with its file name. */
   List<String> log() {
     try (var files = Files.list(cluster.folder())) {
       var lines = new ArrayList<String>();

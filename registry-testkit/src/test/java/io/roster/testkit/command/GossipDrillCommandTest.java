@@ -18,7 +18,7 @@ class GossipDrillCommandTest {
         "--rounds some|expected a whole number, got: some",
         "--hold soon|expected a duration such as 500ms, 10s or 2m, got: soon",
       })
-  void bad_input_is_refused_with_what_was_expected(String arguments, String says) {
+  void invalid_input_is_rejected_with_an_explanation(String arguments, String says) {
     var out = new StringWriter();
     var err = new StringWriter();
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the command says, to bad input and at its end. */
 class GossipSimCommandTest {
 
   private final StringWriter out = new StringWriter();
@@ -43,7 +42,7 @@ class GossipSimCommandTest {
         "--hold soon|expected a duration such as 500ms, 10s or 2m, got: soon",
         "--report /no/such/folder/a.html|expected a file in an existing folder for --report",
       })
-  void bad_input_is_refused_with_what_was_expected(String arguments, String says) {
+  void invalid_input_is_rejected_with_an_explanation(String arguments, String says) {
     int code = run(("sim gossip " + arguments).split(" "));
 
     assertThat(code).isEqualTo(2);
@@ -52,7 +51,7 @@ class GossipSimCommandTest {
   }
 
   @Test
-  void a_run_ends_with_one_line_for_programs() {
+  void the_last_line_is_json() {
     int code = run("sim gossip --nodes 3,5 --scenario crash --runs 2 --seed 7 --json".split(" "));
 
     assertThat(code).isZero();
@@ -69,7 +68,7 @@ class GossipSimCommandTest {
   }
 
   @Test
-  void a_heal_is_part_of_the_line() {
+  void the_json_includes_the_heal_time() {
     run("sim gossip --nodes 5 --scenario cut --hold 10s --runs 1 --json".split(" "));
 
     assertThat(out.toString().lines().toList().getLast())
@@ -77,7 +76,7 @@ class GossipSimCommandTest {
   }
 
   @Test
-  void a_report_is_one_page_with_the_scenario_and_how_to_make_it_again() throws IOException {
+  void the_report_shows_the_scenario_and_the_command() throws IOException {
     var file = folder.resolve("report.html");
 
     int code = run("sim", "gossip", "--nodes", "3", "--runs", "1", "--report", file.toString());
@@ -85,16 +84,16 @@ class GossipSimCommandTest {
     assertThat(code).isZero();
     assertThat(Files.readString(file))
         .startsWith("<!doctype html>")
-        .contains("Scenario: crash", "<svg", "./roster sim gossip --nodes 3 --runs 1");
+        .contains("Scenario: crash", "<figure>", "./roster sim gossip --nodes 3 --runs 1");
   }
 
   @Test
-  void what_a_budget_leaves_out_is_said() {
+  void skipped_runs_are_listed() {
     int code = run("sim gossip --nodes 3,50000 --runs 1 --budget 1s --json".split(" "));
 
     assertThat(code).isZero();
     assertThat(out.toString())
-        .contains("left out by the budget: lan: crash, 50,000 nodes: 1 of 1 seeds")
+        .contains("skipped by the budget: lan: crash, 50,000 nodes: 1 of 1 seeds")
         .contains("\"nodes\":3,", "\"leftOut\":1");
   }
 
@@ -111,18 +110,18 @@ class GossipSimCommandTest {
         "--without buddy",
         "--no-bytes",
       })
-  void what_a_sweep_chooses_itself_is_refused_beside_it(String option) {
+  void a_sweep_rejects_scenario_options(String option) {
     int code = run(("sim gossip --sweep restart --budget 1ms " + option).split(" "));
 
     assertThat(code).isEqualTo(2);
     assertThat(err.toString())
-        .contains("expected nothing that --sweep chooses itself, got: --")
+        .contains("expected no scenario options with --sweep, got: --")
         .containsPattern("got: " + option.replaceFirst(" .*", "") + "\\s");
     assertThat(out.toString()).isEmpty();
   }
 
   @Test
-  void all_that_a_sweep_chooses_itself_is_named_and_what_it_does_not_is_taken() {
+  void a_sweep_lists_all_rejected_options_and_accepts_the_others() {
     var rest = " --sweep restart --budget 1ms --seed 3 --threads 1";
 
     assertThat(run(("sim gossip --runs 3 --nodes 5" + rest).split(" "))).isEqualTo(2);

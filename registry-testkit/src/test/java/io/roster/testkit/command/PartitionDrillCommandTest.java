@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the command says to bad input, before it starts anything. */
 class PartitionDrillCommandTest {
 
   private final StringWriter out = new StringWriter();
@@ -29,7 +28,7 @@ class PartitionDrillCommandTest {
         "--report /no/such/folder/a.html|expected a file in an existing folder for --report",
         "--frobnicate|got: --frobnicate",
       })
-  void bad_input_is_refused_with_what_was_expected(String arguments, String says) {
+  void invalid_input_is_rejected_with_an_explanation(String arguments, String says) {
     int code = run(("drill partition " + arguments).split(" "));
 
     assertThat(code).isEqualTo(2);

@@ -18,7 +18,7 @@ class WorkerDrillCommandTest {
         "--nodes 2 --faults kill|expected 3 nodes or more, got: 2",
         "--seconds some|expected a whole number, got: some",
       })
-  void bad_input_is_refused_with_what_was_expected(String arguments, String says) {
+  void invalid_input_is_rejected_with_an_explanation(String arguments, String says) {
     var out = new StringWriter();
     var err = new StringWriter();
 

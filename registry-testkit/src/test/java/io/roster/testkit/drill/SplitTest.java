@@ -22,7 +22,7 @@ class SplitTest {
 
   @ParameterizedTest(name = "{0}")
   @ValueSource(strings = {"3,1", "5", "2,2,2"})
-  void sizes_must_add_up_and_be_two_at_least(String text) {
+  void at_least_two_sizes_must_add_up_to_the_node_count(String text) {
     assertThatThrownBy(() -> Split.parse(text, 5))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
@@ -31,7 +31,7 @@ class SplitTest {
 
   @ParameterizedTest(name = "\"{0}\"")
   @ValueSource(strings = {"", "3,", "a,b", "6,-1", "5,0"})
-  void what_is_no_size_is_refused(String text) {
+  void invalid_sizes_are_rejected(String text) {
     assertThatThrownBy(() -> Split.parse(text, 5))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("expected the sizes of the sides, such as 3,2, got: " + text);

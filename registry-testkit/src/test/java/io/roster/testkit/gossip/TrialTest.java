@@ -24,7 +24,7 @@ class TrialTest {
     assertThat(run(Scenario.SLOW).slowDeaths()).isPositive();
   }
 
-  private static Figures run(Scenario scenario) {
+  private static TrialResult run(Scenario scenario) {
     var gossip = Lifeguard.SWIM.of(GossipOptions.lan());
     var options =
         new TrialOptions(10, scenario, gossip, LinkQuality.lan(), Duration.ofSeconds(30), 2, true);

@@ -9,7 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A host that listens on a port, and tries to reach others when it is told to. */
+/** Listens on a port, and connects to each address that it reads from standard input. */
 final class PortMain {
 
   static final int PORT = 7000;
@@ -43,7 +43,7 @@ final class PortMain {
         server.accept().close();
       }
     } catch (IOException e) {
-      // The program is ending.
+      // The JVM is exiting.
     }
   }
 }

@@ -22,7 +22,6 @@ class JsonLineTest {
 
   @Test
   void texts_are_escaped() {
-    assertThat(new JsonLine().put("t", "a\"b\\c\nd"))
-        .hasToString("{\"t\":\"a\\\"b\\\\c\\u000ad\"}");
+    assertThat(new JsonLine().put("t", "a\"b\\c\nd")).hasToString("{\"t\":\"a\\\"b\\\\c\\nd\"}");
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One table for terminals, for documents and for pages. */
 class ReportTableTest {
 
   private final ReportTable table =
@@ -26,7 +25,7 @@ class ReportTableTest {
   }
 
   @Test
-  void a_page_gets_headers_numbers_to_the_right_and_no_markup_of_others() {
+  void html_aligns_numbers_and_escapes_text() {
     assertThat(table.html(text -> text.equals("-") ? "bad" : ""))
         .contains(
             "<th scope=\"col\">goal</th>",

@@ -1,219 +1,176 @@
 package io.roster.testkit.drill.gossip;
 
-import io.roster.testkit.network.NetnsNetwork;
-import io.roster.testkit.network.NetnsNetwork.Direction;
+import io.roster.testkit.agent.AgentLine;
+import io.roster.testkit.cluster.ChildProcesses;
+import io.roster.testkit.cluster.JvmLaunch;
+import io.roster.testkit.cluster.JvmNode;
+import io.roster.testkit.drill.NetnsHosts;
+import io.roster.testkit.drill.Poll;
+import io.roster.testkit.drill.Split;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Does one thing to real nodes that gossip, over and over, and has the judge look at what they saw.
- * Confined to one thread.
+ * Injects a fault into nodes that run only gossip, for several rounds, and checks their reports.
  */
 public final class GossipDrill {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration CALM_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration START_WITHIN = Duration.ofMinutes(2);
-  private static final Duration BACK_WITHIN = Duration.ofSeconds(30);
+  /** How long a round continues after all nodes have recovered. */
+  private static final Duration LINGER = Duration.ofSeconds(2);
 
-  private static final Duration CALM_WITHIN = Duration.ofMinutes(2);
-
-  /** For how long sightings are taken after everybody is back. */
-  private static final Duration REST = Duration.ofSeconds(2);
-
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Poll POLL = Poll.everyMillis(20);
   private static final int BUSY_PER_CORE = 2;
 
   private final GossipDrillOptions options;
-  private final GossipHosts hosts;
+  private final NetnsHosts hosts;
   private final Consumer<String> progress;
+  private final List<JvmNode> nodes = new ArrayList<>();
+  private final Sightings sightings = new Sightings();
 
-  /** What belongs to the start or to a round that is over. */
-  private final Set<Sighting> told = new HashSet<>();
+  /** The reports that belong to the start or to a finished round. */
+  private final Set<Sighting> checked = new HashSet<>();
 
-  private GossipDrill(GossipDrillOptions options, GossipHosts hosts, Consumer<String> progress) {
+  private GossipDrill(GossipDrillOptions options, NetnsHosts hosts, Consumer<String> progress) {
     this.options = options;
     this.hosts = hosts;
     this.progress = progress;
   }
 
   /**
-   * Runs all rounds.
-   *
-   * @param logs the folder for the nodes' logs
-   * @param progress hears a line at every step, for people
-   * @throws IllegalStateException if this machine does not allow it, or the nodes do not start
+   * Throws {@link IllegalStateException} if namespaces are unavailable or the nodes do not start.
    */
   public static GossipVerdict run(GossipDrillOptions options, Path logs, Consumer<String> progress)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     progress.accept("starting %d nodes".formatted(options.nodes()));
-    try (var hosts = GossipHosts.start(options.nodes(), logs, START_WITHIN)) {
+    try (var hosts = new NetnsHosts(options.nodes(), logs)) {
       return new GossipDrill(options, hosts, progress).rounds();
     }
   }
 
-  private GossipVerdict rounds() throws InterruptedException {
-    if (!await(START_WITHIN, this::isWhole)) {
-      throw new IllegalStateException("the nodes have not found each other within two minutes");
+  private GossipVerdict rounds() throws IOException, InterruptedException {
+    IntStream.rangeClosed(1, options.nodes()).forEach(number -> nodes.add(start(number)));
+    for (var node : nodes) {
+      node.awaitReady(START_TIMEOUT);
     }
-    /*
-     * JVMs that have just started fight for the cores and run nothing compiled, which the fault is not
-     * to be blamed for.
-     */
+    if (!POLL.until(START_TIMEOUT, this::allAlive)) {
+      throw new IllegalStateException("the nodes did not form a cluster within two minutes");
+    }
+    // New JVMs compete for the CPU and run interpreted code, which must not count against a round.
     progress.accept(
-        "waiting until nobody has suspected anybody for %s s"
-            .formatted(options.calm().toMillis() / 1_000.0));
+        "waiting for %s s without suspicions".formatted(options.calm().toMillis() / 1_000.0));
     awaitCalm();
-    told.addAll(hosts.since(Long.MIN_VALUE));
-    int startDeaths =
-        (int) told.stream().filter(sighting -> sighting.kind() == Sighting.Kind.DOWN).count();
-    var judgements = new ArrayList<GossipJudge.Judgement>();
+    checked.addAll(sightings.since(Long.MIN_VALUE));
+    int startDeaths = (int) checked.stream().filter(it -> it.kind() == Sighting.Kind.DOWN).count();
+    var results = new ArrayList<GossipChecker.RoundResult>();
     for (int round = 0; round < options.rounds(); round++) {
       awaitCalm();
-      var judgement = GossipJudge.judge(options, round(round));
-      judgement.complaints().forEach(complaint -> progress.accept("complaint: " + complaint));
-      judgements.add(judgement);
+      var result = GossipChecker.check(options, round(round));
+      result.complaints().forEach(complaint -> progress.accept("complaint: " + complaint));
+      results.add(result);
     }
-    return new GossipVerdict(options, startDeaths, judgements);
+    return new GossipVerdict(options, startDeaths, results);
+  }
+
+  private JvmNode start(int number) {
+    var arguments = new ArrayList<>(List.of("n" + number, hosts.network().address(number)));
+    arguments.addAll(List.of(String.valueOf(NetnsHosts.GOSSIP_PORT), hosts.secret().toString()));
+    arguments.addAll(hosts.addresses());
+    var launch =
+        JvmLaunch.of("n" + number, GossipNodeMain.class.getName(), arguments).withSmallJvm(64);
+    return hosts.start(
+        number, launch, line -> AgentLine.parse(line).ifPresent(it -> sightings.add(number, it)));
   }
 
   private void awaitCalm() throws InterruptedException {
-    if (!await(CALM_WITHIN, () -> isWhole() && hosts.isCalm(options.calm()))) {
+    if (!POLL.until(CALM_TIMEOUT, () -> allAlive() && sightings.isStableFor(options.calm()))) {
       throw new IllegalStateException(
-          "the nodes go on to suspect each other without any fault; this machine may be too busy");
+          "the nodes keep suspecting each other without a fault; this machine may be too busy");
     }
   }
 
-  private Round round(int number) throws InterruptedException {
-    int victim = options.victim(number);
-    long began = System.nanoTime();
+  private Round round(int number) throws IOException, InterruptedException {
+    progress.accept("injecting the fault: " + describe(number));
+    long began;
+    try (var busyLoops = ChildProcesses.open()) {
+      began = System.nanoTime();
+      inject(number, busyLoops);
+      TimeUnit.NANOSECONDS.sleep(began + options.hold().toNanos() - System.nanoTime());
+    }
+    // Collect these first, because a restart removes the node's earlier reports.
+    var before =
+        sightings.since(Long.MIN_VALUE).stream()
+            .filter(sighting -> sighting.atNanos() < began && !checked.contains(sighting))
+            .toList();
+    progress.accept("ending the fault");
+    long ended = recover(options.victim(number));
+    boolean recovered = POLL.until(DETECTION_TIMEOUT, this::allAlive);
+    Thread.sleep(LINGER);
+    var during = sightings.since(began);
+    checked.addAll(before);
+    checked.addAll(during);
+    return new Round(number, began, ended, before, during, recovered && allAlive());
+  }
+
+  private String describe(int round) {
+    var targets =
+        options.fault() == GossipFault.PARTIAL ? options.pair(round) : options.smallerSide(round);
+    return options.fault() + (targets.isEmpty() ? "" : ", nodes " + targets);
+  }
+
+  private void inject(int round, ChildProcesses busyLoops)
+      throws IOException, InterruptedException {
+    int victim = options.victim(round);
+    var split = new Split(List.of(options.smallerSide(round), options.largerSide(round)));
     switch (options.fault()) {
       case KILL -> {
-        say("killing n" + victim);
-        began = System.nanoTime();
-        hosts.node(victim).kill();
+        nodes.get(victim - 1).kill();
+        if (POLL.until(DETECTION_TIMEOUT, () -> sightings.downCount(victim) == nodes.size() - 1)) {
+          progress.accept("all other nodes have detected the failure");
+        }
       }
-      case STOP -> {
-        say("stopping n" + victim);
-        began = System.nanoTime();
-        hosts.node(victim).pause();
-      }
-      case CUT -> {
-        say("cutting " + options.smallerSide(number) + " off " + options.largerSide(number));
-        began = System.nanoTime();
-        hosts.network().split(List.of(options.smallerSide(number), options.largerSide(number)));
-      }
-      case ONEWAY -> {
-        say("losing what n" + victim + " sends");
-        began = System.nanoTime();
-        hosts.network().cut(from(victim));
-      }
-      case PARTIAL -> {
-        say("cutting between the nodes " + options.pair(number));
-        began = System.nanoTime();
-        hosts.network().split(options.pair(number).stream().map(List::of).toList());
-      }
+      case STOP -> nodes.get(victim - 1).pause();
+      case CUT -> hosts.split(split);
+      case ONEWAY -> hosts.split(split.oneWay());
+      case PARTIAL -> hosts.network().split(options.pair(round).stream().map(List::of).toList());
       case BUSY -> {
-        int programs = BUSY_PER_CORE * Runtime.getRuntime().availableProcessors();
-        say("keeping the cores busy with %d programs".formatted(programs));
-        hosts.keepBusy(programs);
+        for (int i = 0; i < BUSY_PER_CORE * Runtime.getRuntime().availableProcessors(); i++) {
+          var _ = busyLoops.start(new ProcessBuilder("sh", "-c", "while :; do :; done"));
+        }
       }
     }
-    hold(number, began);
-    // A node that is started again forgets what it saw, so this comes before the end.
-    var before = before(began);
-    long ended = end(victim);
-    boolean whole = await(BACK_WITHIN, this::isWhole);
-    Thread.sleep(REST);
-    var sightings = hosts.since(began);
-    told.addAll(before);
-    told.addAll(sightings);
-    return new Round(number, began, ended, before, sightings, whole && isWhole());
   }
 
-  private List<Sighting> before(long nanos) {
-    return hosts.since(Long.MIN_VALUE).stream()
-        .filter(sighting -> sighting.atNanos() < nanos && !told.contains(sighting))
-        .toList();
-  }
-
-  private void hold(int number, long began) throws InterruptedException {
-    if (options.fault() == GossipFault.KILL) {
-      var others = options.largerSide(number);
-      int victim = options.victim(number);
-      if (await(BACK_WITHIN, () -> hosts.gone(others, victim))) {
-        say("every other node has seen it go");
-      }
-    }
-    long left = began + options.hold().toNanos() - System.nanoTime();
-    if (left > 0) {
-      Thread.sleep(Duration.ofNanos(left));
-    }
-  }
-
-  /* The moment from which everybody can be back. */
-  private long end(int victim) throws InterruptedException {
-    return switch (options.fault()) {
+  /** Ends the fault, and returns the time from which recovery is measured. */
+  private long recover(int victim) throws InterruptedException {
+    switch (options.fault()) {
       case KILL -> {
-        say("starting it again");
-        hosts.forgetViewOf(victim);
-        hosts.begin(victim);
-        hosts.node(victim).awaitReady(START_WITHIN);
-        yield System.nanoTime();
+        sightings.removeReportsOf(victim);
+        nodes.set(victim - 1, start(victim));
+        nodes.get(victim - 1).awaitReady(START_TIMEOUT);
       }
       case STOP -> {
-        say("letting it go on");
         long nanos = System.nanoTime();
-        hosts.node(victim).resume();
-        yield nanos;
+        nodes.get(victim - 1).resume();
+        return nanos;
       }
-      case CUT, ONEWAY, PARTIAL -> {
-        say("healing the network");
-        hosts.network().heal();
-        yield System.nanoTime();
-      }
-      case BUSY -> {
-        say("leaving the cores alone");
-        hosts.rest();
-        yield System.nanoTime();
-      }
-    };
-  }
-
-  private List<Direction> from(int victim) {
-    return NetnsNetwork.directions(
-            List.of(List.of(victim), all().stream().filter(node -> node != victim).toList()))
-        .stream()
-        .filter(direction -> direction.from() == victim)
-        .toList();
-  }
-
-  private boolean isWhole() {
-    return hosts.sees(all(), all());
-  }
-
-  private List<Integer> all() {
-    return IntStream.rangeClosed(1, options.nodes()).boxed().toList();
-  }
-
-  private void say(String line) {
-    progress.accept(line);
-  }
-
-  private static boolean await(Duration within, BooleanSupplier condition)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + within.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() >= deadline) {
-        return false;
-      }
-      Thread.sleep(POLL);
+      case CUT, ONEWAY, PARTIAL -> hosts.heal();
+      case BUSY -> {}
     }
-    return true;
+    return System.nanoTime();
+  }
+
+  private boolean allAlive() {
+    return sightings.allAlive(options.nodes());
   }
 }

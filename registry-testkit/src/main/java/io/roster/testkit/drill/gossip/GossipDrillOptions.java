@@ -5,13 +5,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What a drill of the gossip does. Immutable.
+ * The parameters of a gossip drill.
  *
- * @param nodes how many nodes, three or more
- * @param fault what is done to them
- * @param hold how long it lasts
- * @param rounds how often, each time to the next node
- * @param calm for how long nobody may suspect anybody before a fault
+ * @param hold the duration of each fault
+ * @param calm how long the cluster must be free of suspicions before a fault
  */
 public record GossipDrillOptions(
     int nodes, GossipFault fault, Duration hold, int rounds, Duration calm) {
@@ -19,10 +16,9 @@ public record GossipDrillOptions(
   private static final int NODES_MAX = 64;
   private static final int ROUNDS_MAX = 100;
 
-  /** What is over before it must be seen proves nothing. */
+  /** A fault must last longer than the limit for its detection. */
   private static final Duration HOLD_MIN = Duration.ofSeconds(5);
 
-  /** Checks the numbers. */
   public GossipDrillOptions {
     if (nodes < 3 || nodes > NODES_MAX) {
       throw new IllegalArgumentException(
@@ -34,7 +30,7 @@ public record GossipDrillOptions(
               .formatted(HOLD_MIN.toSeconds(), hold.toMillis()));
     }
     if (!calm.isPositive()) {
-      throw new IllegalArgumentException("expected some time of calm, got: " + calm);
+      throw new IllegalArgumentException("expected a positive calm period, got: " + calm);
     }
     if (rounds < 1 || rounds > ROUNDS_MAX) {
       throw new IllegalArgumentException(
@@ -42,12 +38,12 @@ public record GossipDrillOptions(
     }
   }
 
-  /** The node that a round, which counts from zero, is about. */
+  /** The target of a round. Rounds are numbered from 0. */
   int victim(int round) {
     return nodes - round % nodes;
   }
 
-  /** The smaller side of a cut, the victim among them: as many nodes as are less than half. */
+  /** The nodes that the fault isolates: the victim, or a minority that includes it. */
   List<Integer> smallerSide(int round) {
     return switch (fault) {
       case CUT ->
@@ -61,13 +57,12 @@ public record GossipDrillOptions(
     };
   }
 
-  /** The other nodes. */
   List<Integer> largerSide(int round) {
     var smaller = smallerSide(round);
     return IntStream.rangeClosed(1, nodes).boxed().filter(node -> !smaller.contains(node)).toList();
   }
 
-  /** The two nodes that a partial cut is between. */
+  /** The two ends of a partial cut. */
   List<Integer> pair(int round) {
     return List.of(victim(round), victim(round) % nodes + 1);
   }

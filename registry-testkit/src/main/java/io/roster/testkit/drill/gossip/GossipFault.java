@@ -2,32 +2,29 @@ package io.roster.testkit.drill.gossip;
 
 import java.util.Locale;
 
-/** What is done to nodes that gossip. */
+/** The faults of the gossip drill. */
 public enum GossipFault {
-  /**
-   * One process is killed, {@code kill -9}; its host refuses connections. It starts again later.
-   */
+  /** SIGKILL of one node, which restarts later. Its host refuses connections. */
   KILL,
-  /** One process is stopped, {@code SIGSTOP}, and goes on later. */
+  /** SIGSTOP of one node, which resumes later. */
   STOP,
-  /** Nothing passes between two sides. */
+  /** Traffic between two sides is dropped. */
   CUT,
-  /** Nothing that one node sends arrives; it hears all others. */
+  /** One node's outgoing traffic is dropped. */
   ONEWAY,
-  /** Nothing passes between two nodes; all others reach both. */
+  /** Traffic between two nodes is dropped. All others reach both. */
   PARTIAL,
-  /** Programs that have nothing to do with the nodes keep every core busy. */
+  /** Other programs keep every core busy. */
   BUSY;
 
-  /** Whether some node must be seen to go. */
-  boolean isSeen() {
+  /** Whether a node must be declared dead. */
+  boolean causesDeath() {
     return switch (this) {
       case KILL, STOP, CUT, ONEWAY -> true;
       case PARTIAL, BUSY -> false;
     };
   }
 
-  /** As it is written on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

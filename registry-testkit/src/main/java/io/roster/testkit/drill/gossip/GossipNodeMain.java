@@ -7,13 +7,12 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.udp.GossipMembership;
 import io.roster.net.membership.udp.GossipSettings;
+import io.roster.testkit.agent.AgentInput;
 import io.roster.testkit.agent.AgentLine;
-import java.io.BufferedReader;
+import io.roster.testkit.cluster.ReadyLine;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,13 +21,10 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A node that does nothing but gossip, in a JVM of its own: {@code NAME ADDRESS PORT SECRET-FILE
- * SEED…}. It tells every change of its view with the moment, and ends when its standard input does.
+ * A JVM that runs only gossip. Arguments: {@code NAME ADDRESS PORT SECRET-FILE SEED…}. It prints
+ * every membership change with a timestamp, and exits when its input closes.
  */
 public final class GossipNodeMain {
-
-  /** By which line it says that it is ready. */
-  static final String READY = "ready";
 
   /** The shortest stall that is reported. */
   static final Duration STALL = GossipOptions.lan().probeInterval().dividedBy(2);
@@ -38,7 +34,6 @@ public final class GossipNodeMain {
 
   private GossipNodeMain() {}
 
-  /** Runs until standard input ends. */
   public static void main(String[] args) throws IOException {
     int port = Integer.parseInt(args[2]);
     var bind = new InetSocketAddress(InetAddress.ofLiteral(args[1]), port);
@@ -54,13 +49,10 @@ public final class GossipNodeMain {
             .withOptions(GossipOptions.lan())
             .withSeeds(() -> seeds);
     try (var membership = GossipMembership.start(settings)) {
-      membership.subscribe(GossipNodeMain::tell);
+      membership.subscribe(GossipNodeMain::onEvent);
       Thread.ofPlatform().daemon().start(() -> reportStalls(membership));
-      say(AgentLine.of(READY));
-      var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-      while (in.readLine() != null) {
-        // There is nothing to ask of it.
-      }
+      System.out.println(ReadyLine.PREFIX + "}");
+      AgentInput.readAll(_ -> {});
     }
   }
 
@@ -70,28 +62,28 @@ public final class GossipNodeMain {
       var _ = membership.pulse(); // waits for the gossip thread
       long now = System.nanoTime();
       if (now - before > STALL.plus(STALL_POLL).toNanos()) {
-        say(AgentLine.of(Sighting.Kind.STALLED.name(), membership.self().id().name(), before));
+        print(AgentLine.of(Sighting.Kind.STALLED.name(), membership.self().id().name(), before));
       }
       before = now;
     }
   }
 
-  private static void tell(MemberEvent event) {
+  private static void onEvent(MemberEvent event) {
     long nanos = System.nanoTime();
     switch (event) {
-      case MemberEvent.Up _ -> say(Sighting.Kind.UP, event, nanos);
-      case MemberEvent.Down _ -> say(Sighting.Kind.DOWN, event, nanos);
-      case MemberEvent.Suspected _ -> say(Sighting.Kind.SUSPECTED, event, nanos);
-      case MemberEvent.Refuted _ -> say(Sighting.Kind.REFUTED, event, nanos);
+      case MemberEvent.Up _ -> print(Sighting.Kind.UP, event, nanos);
+      case MemberEvent.Down _ -> print(Sighting.Kind.DOWN, event, nanos);
+      case MemberEvent.Suspected _ -> print(Sighting.Kind.SUSPECTED, event, nanos);
+      case MemberEvent.Refuted _ -> print(Sighting.Kind.REFUTED, event, nanos);
       case MemberEvent.Updated _ -> {}
     }
   }
 
-  private static void say(Sighting.Kind kind, MemberEvent event, long nanos) {
-    say(AgentLine.of(kind.name(), event.member().id().name(), nanos));
+  private static void print(Sighting.Kind kind, MemberEvent event, long nanos) {
+    print(AgentLine.of(kind.name(), event.member().id().name(), nanos));
   }
 
-  private static void say(AgentLine line) {
+  private static void print(AgentLine line) {
     System.out.println(line);
     System.out.flush();
   }

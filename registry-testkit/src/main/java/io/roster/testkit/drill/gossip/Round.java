@@ -3,27 +3,16 @@ package io.roster.testkit.drill.gossip;
 import java.util.List;
 
 /**
- * One fault, and all that the nodes saw of each other from the end of the round before to after the
- * end of this one. Immutable.
+ * One fault and the nodes' reports around it.
  *
- * @param number counts from zero
- * @param beginNanos when the fault began
- * @param endNanos when it was over: the process went on or was there again, the network was whole
- * @param before what was seen before the fault that belongs to no earlier round
- * @param sightings in the order of their moments, those before the fault left out
- * @param whole whether at the end every node saw all others alive
+ * @param before the reports between the previous round and the fault
+ * @param sightings the reports since the start of the fault, in order
+ * @param whole whether every node saw all others alive at the end
  */
-public record Round(
+record Round(
     int number,
     long beginNanos,
     long endNanos,
     List<Sighting> before,
     List<Sighting> sightings,
-    boolean whole) {
-
-  /** Copies. */
-  public Round {
-    before = List.copyOf(before);
-    sightings = List.copyOf(sightings);
-  }
-}
+    boolean whole) {}

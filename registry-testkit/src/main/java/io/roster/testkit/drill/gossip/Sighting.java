@@ -1,26 +1,17 @@
 package io.roster.testkit.drill.gossip;
 
 /**
- * What one node saw of another. Immutable.
- *
- * @param observer who saw it; nodes count from one
- * @param subject of whom
- * @param kind what
- * @param atNanos when, by the clock that all processes of a machine share
+ * A node's report about another node. {@code atNanos} uses the clock that all processes of a Linux
+ * machine share.
  */
-public record Sighting(int observer, int subject, Kind kind, long atNanos) {
+record Sighting(int observer, int subject, Kind kind, long atNanos) {
 
-  /** What a node may see of another. */
-  public enum Kind {
-    /** It came, or came back. */
+  enum Kind {
     UP,
-    /** It failed or left. */
     DOWN,
-    /** It is suspected to have failed. */
     SUSPECTED,
-    /** It is not suspected any more. */
     REFUTED,
-    /** Its own gossip thread did not run from this moment for half a probe interval or more. */
+    /** The observer's own gossip thread did not run for at least half a probe interval. */
     STALLED
   }
 }

@@ -1,8 +1,6 @@
 /**
- * Real nodes that do nothing but gossip, what is done to them, and whether they saw it right.
- *
- * <p>Begin with {@link io.roster.testkit.drill.gossip.GossipDrill}; {@link
- * io.roster.testkit.drill.gossip.GossipJudge} decides and is pure.
+ * The gossip drill: injects faults into nodes that run only gossip and checks their failure
+ * detection.
  */
 @NullMarked
 package io.roster.testkit.drill.gossip;

@@ -58,7 +58,6 @@ final class Attacks {
     this.admin = cluster.target().admin();
   }
 
-  /** All attacks, to be run in order. */
   static List<Attack> on(IntruderCluster cluster) {
     var all = new Attacks(cluster);
     all.addWithoutCredentials();
@@ -74,17 +73,17 @@ final class Attacks {
   }
 
   private void addWithoutCredentials() {
-    add("gossip", "length of 2 GB", () -> new Stranger(gossip).send(length(new byte[0])));
-    add("links", "length of 2 GB", () -> new Stranger(links).send(length(new byte[0])));
-    add("hazelcast", "packet of 2 GB", () -> new Stranger(hazelcast).send(packet()));
+    add("gossip", "length of 2 GB", () -> new Attacker(gossip).send(hugeLength()));
+    add("links", "length of 2 GB", () -> new Attacker(links).send(hugeLength()));
+    add("hazelcast", "packet of 2 GB", () -> new Attacker(hazelcast).send(packet()));
     var ports = List.of(gossip, links, hazelcast, admin);
     var names = List.of("gossip", "links", "hazelcast", "admin");
     for (int i = 0; i < ports.size(); i++) {
-      var stranger = new Stranger(ports.get(i));
+      var attacker = new Attacker(ports.get(i));
       long seed = i;
-      add(names.get(i), "random bytes", () -> stranger.sendRandomBytes(seed));
-      add(names.get(i), "serialised Java object", stranger::sendSerialisedObject);
-      add(names.get(i), IDLE + " idle connections", () -> stranger.idle(IDLE, this::served));
+      add(names.get(i), "random bytes", () -> attacker.sendRandomBytes(seed));
+      add(names.get(i), "serialised Java object", attacker::sendSerialisedObject);
+      add(names.get(i), IDLE + " idle connections", () -> attacker.idle(IDLE, this::served));
     }
   }
 
@@ -100,8 +99,8 @@ final class Attacks {
     add(
         "links",
         "client that poses as a node",
-        () -> greet(certificates("authority", "client", Role.CLIENT)));
-    add("links", "recorded handshake, sent again", this::replay);
+        () -> handshake(certificates("authority", "client", Role.CLIENT)));
+    add("links", "replayed handshake", this::replay);
     if (cluster.isEncrypted()) {
       add(
           "links",
@@ -114,7 +113,7 @@ final class Attacks {
       add(
           "links",
           "stolen node certificate, guessed secret",
-          () -> greet(certificates("authority", "x", Role.NODE)));
+          () -> handshake(certificates("authority", "x", Role.NODE)));
     }
   }
 
@@ -126,25 +125,25 @@ final class Attacks {
   }
 
   private void addOnAdmin() {
-    var stranger = new Stranger(admin);
+    var attacker = new Attacker(admin);
     var host = "Host: " + admin;
-    add("admin", "drain without a token", () -> stranger.request("POST /drain HTTP/1.1", host));
+    add("admin", "drain without a token", () -> attacker.request("POST /drain HTTP/1.1", host));
     add(
         "admin",
         "drain with a guessed token",
-        () -> stranger.request("POST /drain HTTP/1.1", host, "Authorization: Bearer guess"));
+        () -> attacker.request("POST /drain HTTP/1.1", host, "Authorization: Bearer guess"));
     add(
         "admin",
         "drain from a web page of another origin",
-        () -> stranger.request("POST /drain HTTP/1.1", host, "Origin: http://attacker.example"));
+        () -> attacker.request("POST /drain HTTP/1.1", host, "Origin: http://attacker.example"));
     add(
         "admin",
-        "names by a host name that points here",
-        () -> stranger.request("GET /names HTTP/1.1", "Host: attacker.example"));
+        "DNS rebinding",
+        () -> attacker.request("GET /names HTTP/1.1", "Host: attacker.example"));
     add(
         "admin",
         "body of 2 GB",
-        () -> stranger.request("POST /drain HTTP/1.1", host, "Content-Length: 2147483647"));
+        () -> attacker.request("POST /drain HTTP/1.1", host, "Content-Length: 2147483647"));
   }
 
   private Optional<Certificates> certificates(String authority, String name, Role role)
@@ -154,7 +153,7 @@ final class Attacks {
         : Optional.empty();
   }
 
-  /** Whether a new client is served by the attacked node now. */
+  /** Checks that the attacked node still serves a new client. */
   private String served() throws Exception {
     var builder = RosterClient.builder(cluster.clientOptions());
     try (var client = builder.address(links.host(), links.port()).open()) {
@@ -176,12 +175,8 @@ final class Attacks {
     }
   }
 
-  /**
-   * Greets as a node would, with a guess for the proof.
-   *
-   * @param certificates what the intruder has; empty if connections are not encrypted
-   */
-  private String greet(Optional<Certificates> certificates) throws Exception {
+  /** Performs a node's handshake with a guessed proof, over TLS if there are certificates. */
+  private String handshake(Optional<Certificates> certificates) throws Exception {
     var sockets =
         certificates
             .<SocketFactory>map(own -> own.context().getSocketFactory())
@@ -191,14 +186,14 @@ final class Attacks {
       var self = new Dialler.Node(new NodeId(new NodeName("intruder"), 1));
       var laneInfo = new LaneInfo(1, 0, 3, Optional.empty());
       var random = ByteString.copyFrom(new SecureRandom().generateSeed(32));
-      var answer = ask(socket, new Hello(1, 1, IntruderCluster.NAME, self, laneInfo, random));
-      if (answer instanceof Challenge) {
-        answer = ask(socket, new Proof(random));
+      var reply = ask(socket, new Hello(1, 1, IntruderCluster.NAME, self, laneInfo, random));
+      if (reply instanceof Challenge) {
+        reply = ask(socket, new Proof(random));
       }
-      if (answer instanceof Refused(RefusalCode _, String detail)) {
+      if (reply instanceof Refused(RefusalCode _, String detail)) {
         return detail;
       }
-      throw new NotRefusedException("expected a refusal, got: " + answer);
+      throw new NotRefusedException("expected a refusal, got: " + reply);
     }
   }
 
@@ -213,14 +208,14 @@ final class Attacks {
   }
 
   private String replay() throws Exception {
-    try (var recorder = Recorder.before(links)) {
+    try (var recorder = RecordingProxy.before(links)) {
       var builder = RosterClient.builder(cluster.clientOptions());
       try (var client = builder.address("127.0.0.1", recorder.port()).open()) {
         if (!client.awaitConnected(SERVED_WITHIN)) {
           throw new NotRefusedException("expected a handshake to record, got: none");
         }
       }
-      return new Stranger(links).send(recorder.sent());
+      return new Attacker(links).send(recorder.sent());
     }
   }
 
@@ -242,17 +237,17 @@ final class Attacks {
       }
       return intruder.logTail();
     } catch (TimeoutException e) {
-      throw new NotRefusedException("expected the node to end, got: one that runs");
+      throw new NotRefusedException("the node did not exit");
     } finally {
       intruder.kill();
     }
   }
 
-  private static byte[] length(byte[] before) {
-    return ByteBuffer.allocate(before.length + 64).put(before).putInt(Integer.MAX_VALUE).array();
+  private static byte[] hugeLength() {
+    return ByteBuffer.allocate(64).putInt(Integer.MAX_VALUE).array();
   }
 
-  /** How a Hazelcast member begins: its protocol, then the header of a packet with its length. */
+  /** Hazelcast's protocol marker, followed by a packet header with the maximum length. */
   private static byte[] packet() {
     byte version = 4;
     return ByteBuffer.allocate(70)

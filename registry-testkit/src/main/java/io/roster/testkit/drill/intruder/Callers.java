@@ -3,7 +3,7 @@ package io.roster.testkit.drill.intruder;
 import io.roster.core.server.CallResult;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
-import io.roster.testkit.agent.Echo;
+import io.roster.testkit.agent.EchoServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 final class Callers implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(30);
-  private static final Duration ANSWERS_LOOK = Duration.ofMillis(500);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration READY_POLL = Duration.ofMillis(500);
   private static final Duration PAUSE = Duration.ofMillis(5);
 
   private final RosterClient client;
@@ -26,11 +26,10 @@ final class Callers implements AutoCloseable {
     this.client = client;
   }
 
-  /** Calls the process of each node in {@code nodes} from a thread of its own. */
   static Callers start(RosterClient client, List<String> nodes) {
     var callers = new Callers(client);
     for (var node : nodes) {
-      var to = ClientTarget.global(Echo.nameOn(node));
+      var to = ClientTarget.global(EchoServer.nameOn(node));
       Thread.ofPlatform().daemon().name("caller-" + node).start(() -> callers.run(to));
     }
     return callers;
@@ -39,29 +38,28 @@ final class Callers implements AutoCloseable {
   private void run(ClientTarget to) {
     for (long number = 0; !closed; number++) {
       long sent = number;
-      var answer = client.<Long>call(to, replyTo -> new Echo.Ask(sent, replyTo), TIMEOUT);
+      var reply = client.<Long>call(to, replyTo -> new EchoServer.Ask(sent, replyTo), TIMEOUT);
       made.incrementAndGet();
-      if (!answer.equals(new CallResult.Replied<>(sent))) {
+      if (!reply.equals(new CallResult.Replied<>(sent))) {
         failed.incrementAndGet();
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }
   }
 
-  /** Waits until every process has a name, and counts only the calls from now on. */
-  void awaitAnswers() throws InterruptedException {
-    long deadline = System.nanoTime() + ANSWERS_WITHIN.toNanos();
+  /** Waits until all calls succeed. Earlier calls are not counted. */
+  void awaitReplies() throws InterruptedException {
+    long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
     while (made.get() == 0 || failed.getAndSet(0) > 0) {
       if (System.nanoTime() - deadline > 0) {
         throw new IllegalStateException(
-            "expected answers within " + ANSWERS_WITHIN.toSeconds() + " s, got: failures");
+            "expected replies within " + READY_TIMEOUT.toSeconds() + " s, got: failures");
       }
       made.set(0);
-      Thread.sleep(ANSWERS_LOOK);
+      Thread.sleep(READY_POLL);
     }
   }
 
-  /** How it went so far. */
   IntruderVerdict.Calls calls() {
     return new IntruderVerdict.Calls(made.get(), failed.get());
   }

@@ -3,12 +3,12 @@ package io.roster.testkit.drill.intruder;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.ReadyLine.HostAndPort;
+import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.intruder.Attack.NotRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /** A plain Hazelcast member that knows the cluster's name and a member's address. */
@@ -19,7 +19,7 @@ final class ForeignMember {
 
   private ForeignMember() {}
 
-  /** Starts one; it must end up in a cluster of its own. */
+  /** Starts the member and checks that it cannot join. */
   static String join(JvmCluster jvms, String clusterName, HostAndPort member)
       throws IOException, InterruptedException, NotRefusedException {
     var config = jvms.folder().resolve("foreign.yaml");
@@ -50,27 +50,17 @@ final class ForeignMember {
             JvmLaunch.of("foreign", "com.hazelcast.core.server.HazelcastMemberStarter", List.of())
                 .withJvmOptions(List.of("-Xmx128m", "-Dhazelcast.config=" + config)));
     try {
-      long deadline = System.nanoTime() + JOINED_WITHIN.toNanos();
-      while (System.nanoTime() - deadline < 0) {
-        var found = MEMBERS.matcher(Files.readString(foreign.log()));
-        if (found.find()) {
-          return alone(Integer.parseInt(found.group(1)));
-        }
-        if (!foreign.isAlive()) {
-          return "it ended without joining";
-        }
-        LockSupport.parkNanos(100_000_000);
+      Poll.everyMillis(100)
+          .until(
+              JOINED_WITHIN,
+              () -> !foreign.isAlive() || MEMBERS.matcher(Files.readString(foreign.log())).find());
+      var found = MEMBERS.matcher(Files.readString(foreign.log()));
+      if (found.find() && Integer.parseInt(found.group(1)) > 1) {
+        throw new NotRefusedException("it joined a cluster of " + found.group(1) + " members");
       }
-      return "it did not join within " + JOINED_WITHIN.toSeconds() + " s";
+      return foreign.isAlive() ? "it did not join" : "it exited without joining";
     } finally {
       foreign.kill();
     }
-  }
-
-  private static String alone(int size) throws NotRefusedException {
-    if (size > 1) {
-      throw new NotRefusedException("expected a cluster of its own, got: " + size + " members");
-    }
-    return "it stayed alone";
   }
 }

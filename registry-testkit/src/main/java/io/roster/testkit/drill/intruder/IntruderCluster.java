@@ -8,7 +8,7 @@ import io.roster.net.tls.Certificates;
 import io.roster.net.transport.netty.Cookie;
 import io.roster.net.transport.netty.LinkOptions;
 import io.roster.testkit.agent.DrillModule;
-import io.roster.testkit.agent.Echo;
+import io.roster.testkit.agent.EchoServer;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Three nodes on loopback, with certificates or without, and what clients need to reach them. */
+/** Three nodes on loopback, with or without certificates. */
 final class IntruderCluster implements AutoCloseable {
 
   static final String NAME = "intruded";
@@ -32,14 +32,9 @@ final class IntruderCluster implements AutoCloseable {
   private static final List<String> NODES = List.of("a", "b", "c");
   private static final Duration READY_WITHIN = Duration.ofMinutes(2);
 
-  /** Small, so that a node that reserves memory for a stranger runs out of it. */
+  /** With the small heap, a node that allocates memory for an attacker exits. */
   private static final List<String> JVM_OPTIONS =
-      List.of(
-          "-Xmx256m",
-          "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:+ExitOnOutOfMemoryError",
-          "-D" + DrillModule.PROPERTY + "=on");
+      List.of("-XX:+ExitOnOutOfMemoryError", DrillModule.ENABLE);
 
   private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
 
@@ -57,7 +52,6 @@ final class IntruderCluster implements AutoCloseable {
     this.clientSecret = SecretFile.create(folder, "client-secret");
   }
 
-  /** Starts the nodes and waits until they are ready. */
   static IntruderCluster start(Path folder, boolean encrypted)
       throws IOException, InterruptedException {
     var cluster = new IntruderCluster(folder, encrypted);
@@ -77,9 +71,6 @@ final class IntruderCluster implements AutoCloseable {
     var arguments =
         new ArrayList<>(
             List.of(
-                "node",
-                "--json",
-                "--name=" + name,
                 "--cluster=" + NAME,
                 "--port=0",
                 "--secret-file=" + secret.path(),
@@ -88,9 +79,7 @@ final class IntruderCluster implements AutoCloseable {
       arguments.add("--certs=" + issue("authority", name, Role.NODE));
     }
     addresses.forEach(ready -> arguments.add("--seeds=" + ready.gossip()));
-    var node =
-        jvms.start(
-            JvmLaunch.of(name, "io.roster.node.cli.Main", arguments).withJvmOptions(JVM_OPTIONS));
+    var node = jvms.start(JvmLaunch.node(name, arguments).withJvmOptions(JVM_OPTIONS));
     nodes.put(name, node);
     addresses.add(ReadyLine.parse(node.awaitReady(READY_WITHIN)));
   }
@@ -116,38 +105,35 @@ final class IntruderCluster implements AutoCloseable {
     return jvms;
   }
 
-  /** The folder with a certificate of one of the authorities that this drill creates. */
+  /** Issues a certificate and returns its folder. Creates the authority if necessary. */
   Path issue(String authority, String name, Role role) throws IOException {
     var target = folder.resolve(authority + "-" + name);
     CertificateAuthority.in(folder.resolve(authority)).issue(name, role, target);
     return target;
   }
 
-  /** How a client of the cluster connects. */
   LinkOptions clientOptions() throws IOException {
     return encrypted
         ? LinkOptions.of(NAME, Certificates.in(issue("authority", "client", Role.CLIENT)))
         : LinkOptions.of(NAME, Cookie.of(clientSecret.text()));
   }
 
-  /** A client that knows every node. */
   RosterClient client(LinkOptions options) {
-    var types = MessageTypes.builder().register(Echo.ALIAS, Echo.Ask.class).build();
+    var types = MessageTypes.builder().register(EchoServer.ALIAS, EchoServer.Ask.class).build();
     var builder = RosterClient.builder(options).types(types);
     addresses.forEach(ready -> builder.address(ready.link().host(), ready.link().port()));
     return builder.open();
   }
 
-  /** The names of the nodes whose process has ended. */
-  List<String> ended() {
+  /** The names of the nodes that have exited. */
+  List<String> exited() {
     return nodes.values().stream().filter(node -> !node.isAlive()).map(JvmNode::name).toList();
   }
 
-  /** Bytes of all objects on a node's heap that are in use. */
   long liveHeapBytes(String name) throws IOException, InterruptedException {
     var node = nodes.get(name);
     if (node == null || !node.isAlive()) {
-      throw new IllegalStateException("node " + name + ": has ended");
+      throw new IllegalStateException("node " + name + ": has exited");
     }
     var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     var process =

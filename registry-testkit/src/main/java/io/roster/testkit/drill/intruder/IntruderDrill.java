@@ -1,9 +1,15 @@
 package io.roster.testkit.drill.intruder;
 
+import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.intruder.Attack.NotRefusedException;
 import io.roster.testkit.drill.intruder.IntruderVerdict.Attempted;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,8 +17,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Starts three nodes, attacks every port of one of them while clients call all three, and checks
- * that each attack was refused and nothing else changed. Blocks.
+ * Attacks every port of one node while a client calls all three, and checks that each attack is
+ * refused and has no effect.
  */
 public final class IntruderDrill {
 
@@ -24,13 +30,6 @@ public final class IntruderDrill {
     this.progress = progress;
   }
 
-  /**
-   * Runs the drill.
-   *
-   * @param folder for logs, secrets and certificates
-   * @param encrypted whether the nodes have certificates
-   * @param progress takes a line for each step
-   */
   public static IntruderVerdict run(Path folder, boolean encrypted, Consumer<String> progress)
       throws IOException, InterruptedException {
     progress.accept("starting three nodes " + (encrypted ? "with" : "without") + " certificates");
@@ -41,14 +40,14 @@ public final class IntruderDrill {
 
   private IntruderVerdict run() throws IOException, InterruptedException {
     try (var callers = Callers.start(cluster.client(cluster.clientOptions()), cluster.names())) {
-      callers.awaitAnswers();
+      callers.awaitReplies();
       var before = liveHeaps();
       var attempts = new ArrayList<Attempted>();
       for (var attack : Attacks.on(cluster)) {
         attempts.add(attempt(attack));
       }
       var complaints = complaints();
-      var growth = cluster.ended().isEmpty() ? growth(before, liveHeaps()) : 0;
+      var growth = cluster.exited().isEmpty() ? growth(before, liveHeaps()) : 0;
       return new IntruderVerdict(attempts, growth, callers.calls(), complaints);
     }
   }
@@ -76,17 +75,29 @@ public final class IntruderDrill {
     return attempted;
   }
 
-  private List<String> complaints() {
+  private List<String> complaints() throws InterruptedException {
     var complaints = new ArrayList<String>();
-    cluster.ended().forEach(name -> complaints.add("node " + name + " has ended"));
+    cluster.exited().forEach(name -> complaints.add("node " + name + " has exited"));
     for (var node : cluster.addresses()) {
       try {
-        new Health(node.admin()).awaitReady();
+        awaitReady(URI.create("http://" + node.admin() + "/health/ready"));
       } catch (IOException | IllegalStateException e) {
         complaints.add("node at " + node.admin() + " is not ready: " + e.getMessage());
       }
     }
     return complaints;
+  }
+
+  /** Waits, because the node may still be working off the load of an attack. */
+  private static void awaitReady(URI health) throws IOException, InterruptedException {
+    var request = HttpRequest.newBuilder(health).version(HttpClient.Version.HTTP_1_1).build();
+    var text = HttpResponse.BodyHandlers.ofString();
+    try (var http = HttpClient.newHttpClient()) {
+      if (!Poll.everyMillis(100)
+          .until(Duration.ofSeconds(15), () -> http.send(request, text).statusCode() == 200)) {
+        throw new IllegalStateException(http.send(request, text).body());
+      }
+    }
   }
 
   private Map<String, Long> liveHeaps() throws IOException, InterruptedException {

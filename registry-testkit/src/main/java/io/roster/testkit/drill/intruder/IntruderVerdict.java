@@ -5,38 +5,22 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What came out of a drill.
+ * The result of an intruder drill.
  *
- * @param attempts every attack with its outcome
- * @param heapGrowthMb by how much the live heap of a node grew, the most of all nodes
- * @param calls what clients asked meanwhile
- * @param complaints what is wrong with the cluster afterwards
+ * @param heapGrowthMb the largest growth of any node's live heap
+ * @param complaints the problems of the cluster after the attacks
  */
 public record IntruderVerdict(
     List<Attempted> attempts, double heapGrowthMb, Calls calls, List<String> complaints) {
 
-  /** More than this is no noise of the collector. */
+  /** Growth below this limit counts as noise. */
   private static final double HEAP_GROWTH_MAX_MB = 16;
 
-  /**
-   * An attack and its outcome.
-   *
-   * @param port the port that was attacked
-   * @param what what the attacker did
-   * @param refused whether the node refused
-   * @param outcome how, or what the attacker got
-   */
   public record Attempted(String port, String what, boolean refused, String outcome) {}
 
-  /**
-   * Calls of the cluster's own clients.
-   *
-   * @param made how many
-   * @param failed those without the right answer
-   */
+  /** The calls of the legitimate client. */
   public record Calls(long made, long failed) {}
 
-  /** Whether every attack was refused and nobody else noticed. */
   public boolean isPass() {
     return refused() == attempts.size()
         && calls.made() > 0
@@ -49,7 +33,6 @@ public record IntruderVerdict(
     return attempts.stream().filter(Attempted::refused).count();
   }
 
-  /** One line for people. */
   public String summary() {
     return String.format(
         Locale.ROOT,
@@ -61,7 +44,6 @@ public record IntruderVerdict(
         heapGrowthMb);
   }
 
-  /** One line for programs. */
   public JsonLine toJson() {
     return new JsonLine()
         .put("ok", isPass())

@@ -1,8 +1,4 @@
-/**
- * Attacks on every port of real nodes while clients call.
- *
- * <p>Begin with {@link io.roster.testkit.drill.intruder.IntruderDrill}.
- */
+/** The intruder drill: attacks every port of a real node while a client uses the cluster. */
 @NullMarked
 package io.roster.testkit.drill.intruder;
 

@@ -5,33 +5,30 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One scenario of a sweep, to be run under several seeds. Immutable.
+ * One scenario and the number of seeds to run it with.
  *
- * @param sweep which question it belongs to; empty for what somebody asked for by itself
- * @param variant what is special about it: a preset, a combination of parts, a share of loss
- * @param options the scenario
- * @param seeds how many runs are wanted
+ * @param sweep empty for a scenario from the command line
+ * @param variant what distinguishes it within the sweep, such as a preset or a loss rate
  */
 public record Cell(Optional<Sweep> sweep, String variant, TrialOptions options, int seeds) {
 
-  /** What a run does before and after the scenario itself, about. */
-  private static final Duration AROUND = Duration.ofSeconds(10);
+  /** The approximate simulated time before and after the scenario itself. */
+  private static final Duration OVERHEAD = Duration.ofSeconds(10);
 
-  /** How much there is to simulate in one run, in seconds of one node, about. */
+  /** The estimated work of one run: nodes times simulated seconds. */
   double nodeSeconds() {
     double held =
         switch (options.scenario()) {
           case QUIET, SLOW, STARVED, ONE_WAY, PARTIAL, CUT -> options.hold().toMillis() / 1e3;
           case CRASH, KILL, LEAVE, RESTART -> 0;
         };
-    return options.nodes() * (held + AROUND.toSeconds());
+    return options.nodes() * (held + OVERHEAD.toSeconds());
   }
 
   boolean isOf(Sweep question) {
     return sweep.equals(Optional.of(question));
   }
 
-  /** What it is, in one line. */
   String title() {
     return "%s: %s, %,d nodes".formatted(variant, options.scenario().title(), options.nodes());
   }

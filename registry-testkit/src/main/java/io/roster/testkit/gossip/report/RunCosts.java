@@ -4,10 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How long runs take, learned from those that are over. Not thread-safe. */
+/** Estimates the duration of a run from earlier runs. */
 final class RunCosts {
 
-  /** Before anything was measured: a second of one node takes so long to simulate. */
+  /** The initial estimate for simulating one node for one second. */
   private static final double FIRST_GUESS_NANOS = 150_000;
 
   private final Map<Cell, Spent> own = new HashMap<>();
@@ -24,11 +24,6 @@ final class RunCosts {
     }
   }
 
-  /** What a run would take if a second of one node took the same everywhere. */
-  private static double guess(Cell cell) {
-    return cell.nodeSeconds() * FIRST_GUESS_NANOS;
-  }
-
   void add(Cell cell, long nanos) {
     var run = new Spent(cell.nodeSeconds(), nanos);
     own.merge(cell, run, Spent::plus);
@@ -36,8 +31,8 @@ final class RunCosts {
   }
 
   /**
-   * What a run should take by those of the same cell, else by those of as many nodes, else of
-   * fewer: the caches serve larger clusters worse.
+   * Uses runs of the same cell, or else of the closest cluster that is not larger. The cost per
+   * node grows with the cluster because of cache misses.
    */
   double nanos(Cell cell) {
     var same = own.get(cell);
@@ -46,7 +41,7 @@ final class RunCosts {
     }
     var known = spent.floorEntry(cell.options().nodes());
     if (known == null) {
-      return guess(cell);
+      return cell.nodeSeconds() * FIRST_GUESS_NANOS;
     }
     double growth = Math.sqrt((double) cell.options().nodes() / known.getKey());
     return cell.nodeSeconds() * known.getValue().each() * growth;

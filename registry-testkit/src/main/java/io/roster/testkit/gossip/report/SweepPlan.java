@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which scenarios a sweep is made of. Stateless but for what it collects; not thread-safe. */
+/** The cells of each sweep. */
 final class SweepPlan {
 
   private static final List<Integer> NODES = List.of(3, 5, 10, 32, 100, 300, 1_000, 3_000, 10_000);
@@ -20,14 +20,12 @@ final class SweepPlan {
   private static final LinkQuality LAN = LinkQuality.lan().losing(0.01);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  /**
-   * Splits of so many have each node tell of hundreds: checking it takes longer than running it.
-   */
+  /** Splits of this many nodes skip the invariants, which would take longer than the run. */
   private static final int CUT_UNCHECKED = 1_000;
 
   private static final int SLOW_NODES = 4;
 
-  /** What a lasting suspicion outlasts, and what it does not. */
+  /** Blocks that are shorter and longer than the suspicion timeout. */
   private static final List<Integer> SHORT_BLOCKS_MILLIS = List.of(512, 2_048, 8_192);
 
   private final List<Cell> cells = new ArrayList<>();
@@ -53,11 +51,11 @@ final class SweepPlan {
   private void nodes() {
     for (int nodes : NODES) {
       for (var scenario : List.of(Scenario.CRASH, Scenario.KILL, Scenario.LEAVE)) {
-        lan(Sweep.NODES, "lan", trial(nodes, scenario, Duration.ZERO), seeds(nodes, 100, 200));
+        add(Sweep.NODES, "lan", trial(nodes, scenario, Duration.ZERO), seeds(nodes, 100, 200));
       }
-      // Long enough for a comparison of views at every node, which is rarer in larger clusters.
+      // Long enough for a push-pull at every node, which is rarer in large clusters.
       var quiet = nodes > 1_000 ? Duration.ofMinutes(2) : MINUTE;
-      lan(Sweep.NODES, "lan", trial(nodes, Scenario.QUIET, quiet), seeds(nodes, 10, 20));
+      add(Sweep.NODES, "lan", trial(nodes, Scenario.QUIET, quiet), seeds(nodes, 10, 20));
     }
   }
 
@@ -70,7 +68,7 @@ final class SweepPlan {
               new TrialOptions(
                   nodes, scenario, GossipOptions.preset(preset), link, MINUTE, 1, true);
           int few = scenario == Scenario.QUIET ? 10 : 50;
-          cells.add(new Cell(Optional.of(Sweep.PRESETS), preset, trial, seeds(nodes, 10, few)));
+          add(Sweep.PRESETS, preset, trial, seeds(nodes, 10, few));
         }
       }
     }
@@ -81,7 +79,7 @@ final class SweepPlan {
       for (var components : Lifeguard.values()) {
         var gossip = components.of(GossipOptions.preset(preset));
         var trial = new TrialOptions(100, Scenario.SLOW, gossip, LAN, MINUTE, SLOW_NODES, true);
-        var name = AblationPlots.variant(preset, components);
+        var name = variant(preset, components);
         cells.add(new Cell(Optional.of(Sweep.ABLATION), name, trial, 3));
       }
     }
@@ -91,7 +89,7 @@ final class SweepPlan {
         var anomaly = new Anomaly(Duration.ofMillis(millis), Anomaly.LONG.runs());
         var trial =
             new TrialOptions(100, Scenario.SLOW, gossip, LAN, MINUTE, SLOW_NODES, anomaly, true);
-        var name = AblationPlots.variant("lan, %,d ms".formatted(millis), components);
+        var name = variant("lan, %,d ms".formatted(millis), components);
         cells.add(new Cell(Optional.of(Sweep.ABLATION), name, trial, 2));
       }
     }
@@ -121,15 +119,15 @@ final class SweepPlan {
   private void splits(Duration hold, int few) {
     for (int nodes : List.of(3, 5, 10, 100, 1_000)) {
       var trial = trial(nodes, Scenario.CUT, hold);
-      lan(Sweep.SPLITS, "split of " + text(hold), trial, seeds(nodes, 50, few));
+      add(Sweep.SPLITS, "split of " + text(hold), trial, seeds(nodes, 50, few));
     }
   }
 
   private void restart() {
     for (int nodes : List.of(3, 5, 10, 32, 100, 300, 1_000)) {
-      lan(
+      add(
           Sweep.RESTART,
-          "all start again",
+          "mass restart",
           trial(nodes, Scenario.RESTART, Duration.ZERO),
           seeds(nodes, 10, 100));
     }
@@ -137,12 +135,12 @@ final class SweepPlan {
 
   private void cuts() {
     for (int nodes : List.of(5, 10, 100, 1_000)) {
-      lan(Sweep.CUTS, "one-way", trial(nodes, Scenario.ONE_WAY, MINUTE), seeds(nodes, 10, 50));
-      lan(Sweep.CUTS, "partial", trial(nodes, Scenario.PARTIAL, MINUTE), seeds(nodes, 10, 50));
+      add(Sweep.CUTS, "one-way", trial(nodes, Scenario.ONE_WAY, MINUTE), seeds(nodes, 10, 50));
+      add(Sweep.CUTS, "partial", trial(nodes, Scenario.PARTIAL, MINUTE), seeds(nodes, 10, 50));
     }
   }
 
-  private void lan(Sweep sweep, String variant, TrialOptions trial, int seeds) {
+  private void add(Sweep sweep, String variant, TrialOptions trial, int seeds) {
     cells.add(new Cell(Optional.of(sweep), variant, trial, seeds));
   }
 
@@ -153,12 +151,25 @@ final class SweepPlan {
     return new TrialOptions(nodes, scenario, GossipOptions.lan(), LAN, hold, smaller, isChecked);
   }
 
-  /** {@code count} up to so many nodes, fewer for more, at least one. */
+  /** Returns {@code count} for up to {@code upTo} nodes, and proportionally fewer above. */
   private static int seeds(int nodes, int upTo, int count) {
     return Math.max(1, (int) Math.ceil(count * Math.min(1, (double) upTo / nodes)));
   }
 
   private static String text(Duration hold) {
     return hold.toHours() > 0 ? hold.toHours() + " h" : hold.toSeconds() + " s";
+  }
+
+  static String variant(String preset, Lifeguard components) {
+    var name =
+        switch (components) {
+          case SWIM -> "SWIM";
+          case LHA_PROBE -> "+ LHA-Probe";
+          case LHA_SUSPICION -> "+ LHA-Suspicion";
+          case BUDDY -> "+ Buddy";
+          case ALL -> "Lifeguard: all three";
+          case ROSTER -> "Roster";
+        };
+    return preset + ": " + name;
   }
 }

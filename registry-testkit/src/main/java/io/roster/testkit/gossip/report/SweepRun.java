@@ -1,9 +1,8 @@
 package io.roster.testkit.gossip.report;
 
 import io.roster.core.time.Ticker;
-import io.roster.testkit.gossip.Figures;
-import io.roster.testkit.gossip.Summary;
 import io.roster.testkit.gossip.Trial;
+import io.roster.testkit.gossip.TrialResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,56 +15,47 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the cells of a sweep within a budget of time, on several threads; each run has a thread for
- * itself and is the same under the same seed wherever it runs. Every cell gets as much of the
- * budget as the others until it has all its seeds, so what is left out are the later seeds of large
- * clusters, and runs that are longer than what is left.
+ * Runs cells on several threads within a time budget. Every cell gets an equal share until it has
+ * run all its seeds. Runs that do not fit are skipped.
  */
 public final class SweepRun {
 
-  private static final Duration BETWEEN_LINES = Duration.ofSeconds(1);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
-  /** Runs of so many nodes need memory of which two at once would ask too much. */
+  /** Only one run of this size may be active, to limit memory use. */
   private static final int LARGE = 3_000;
 
   private final List<Cell> cells;
   private final long firstSeed;
   private final Ticker ticker;
   private final Consumer<String> progress;
-  private final Map<Cell, List<Figures>> figures = new LinkedHashMap<>();
+  private final Map<Cell, List<TrialResult>> figures = new LinkedHashMap<>();
   private final Map<Cell, List<String>> failures = new LinkedHashMap<>();
-  private final Map<Cell, Integer> leftOut = new LinkedHashMap<>();
+  private final Map<Cell, Integer> skipped = new LinkedHashMap<>();
 
-  /** Guarded by this, as is all that follows. */
+  /** This field and the following ones are guarded by {@code this}. */
   private final List<Task> waiting = new ArrayList<>();
 
   private final RunCosts costs = new RunCosts();
   private long beganNanos;
   private long budgetNanos;
   private boolean isLargeRunning;
-  private long toldNanos;
+  private long reportedNanos;
   private int running;
   private int done;
   private int total;
 
   private record Task(Cell cell, int index) {
 
-    /** How much will have been simulated of the cell: all get the same, so the cheap ones many. */
+    /** The total work of the cell after this run. Sorting by it gives all cells an equal share. */
     double order() {
       return (index + 1) * cell.nodeSeconds();
     }
   }
 
-  /**
-   * What a sweep came to. Immutable.
-   *
-   * @param rows one for each cell, in the order of the cells
-   * @param leftOut what the budget had no room for, a line for each
-   * @param took how long it took
-   */
-  public record Outcome(List<Row> rows, List<String> leftOut, Duration took) {}
+  /** One row per cell, and one line per cell with skipped runs. */
+  public record Outcome(List<CellResult> rows, List<String> skipped, Duration took) {}
 
-  /** A sweep that has not begun; {@code progress} hears a line now and then. */
   public SweepRun(List<Cell> cells, long firstSeed, Ticker ticker, Consumer<String> progress) {
     this.cells = List.copyOf(cells);
     this.firstSeed = firstSeed;
@@ -76,14 +66,10 @@ public final class SweepRun {
     }
   }
 
-  /**
-   * Runs what fits into {@code budget}; a run that has begun is let to its end.
-   *
-   * @throws InterruptedException if the caller's thread is interrupted
-   */
+  /** A started run always finishes, so the budget can be exceeded. */
   public Outcome run(Duration budget, int threads) throws InterruptedException {
     beganNanos = ticker.nowNanos();
-    toldNanos = beganNanos;
+    reportedNanos = beganNanos;
     budgetNanos = budget.toNanos();
     total = waiting.size();
     waiting.sort(Comparator.comparingDouble(Task::order));
@@ -99,36 +85,31 @@ public final class SweepRun {
       worker.join();
     }
     if (!broken.isEmpty()) {
-      throw new IllegalStateException("a simulation could not go on", broken.peek());
+      throw new IllegalStateException("a simulation thread failed", broken.peek());
     }
     return outcome();
   }
 
   private void work() {
-    while (true) {
-      Task task;
-      try {
-        task = next();
-      } catch (InterruptedException e) {
-        return;
+    try {
+      for (Task task = next(); task != null; task = next()) {
+        run(task);
       }
-      if (task == null) {
-        return;
-      }
-      run(task);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
   private void run(Task task) {
     long from = ticker.nowNanos();
-    Figures seen = null;
+    TrialResult seen = null;
     String failed = "";
     try {
       seen = new Trial(task.cell().options(), firstSeed + task.index()).run();
     } catch (AssertionError e) {
       failed = String.valueOf(e.getMessage());
     } finally {
-      over(task, seen, failed, ticker.nowNanos() - from);
+      finished(task, seen, failed, ticker.nowNanos() - from);
     }
   }
 
@@ -139,7 +120,7 @@ public final class SweepRun {
         var task = tasks.next();
         if (!fits(task)) {
           tasks.remove();
-          leftOut.merge(task.cell(), 1, Integer::sum);
+          skipped.merge(task.cell(), 1, Integer::sum);
         } else if (isLargeRunning && isLarge(task)) {
           mustWait = true;
         } else {
@@ -156,7 +137,8 @@ public final class SweepRun {
     }
   }
 
-  private synchronized void over(Task task, @Nullable Figures seen, String failed, long nanos) {
+  private synchronized void finished(
+      Task task, @Nullable TrialResult seen, String failed, long nanos) {
     if (seen != null) {
       figures.computeIfAbsent(task.cell(), _ -> new ArrayList<>()).add(seen);
     } else {
@@ -169,14 +151,13 @@ public final class SweepRun {
     done++;
     running--;
     notifyAll();
-    tell(task);
+    reportProgress(task);
   }
 
-  /** Now and then, and at the end. */
-  private void tell(Task task) {
+  private void reportProgress(Task task) {
     long now = ticker.nowNanos();
-    if (now - toldNanos >= BETWEEN_LINES.toNanos() || (waiting.isEmpty() && running == 0)) {
-      toldNanos = now;
+    if (now - reportedNanos >= PROGRESS_INTERVAL.toNanos() || (waiting.isEmpty() && running == 0)) {
+      reportedNanos = now;
       progress.accept(
           "%s of %s, %d of %d runs: %s"
               .formatted(
@@ -190,19 +171,15 @@ public final class SweepRun {
   }
 
   private synchronized Outcome outcome() {
-    var rows = new ArrayList<Row>();
+    var rows = new ArrayList<CellResult>();
     var missing = new ArrayList<String>();
     for (Cell cell : cells) {
       var runs =
           figures.getOrDefault(cell, List.of()).stream()
-              .sorted(Comparator.comparingLong(Figures::seed))
+              .sorted(Comparator.comparingLong(TrialResult::seed))
               .toList();
-      rows.add(
-          new Row(
-              cell,
-              new Summary(
-                  cell.options(), runs, List.copyOf(failures.getOrDefault(cell, List.of())))));
-      int out = leftOut.getOrDefault(cell, 0);
+      rows.add(new CellResult(cell, runs, List.copyOf(failures.getOrDefault(cell, List.of()))));
+      int out = skipped.getOrDefault(cell, 0);
       if (out > 0) {
         missing.add("%s: %d of %d seeds".formatted(cell.title(), out, cell.seeds()));
       }

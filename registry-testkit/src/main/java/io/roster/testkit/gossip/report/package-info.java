@@ -1,4 +1,4 @@
-/** Sweeps over simulated clusters, judged against goals and shown as a page. */
+/** Runs sweeps of gossip simulations and reports them as tables, JSON and HTML. */
 @NullMarked
 package io.roster.testkit.gossip.report;
 

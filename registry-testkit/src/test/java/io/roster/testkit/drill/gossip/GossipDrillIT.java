@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The drill against real nodes. How fast they are is the command's verdict, not this test's. */
+/** Ignores missed time limits, because they depend on the load of the machine. */
 @Requires(Requirement.NETNS)
 @Timeout(180)
 class GossipDrillIT {
@@ -20,14 +20,13 @@ class GossipDrillIT {
 
   @ParameterizedTest
   @EnumSource
-  void every_fault_is_seen_by_whom_it_concerns_once_and_by_nobody_else(GossipFault fault)
-      throws Exception {
+  void each_affected_observer_detects_the_fault_exactly_once(GossipFault fault) throws Exception {
     var options = new GossipDrillOptions(5, fault, Duration.ofSeconds(6), 1, Duration.ofSeconds(5));
 
     var verdict = GossipDrill.run(options, logs, System.err::println);
 
     assertThat(verdict.complaints())
-        .allMatch(complaint -> complaint.contains("expected within"), "none but of time");
+        .allMatch(complaint -> complaint.contains("expected within"), "only missed time limits");
     var observers =
         switch (fault) {
           case KILL, STOP, ONEWAY -> 4;

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which rows the one line speaks of. */
 class GossipJsonTest {
 
   @Test
@@ -19,7 +18,7 @@ class GossipJsonTest {
   }
 
   @Test
-  void a_heal_is_that_of_the_slowest_length_of_split_in_the_largest_cluster() {
+  void the_heal_time_is_the_worst_of_the_largest_cluster() {
     assertThat(
             line(
                 row(Sweep.SPLITS, Scenario.CUT, 3, 2_000),
@@ -35,21 +34,21 @@ class GossipJsonTest {
     var slow = own(Scenario.SLOW, 10, 1_500);
 
     assertThat(line(slow)).contains("\"falsePositives\":0,", "\"slowDeaths\":4,");
-    var table = Row.table(List.of(slow));
+    var table = CellResult.table(List.of(slow));
     assertThat(table.header()).contains("slow deaths");
     assertThat(table.rows().getFirst().get(table.header().indexOf("slow deaths"))).isEqualTo("4");
   }
 
   @Test
-  void a_goal_of_which_part_was_left_out_is_not_counted_as_met() {
+  void a_partly_run_goal_does_not_count_as_met() {
     var seen = row(Sweep.NODES, Scenario.CRASH, 3, 1_500);
-    var leftOut = row(Sweep.NODES, Scenario.CRASH, 10);
+    var skipped = row(Sweep.NODES, Scenario.CRASH, 10);
 
     assertThat(line(seen)).contains("\"goalsMet\":2,\"goalsMissed\":0");
-    assertThat(line(seen, leftOut)).contains("\"goalsMet\":0,\"goalsMissed\":0");
+    assertThat(line(seen, skipped)).contains("\"goalsMet\":0,\"goalsMissed\":0");
   }
 
-  private static String line(Row... rows) {
+  private static String line(CellResult... rows) {
     return GossipJson.line(
         "any", 1, new SweepRun.Outcome(List.of(rows), List.of(), Duration.ofSeconds(1)));
   }

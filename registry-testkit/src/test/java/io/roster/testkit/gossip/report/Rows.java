@@ -1,36 +1,35 @@
 package io.roster.testkit.gossip.report;
 
 import io.roster.net.membership.GossipOptions;
-import io.roster.testkit.gossip.Figures;
 import io.roster.testkit.gossip.Scenario;
-import io.roster.testkit.gossip.Summary;
 import io.roster.testkit.gossip.TrialOptions;
+import io.roster.testkit.gossip.TrialResult;
 import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Rows of a table without the runs behind them. Stateless. */
+/** Builds rows without running a simulation. */
 final class Rows {
 
   private Rows() {}
 
-  /** A cell of a sweep, with one run for each of {@code millis}: its only time of any kind. */
-  static Row row(Sweep sweep, Scenario scenario, int nodes, long... millis) {
+  /** One run for each of {@code millis}, which is used for all times of that run. */
+  static CellResult row(Sweep sweep, Scenario scenario, int nodes, long... millis) {
     return row(Optional.of(sweep), scenario, nodes, millis);
   }
 
-  /** The same of a scenario that somebody asked for by itself. */
-  static Row own(Scenario scenario, int nodes, long... millis) {
+  /** A row that belongs to no sweep. */
+  static CellResult own(Scenario scenario, int nodes, long... millis) {
     return row(Optional.empty(), scenario, nodes, millis);
   }
 
-  /** One run of a cell of a sweep in which something besides times was seen. */
-  static Row seen(Sweep sweep, Scenario scenario, int nodes, long falseAtHealthy, double bytes) {
+  static CellResult seen(
+      Sweep sweep, Scenario scenario, int nodes, long falseAtHealthy, double bytes) {
     var options = options(scenario, nodes);
     var figures =
-        new Figures(
+        new TrialResult(
             nodes,
             1,
             List.of(),
@@ -42,9 +41,8 @@ final class Rows {
             bytes,
             10,
             List.of());
-    return new Row(
-        new Cell(Optional.of(sweep), "lan", options, 1),
-        new Summary(options, List.of(figures), List.of()));
+    return new CellResult(
+        new Cell(Optional.of(sweep), "lan", options, 1), List.of(figures), List.of());
   }
 
   private static TrialOptions options(Scenario scenario, int nodes) {
@@ -52,13 +50,14 @@ final class Rows {
         nodes, scenario, GossipOptions.lan(), LinkQuality.lan(), Duration.ofSeconds(10), 1, true);
   }
 
-  private static Row row(Optional<Sweep> sweep, Scenario scenario, int nodes, long... millis) {
+  private static CellResult row(
+      Optional<Sweep> sweep, Scenario scenario, int nodes, long... millis) {
     var options = options(scenario, nodes);
     var runs =
         Arrays.stream(millis)
             .mapToObj(
                 time ->
-                    new Figures(
+                    new TrialResult(
                         nodes,
                         1,
                         List.of(time * 1_000),
@@ -71,8 +70,7 @@ final class Rows {
                         10,
                         List.of(time)))
             .toList();
-    return new Row(
-        new Cell(sweep, "lan", options, Math.max(1, millis.length)),
-        new Summary(options, runs, List.of()));
+    return new CellResult(
+        new Cell(sweep, "lan", options, Math.max(1, millis.length)), runs, List.of());
   }
 }

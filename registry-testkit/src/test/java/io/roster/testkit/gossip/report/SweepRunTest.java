@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Small sweeps, run for real; the clock that budgets them stands still or moves by hand. */
 class SweepRunTest {
 
   private static final Duration PLENTY = Duration.ofHours(1);
@@ -30,57 +29,58 @@ class SweepRunTest {
     var two = sweep(cells).run(PLENTY, 2);
 
     assertThat(one.rows()).isEqualTo(two.rows());
-    assertThat(one.rows().getFirst().summary().runs()).hasSize(4);
-    assertThat(one.leftOut()).isEmpty();
+    assertThat(one.rows().getFirst().runs()).hasSize(4);
+    assertThat(one.skipped()).isEmpty();
   }
 
   @Test
-  void what_the_budget_has_no_room_for_is_named() throws InterruptedException {
+  void runs_beyond_the_budget_are_listed() throws InterruptedException {
     var sweep =
         new SweepRun(
             List.of(crash(3, 2), crash(50_000, 7)), 1, () -> clock.addAndGet(1_000_000), _ -> {});
 
     var outcome = sweep.run(Duration.ofSeconds(5), 1);
 
-    assertThat(outcome.leftOut()).containsExactly("lan: crash, 50,000 nodes: 7 of 7 seeds");
-    assertThat(outcome.rows().getFirst().summary().runs()).hasSize(2);
-    assertThat(outcome.rows().getLast().isSeen()).isFalse();
+    assertThat(outcome.skipped()).containsExactly("lan: crash, 50,000 nodes: 7 of 7 seeds");
+    assertThat(outcome.rows().getFirst().runs()).hasSize(2);
+    assertThat(outcome.rows().getLast().hasRuns()).isFalse();
   }
 
   @Test
-  void a_run_that_took_longer_than_thought_leaves_less_for_others() throws InterruptedException {
+  void a_slow_run_reduces_the_budget_of_the_others() throws InterruptedException {
     var slow =
         new SweepRun(
             List.of(crash(3, 5)), 1, () -> clock.addAndGet(10_000_000_000L), progress::add);
 
     var outcome = slow.run(Duration.ofMinutes(1), 1);
 
-    assertThat(outcome.rows().getFirst().summary().runs()).hasSizeBetween(1, 4);
-    assertThat(outcome.leftOut()).hasSize(1);
+    assertThat(outcome.rows().getFirst().runs()).hasSizeBetween(1, 4);
+    assertThat(outcome.skipped()).hasSize(1);
     assertThat(progress).isNotEmpty().last().asString().contains("of 5 runs: lan: crash, 3 nodes");
   }
 
   @Test
-  void the_figures_of_a_sweep_stand_in_one_table_and_on_one_page() throws InterruptedException {
+  void results_appear_in_the_table_and_in_an_offline_page() throws InterruptedException {
     var outcome = sweep(List.of(crash(3, 2), crash(5, 2))).run(PLENTY, 1);
 
-    var table = Row.table(outcome.rows());
+    var table = CellResult.table(outcome.rows());
     var page = GossipReport.html("./roster sim gossip", outcome);
 
     assertThat(table.rows()).hasSize(2);
     assertThat(table.rows().getLast()).startsWith("lan", "crash", "5", "2");
     assertThat(page)
-        .contains("<svg", "prefers-color-scheme: dark", "crash seen by all, N ≤ 10")
-        .doesNotContain("<script", "http://", "https://", "src=");
+        .contains(
+            "\"lan: all, p99\":[[3.0,", "prefers-color-scheme: dark", "crash seen by all, N ≤ 10")
+        .doesNotContainPattern("<(script|link)[^<>]*(src|href)=");
   }
 
   @Test
   void goals_are_met_missed_or_not_run() throws InterruptedException {
-    var goals = Goals.of(sweep(List.of(crash(3, 2))).run(PLENTY, 1).rows());
+    var goals = SweepGoals.of(sweep(List.of(crash(3, 2))).run(PLENTY, 1).rows());
 
     assertThat(goals.getFirst().isMet()).isTrue();
-    assertThat(goals).filteredOn(Goal::isMissed).isEmpty();
-    assertThat(Goal.table(goals).rows())
+    assertThat(goals).filteredOn(SweepGoal::isMissed).isEmpty();
+    assertThat(SweepGoal.table(goals).rows())
         .anyMatch(row -> row.getFirst().contains("N = 1,000") && row.getLast().equals("not run"));
   }
 

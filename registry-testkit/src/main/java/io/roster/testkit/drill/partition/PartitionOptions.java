@@ -1,0 +1,35 @@
+package io.roster.testkit.drill.partition;
+
+import io.roster.testkit.drill.Split;
+import java.time.Duration;
+
+/**
+ * The parameters of a partition drill.
+ *
+ * @param names the number of names registered before the cut
+ * @param hold the minimum duration of the cut
+ * @param flap if positive, the network is then healed and cut at this interval for another {@code
+ *     hold}
+ */
+public record PartitionOptions(Split split, int names, Duration hold, Duration flap) {
+
+  private static final int NAMES_MAX = 100_000;
+
+  public PartitionOptions {
+    if (names < 1 || names > NAMES_MAX) {
+      throw new IllegalArgumentException(
+          "expected 1 to %d names, got: %d".formatted(NAMES_MAX, names));
+    }
+    if (hold.isNegative()) {
+      throw new IllegalArgumentException("expected hold to be zero or more, got: " + hold);
+    }
+  }
+
+  public PartitionOptions(Split split, int names, Duration hold) {
+    this(split, names, hold, Duration.ZERO);
+  }
+
+  int conflictsMin() {
+    return split.sides().size() == 1 ? 0 : (names + 3) / 4;
+  }
+}
