@@ -5,25 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The numbers that one writer has entered in a journal. They take little room however many they
- * are, as long as none is missing.
- *
- * @param ranges the numbers, in ascending order
- * @param duplicated how many came although they were there
- * @param outOfOrder how many came after a greater one
- */
+/** The numbers that one writer has added to a journal, as ascending ranges. */
 public record Entries(List<Range> ranges, long duplicated, long outOfOrder) {
 
-  /** No numbers. */
   public static final Entries NONE = new Entries(List.of(), 0, 0);
 
-  /**
-   * Successive numbers.
-   *
-   * @param first the least
-   * @param last the greatest
-   */
   public record Range(long first, long last) {
 
     private boolean contains(long number) {
@@ -31,12 +17,10 @@ public record Entries(List<Range> ranges, long duplicated, long outOfOrder) {
     }
   }
 
-  /** Copies the ranges. */
   public Entries {
     ranges = List.copyOf(ranges);
   }
 
-  /** With one more number. */
   public Entries with(long number) {
     if (ranges.stream().anyMatch(range -> range.contains(number))) {
       return new Entries(ranges, duplicated + 1, outOfOrder);
@@ -48,7 +32,7 @@ public record Entries(List<Range> ranges, long duplicated, long outOfOrder) {
         outOfOrder + (isLate ? 1 : 0));
   }
 
-  /** With the numbers of {@code other}, which shares its beginning with this one. */
+  /** Both sides share their early history, so the error counts are not added. */
   public Entries merge(Entries other) {
     return new Entries(
         union(ranges, other.ranges),

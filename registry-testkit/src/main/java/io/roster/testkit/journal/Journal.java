@@ -11,42 +11,21 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * Keeps the numbers that it is given. A number that is written again, because its writer heard no
- * answer, is answered as the first time and not entered twice.
- */
+/** A worker that stores numbers. A retried write gets the first reply and is applied once. */
 public final class Journal implements GenServer<Journal.State, Journal.Message> {
 
-  /** A request that was given up can arrive seconds later, after many others of its writer. */
+  /** A request that timed out can arrive seconds later, after many others from its writer. */
   private static final int REPLIES_MAX = 100;
 
-  /** What a journal is asked. */
   public sealed interface Message {}
 
-  /**
-   * Enters a number.
-   *
-   * @param writer who writes
-   * @param number its next number, from one
-   * @param replyTo gets how many of the writer's numbers up to this one are missing
-   */
+  /** Numbers start at one. The reply counts the writer's earlier numbers that are missing. */
   public record Write(String writer, long number, ReplyTo<Long> replyTo) implements Message {}
 
-  /**
-   * Asks what the journal holds.
-   *
-   * @param replyTo where the answer goes
-   */
   public record Read(ReplyTo<Contents> replyTo) implements Message {}
 
-  /**
-   * What a journal holds.
-   *
-   * @param byWriter the numbers of each writer
-   */
   public record Contents(Map<String, Entries> byWriter) {
 
-    /** Copies the map. */
     public Contents {
       byWriter = Map.copyOf(byWriter);
     }
@@ -68,20 +47,12 @@ public final class Journal implements GenServer<Journal.State, Journal.Message> 
     }
   }
 
-  /**
-   * The state.
-   *
-   * @param contents what was entered
-   * @param replies the latest answers to each writer
-   */
   public record State(Contents contents, Map<String, ReplyCache<Long>> replies) {
 
-    /** Copies the map. */
     public State {
       replies = Map.copyOf(replies);
     }
 
-    /** What both hold: how two sides of a split become one. */
     State merge(State other) {
       var merged = new HashMap<>(replies);
       other.replies.forEach((writer, cache) -> merged.merge(writer, cache, ReplyCache::merge));
@@ -91,11 +62,6 @@ public final class Journal implements GenServer<Journal.State, Journal.Message> 
 
   private final Consumer<Pid> started;
 
-  /**
-   * A journal without entries.
-   *
-   * @param started hears of the process that runs it
-   */
   Journal(Consumer<Pid> started) {
     this.started = started;
   }

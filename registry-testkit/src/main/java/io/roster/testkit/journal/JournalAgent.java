@@ -12,31 +12,26 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/**
- * Does what a drill asks a node for: {@code start ID COUNT} starts journals, {@code state ID} tells
- * how the node sees the cluster, {@code placed ID} whether all journals run where they belong,
- * {@code copies ID} whether every record has its copies, {@code kept ID} which states could not be
- * merged after a split. Confined to one thread.
- */
+/** Executes a drill's commands on a node. The first word of each command is a request id. */
 final class JournalAgent {
 
   private final RosterNode node;
-  private final LiveJournals journals;
-  private final Consumer<AgentLine> tell;
+  private final Map<Pid, ProcessName> journals;
+  private final Consumer<AgentLine> print;
 
-  JournalAgent(RosterNode node, LiveJournals journals, Consumer<AgentLine> tell) {
+  JournalAgent(RosterNode node, Map<Pid, ProcessName> journals, Consumer<AgentLine> print) {
     this.node = node;
     this.journals = journals;
-    this.tell = tell;
+    this.print = print;
   }
 
   void on(AgentLine line) {
     switch (line.verb()) {
-      case "start" -> tell.accept(start(line.number(0), line.number(1)));
-      case "state" -> tell.accept(state(line.number(0)));
-      case "placed" -> tell.accept(AgentLine.of("placed", line.number(0), areAllPlaced()));
-      case "kept" -> tell.accept(kept(line.number(0)));
-      case "copies" -> tell.accept(AgentLine.of("copies", line.number(0), node.hasAllCopies()));
+      case "start" -> print.accept(start(line.number(0), line.number(1)));
+      case "state" -> print.accept(state(line.number(0)));
+      case "placed" -> print.accept(AgentLine.of("placed", line.number(0), areAllPlaced()));
+      case "kept" -> print.accept(kept(line.number(0)));
+      case "copies" -> print.accept(AgentLine.of("copies", line.number(0), node.hasAllCopies()));
       default ->
           throw new IllegalArgumentException(
               "expected start, state, placed, kept or copies, got: " + line.verb());
@@ -65,14 +60,16 @@ final class JournalAgent {
         .allMatch(worker -> worker.pid().map(Pid::nodeName).equals(worker.belongsOn()));
   }
 
-  /* Tells what every kept state holds, and then how many there are. */
+  /*
+   * Prints the contents of the kept states and returns their number.
+   */
   private AgentLine kept(int request) {
     var states = node.keptStates().list();
     for (var state : states) {
       try {
         node.keptStates()
             .read(state.worker(), state.id())
-            .ifPresent(kept -> tellHeld(state.worker().value(), (Journal.State) kept));
+            .ifPresent(kept -> printEntries(state.worker().value(), (Journal.State) kept));
       } catch (Exception e) {
         throw new IllegalStateException("cannot read " + state, e);
       }
@@ -80,20 +77,25 @@ final class JournalAgent {
     return AgentLine.of("kept", request, states.size());
   }
 
-  private void tellHeld(String journal, Journal.State state) {
+  private void printEntries(String journal, Journal.State state) {
     state
         .contents()
         .byWriter()
-        .forEach((writer, entries) -> tell.accept(new Held(journal, writer, entries).toLine()));
+        .forEach(
+            (writer, entries) ->
+                print.accept(new WriterEntries(journal, writer, entries).toLine()));
   }
 
-  /* Words: the question, how many nodes are up, how many journals run, the names of those here. */
+  /*
+   * Words: request id, live nodes, running journals, and the name of each local journal process.
+   */
   private AgentLine state(int request) {
     var words = new ArrayList<>();
     words.add(request);
     words.add(node.membership().members().stream().filter(Member::isUp).count());
     words.add(node.fleet().workers().stream().filter(worker -> worker.pid().isPresent()).count());
-    words.addAll(journals.alive(node.system()::isAlive));
+    journals.keySet().removeIf(pid -> !node.system().isAlive(pid));
+    words.addAll(journals.values());
     return AgentLine.of("state", words.toArray());
   }
 }

@@ -21,23 +21,20 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * A client that writes to all journals at once, to each of them one number after the other, and
- * tells of every answer. A number without an answer is written again until it has one.
- *
- * <p>The drill asks for {@code write}, then {@code finish}, and may then ask to {@code read}.
+ * Writes consecutive numbers to all journals in parallel, retries each until it is acknowledged,
+ * and prints the results. Commands on standard input: {@code write}, {@code finish}, {@code read}.
  */
 public final class JournalClientMain {
 
-  /** What it says when it is connected. */
   public static final String READY = "ready";
 
-  private static final Duration CONNECT_WITHIN = Duration.ofSeconds(30);
-  private static final Duration ATTEMPT = Duration.ofSeconds(2);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(150);
-  private static final Duration AGAIN = Duration.ofMillis(20);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
-  /** How long a number is written again after the drill has asked to finish. */
-  private static final Duration FINISH_WITHIN = Duration.ofSeconds(20);
+  /** How long retries continue after {@code finish}. */
+  private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(20);
 
   private final String writer;
   private final List<String> journals;
@@ -52,12 +49,7 @@ public final class JournalClientMain {
     this.client = client;
   }
 
-  /**
-   * Runs until standard input ends.
-   *
-   * @param arguments the writer's name, the cluster's name, the file with the secret of clients,
-   *     the number of journals, and link addresses of nodes
-   */
+  /** Arguments: writer name, cluster name, client secret file, journal count, node addresses. */
   public static void main(String[] arguments) throws IOException {
     var options =
         LinkOptions.of(arguments[1], Cookie.of(Files.readString(Path.of(arguments[2])).strip()));
@@ -69,7 +61,7 @@ public final class JournalClientMain {
       builder.address(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
     try (var client = builder.open()) {
-      if (!client.awaitConnected(CONNECT_WITHIN)) {
+      if (!client.awaitConnected(CONNECT_TIMEOUT)) {
         throw new IllegalStateException("expected a connection to a node, got: none");
       }
       var journals = JournalModule.names(Integer.parseInt(arguments[3]));
@@ -82,7 +74,7 @@ public final class JournalClientMain {
     switch (line.verb()) {
       case "write" -> forEachJournal(this::writeAll);
       case "finish" -> {
-        finishNanos = System.nanoTime() + FINISH_WITHIN.toNanos();
+        finishNanos = System.nanoTime() + FINISH_TIMEOUT.toNanos();
         isFinishing = true;
         join();
         System.out.println(AgentLine.of("finished", line.word(0)));
@@ -129,47 +121,47 @@ public final class JournalClientMain {
           client.call(
               ClientTarget.global(journal),
               replyTo -> new Journal.Write(writer, number, replyTo),
-              ATTEMPT);
+              CALL_TIMEOUT);
       switch (result) {
         case CallResult.Replied<Long>(Long missing) -> {
-          tell(journal, number, began, OptionalLong.of(missing), why);
+          print(journal, number, began, OptionalLong.of(missing), why);
           return;
         }
         case CallResult.Failed<Long>(
                 CallFailure.ServerDown(var _, ExitReason.StateUnreachable unreachable)) -> {
-          // An answer: on this side of a split there is no other until the network heals.
+          // This counts as a reply: it is correct on this side of a split.
           began = System.nanoTime();
           why = unreachable.toString();
         }
         case CallResult.Failed<Long>(var failure) -> why = failure.toString();
       }
       if (isFinishing && System.nanoTime() - finishNanos > 0) {
-        tell(journal, number, began, OptionalLong.empty(), why);
+        print(journal, number, began, OptionalLong.empty(), why);
         return;
       }
-      LockSupport.parkNanos(AGAIN.toNanos());
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
     }
   }
 
-  private void tell(String journal, long number, long began, OptionalLong missing, String why) {
-    var written = new Written(writer, journal, number, began, System.nanoTime(), missing, why);
+  private void print(String journal, long number, long began, OptionalLong missing, String why) {
+    var written = new WriteResult(writer, journal, number, began, System.nanoTime(), missing, why);
     System.out.println(written.toLine());
   }
 
   private void read(String journal) {
-    long deadline = System.nanoTime() + FINISH_WITHIN.toNanos();
+    long deadline = System.nanoTime() + FINISH_TIMEOUT.toNanos();
     do {
       CallResult<Journal.Contents> result =
-          client.call(ClientTarget.global(journal), Journal.Read::new, ATTEMPT);
+          client.call(ClientTarget.global(journal), Journal.Read::new, CALL_TIMEOUT);
       if (result instanceof CallResult.Replied<Journal.Contents>(var contents)) {
         contents
             .byWriter()
             .forEach(
                 (author, entries) ->
-                    System.out.println(new Held(journal, author, entries).toLine()));
+                    System.out.println(new WriterEntries(journal, author, entries).toLine()));
         return;
       }
-      LockSupport.parkNanos(AGAIN.toNanos());
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
     } while (System.nanoTime() - deadline < 0);
   }
 }

@@ -7,25 +7,19 @@ import io.roster.node.RosterModule;
 import io.roster.node.fleet.WorkerType;
 import io.roster.testkit.agent.AgentInput;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-/**
- * Lets a node that a drill started run journals, and puts a {@link JournalAgent} on it. On any
- * other node, where {@value #PROPERTY} is not set to {@code on}, it does nothing.
- */
+/** Installs journals and a {@link JournalAgent} if the property {@value #PROPERTY} is "on". */
 public final class JournalModule implements RosterModule {
 
-  /** The system property by which a drill asks for journals. */
   public static final String PROPERTY = "roster.drill.journals";
 
-  /** What messages to journals are called on the wire. */
   static final String MESSAGES = "drill.journal-message";
 
-  /** Journals of which both sides of a split are merged. */
   private static final String MERGED = "drill.merged-journal";
 
-  /** Journals of which one side of a split stands, and the other is kept as a conflict. */
   private static final String KEPT = "drill.journal";
 
   @Override
@@ -38,11 +32,12 @@ public final class JournalModule implements RosterModule {
     if (!"on".equals(System.getProperty(PROPERTY))) {
       return;
     }
-    var alive = new LiveJournals();
+    // Journals report their own processes, so the check does not depend on the global names.
+    var alive = new ConcurrentHashMap<Pid, ProcessName>();
     context
         .message(MESSAGES, Journal.Message.class)
-        .worker(type(KEPT, alive::started))
-        .worker(type(MERGED, alive::started).withMerge(Journal.State::merge))
+        .worker(type(KEPT, alive))
+        .worker(type(MERGED, alive).withMerge(Journal.State::merge))
         .onStart(
             node ->
                 AgentInput.listen(
@@ -50,22 +45,21 @@ public final class JournalModule implements RosterModule {
                     new JournalAgent(node, alive, System.out::println)::on));
   }
 
-  /** The names of {@code count} journals. */
   public static List<String> names(int count) {
     return IntStream.rangeClosed(1, count).mapToObj(number -> "journal-" + number).toList();
   }
 
-  /** The type of the journal that is called so: every second one is merged after a split. */
+  /** Half of the journals merge their states after a split. The others keep a conflict. */
   static String typeOf(String name) {
     return name.hashCode() % 2 == 0 ? MERGED : KEPT;
   }
 
   private static WorkerType<Journal.State, Journal.Message, String> type(
-      String alias, BiConsumer<ProcessName, Pid> started) {
+      String alias, Map<Pid, ProcessName> started) {
     return WorkerType.of(
         alias,
         Journal.class,
         String.class,
-        (worker, _) -> new Journal(pid -> started.accept(worker.name(), pid)));
+        (worker, _) -> new Journal(pid -> started.put(pid, worker.name())));
   }
 }

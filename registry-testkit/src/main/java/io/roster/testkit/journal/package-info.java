@@ -1,9 +1,4 @@
-/**
- * Workers that keep every number that they are given, and clients that write numbers and tell which
- * of them were acknowledged: the workload that shows whether workers lose anything.
- *
- * <p>Begin with {@link io.roster.testkit.journal.Journal}.
- */
+/** The workload of the workers drill: workers that store numbers, and their clients. */
 @NullMarked
 package io.roster.testkit.journal;
 

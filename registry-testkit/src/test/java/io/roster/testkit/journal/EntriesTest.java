@@ -45,9 +45,9 @@ class EntriesTest {
 
   @Test
   void journal_contents_survive_a_round_trip() {
-    var held = new Held("journal-1", "client1", entries(1, 2, 2, 7, 5));
+    var held = new WriterEntries("journal-1", "client1", entries(1, 2, 2, 7, 5));
 
-    assertThat(AgentLine.parse(held.toLine().toString()).map(Held::parse)).contains(held);
+    assertThat(AgentLine.parse(held.toLine().toString()).map(WriterEntries::parse)).contains(held);
   }
 
   private static Entries entries(long... numbers) {

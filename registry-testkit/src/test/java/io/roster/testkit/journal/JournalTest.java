@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class JournalTest {
 
-  private static final Duration WITHIN = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ProcessSystem system =
       ProcessSystem.builder(new NodeId(new NodeName("a"), 1)).build();
@@ -56,11 +56,11 @@ class JournalTest {
 
   private long write(String writer, long number) {
     return journal
-        .<Long>call(replyTo -> new Journal.Write(writer, number, replyTo), WITHIN)
+        .<Long>call(replyTo -> new Journal.Write(writer, number, replyTo), TIMEOUT)
         .orElseThrow();
   }
 
   private Journal.Contents contents() {
-    return journal.<Journal.Contents>call(Journal.Read::new, WITHIN).orElseThrow();
+    return journal.<Journal.Contents>call(Journal.Read::new, TIMEOUT).orElseThrow();
   }
 }

@@ -5,28 +5,28 @@ import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.NodeReplies;
-import io.roster.testkit.journal.Held;
 import io.roster.testkit.journal.JournalClientMain;
-import io.roster.testkit.journal.Written;
+import io.roster.testkit.journal.WriteResult;
+import io.roster.testkit.journal.WriterEntries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A program that writes to all journals, and what it was told. Thread-safe. */
+/** Controls a {@link JournalClientMain} process and collects its results. Thread-safe. */
 final class JournalClient {
 
-  private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
+  private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
 
   private final NodeReplies replies = new NodeReplies();
-  private final List<Written> writes = new ArrayList<>();
-  private final List<Held> held = new ArrayList<>();
+  private final List<WriteResult> writes = new ArrayList<>();
+  private final List<WriterEntries> held = new ArrayList<>();
   private final JvmNode program;
 
   private JournalClient(JvmCluster programs, JvmLaunch launch) {
     this.program = programs.start(launch, line -> AgentLine.parse(line).ifPresent(this::on));
   }
 
-  /** Starts one and waits until it is connected. */
+  /** Returns when the client is connected. */
   static JournalClient start(JvmCluster programs, JvmLaunch launch, Duration within)
       throws InterruptedException {
     var client = new JournalClient(programs, launch);
@@ -40,11 +40,13 @@ final class JournalClient {
 
   private void on(AgentLine line) {
     switch (line.verb()) {
-      case Written.VERB -> add(writes, Written.parse(line));
-      case Held.VERB -> add(held, Held.parse(line));
+      case WriteResult.VERB -> add(writes, WriteResult.parse(line));
+      case WriterEntries.VERB -> add(held, WriterEntries.parse(line));
       case "finished", "read" -> replies.on(line);
       default -> {
-        /* Said for those who read the log. */
+        /*
+         * Other lines are only for the log.
+         */
       }
     }
   }
@@ -53,31 +55,28 @@ final class JournalClient {
     list.add(element);
   }
 
-  /** Begins to write; returns at once. */
+  /** Starts writing and returns at once. */
   void write() {
     program.writeLine(AgentLine.of("write").toString());
   }
 
-  /** Ends that, and waits until every write has an answer or was given up. */
+  /** Stops writing and waits for the pending writes. */
   void finish() throws InterruptedException {
     ask("finish");
   }
 
-  /** Asks every journal what it holds. */
-  List<Held> read() throws InterruptedException {
+  List<WriterEntries> read() throws InterruptedException {
     ask("read");
     synchronized (this) {
       return List.copyOf(held);
     }
   }
 
-  /** What it was told so far. */
-  synchronized List<Written> writes() {
+  synchronized List<WriteResult> writes() {
     return List.copyOf(writes);
   }
 
-  /** What it was told since a moment. */
-  synchronized List<Written> since(long nanos) {
+  synchronized List<WriteResult> since(long nanos) {
     int first = writes.size();
     while (first > 0 && writes.get(first - 1).endedNanos() >= nanos) {
       first--;
@@ -85,14 +84,14 @@ final class JournalClient {
     return List.copyOf(writes.subList(first, writes.size()));
   }
 
-  /** How many journals have answered it since a moment. */
+  /** The number of journals that have replied since the given time. */
   long answering(long nanos) {
-    return since(nanos).stream().map(Written::journal).distinct().count();
+    return since(nanos).stream().map(WriteResult::journal).distinct().count();
   }
 
   private void ask(String verb) throws InterruptedException {
     var question = replies.ask();
     program.writeLine(AgentLine.of(verb, question.id()).toString());
-    var _ = replies.await(question, ANSWER_WITHIN, "client " + program.name());
+    var _ = replies.await(question, REPLY_TIMEOUT, "client " + program.name());
   }
 }

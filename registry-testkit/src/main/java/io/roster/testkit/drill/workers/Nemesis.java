@@ -10,17 +10,14 @@ import java.util.Random;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/**
- * Does things to the nodes of a cluster. Each fault ends with a whole cluster: before the next node
- * is killed, the store has its copies again and all journals run. Confined to one thread.
- */
+/** Injects faults one at a time, and waits for the cluster to recover from each. */
 final class Nemesis {
 
-  private static final Duration LEAVES_WITHIN = Duration.ofSeconds(60);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration HOLD_MIN = Duration.ofMillis(500);
   private static final Duration HOLD_MAX = Duration.ofSeconds(12);
 
-  /** How far a node may be with leaving when the one that takes its workers is killed. */
+  /** The longest time from the start of a drain to the kill of its target. */
   private static final Duration DRAIN_MAX = Duration.ofMillis(500);
 
   private final WorkerCluster cluster;
@@ -30,12 +27,7 @@ final class Nemesis {
   private final Consumer<String> progress;
   private final List<Step> steps = new ArrayList<>();
 
-  /**
-   * A nemesis that has done nothing.
-   *
-   * @param joiner the number of a node that does not run yet
-   * @param clientHosts where clients run: the first one goes with the larger side of a split
-   */
+  /** {@code joiner} is an unused node number. The first client joins the larger side of a split. */
   Nemesis(
       WorkerCluster cluster,
       int joiner,
@@ -49,18 +41,15 @@ final class Nemesis {
     this.progress = progress;
   }
 
-  /** Everything that was done, in order. */
   List<Step> steps() {
     return List.copyOf(steps);
   }
 
-  /** Notes that the JVMs have just started. */
   void warmUp() {
     step(Kind.WARM_UP, "clients begin to write");
   }
 
-  /** Makes a fault, and returns when the cluster has recovered from it. */
-  void make(WorkerFault fault) throws InterruptedException {
+  void inject(WorkerFault fault) throws InterruptedException {
     var nodes = new ArrayList<>(cluster.running());
     Collections.shuffle(nodes, random);
     int victim = nodes.getFirst();
@@ -82,15 +71,15 @@ final class Nemesis {
       case SPLIT -> split(nodes);
       case LINK -> breakLink(victim, nodes.get(1));
     }
-    cluster.awaitWhole();
+    cluster.awaitRecovery();
   }
 
   private void pause(int victim) throws InterruptedException {
     var node = cluster.node(victim);
-    step(Kind.PAUSE, "n%d stands still".formatted(victim));
+    step(Kind.PAUSE, "pausing n%d".formatted(victim));
     node.pause();
     hold();
-    step(Kind.RESUME, "n%d goes on".formatted(victim));
+    step(Kind.RESUME, "resuming n%d".formatted(victim));
     node.resume();
   }
 
@@ -115,21 +104,23 @@ final class Nemesis {
 
   private static void awaitExit(int number, JvmNode node) throws InterruptedException {
     try {
-      var _ = node.awaitExit(LEAVES_WITHIN);
+      var _ = node.awaitExit(LEAVE_TIMEOUT);
     } catch (TimeoutException e) {
       throw new IllegalStateException(
-          "n%d has not left within %d s".formatted(number, LEAVES_WITHIN.toSeconds()), e);
+          "n%d has not left within %d s".formatted(number, LEAVE_TIMEOUT.toSeconds()), e);
     }
   }
 
-  /* Waits before: a node that starts must not hide that the others cannot do without it. */
+  /*
+   * Waits for recovery first, so that a new node cannot hide a failure to recover without it.
+   */
   private void replace(List<Integer> missing) throws InterruptedException {
-    cluster.awaitWhole();
+    cluster.awaitRecovery();
     for (int number : missing) {
       step(Kind.JOIN, "n%d starts".formatted(number));
       cluster.start(number);
       cluster.awaitReady(number);
-      cluster.awaitWhole();
+      cluster.awaitRecovery();
       cluster.awaitShare(number);
     }
   }
@@ -137,7 +128,7 @@ final class Nemesis {
   private void split(List<Integer> nodes) throws InterruptedException {
     int smaller = 1 + random.nextInt(nodes.size() / 2);
     var sides = List.of(nodes.subList(smaller, nodes.size()), nodes.subList(0, smaller));
-    step(Kind.SPLIT, "nothing passes between %s and %s".formatted(sides.get(0), sides.get(1)));
+    step(Kind.SPLIT, "cutting the network between %s and %s".formatted(sides.get(0), sides.get(1)));
     var hosts = new ArrayList<List<Integer>>();
     for (int side = 0; side < sides.size(); side++) {
       var all = new ArrayList<>(sides.get(side));
@@ -146,15 +137,15 @@ final class Nemesis {
     }
     cluster.network().split(hosts);
     hold();
-    step(Kind.HEAL, "the network is whole");
+    step(Kind.HEAL, "healing the network");
     cluster.network().heal();
   }
 
   private void breakLink(int one, int other) throws InterruptedException {
-    step(Kind.LINK, "nothing passes between n%d and n%d".formatted(one, other));
+    step(Kind.LINK, "cutting the network between n%d and n%d".formatted(one, other));
     cluster.network().split(List.of(List.of(one), List.of(other)));
     hold();
-    step(Kind.LINK_HEAL, "the network is whole");
+    step(Kind.LINK_HEAL, "healing the network");
     cluster.network().heal();
   }
 

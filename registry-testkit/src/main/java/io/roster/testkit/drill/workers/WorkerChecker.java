@@ -3,8 +3,8 @@ package io.roster.testkit.drill.workers;
 import io.roster.testkit.drill.workers.WorkerVerdict.Found;
 import io.roster.testkit.drill.workers.WorkerVerdict.Period;
 import io.roster.testkit.journal.Entries;
-import io.roster.testkit.journal.Held;
-import io.roster.testkit.journal.Written;
+import io.roster.testkit.journal.WriteResult;
+import io.roster.testkit.journal.WriterEntries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,9 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Judges a history: every number that a writer was told is entered must be in its journal, once and
- * in order, and no answer may take longer than promised. Knows nothing of how workers are run.
- * Confined to one thread.
+ * Checks that every acknowledged write is in its journal once and in order, and that no reply was
+ * late. It uses only the recorded history.
  */
 public final class WorkerChecker {
 
@@ -27,7 +26,7 @@ public final class WorkerChecker {
   /** One writer's part of one journal. */
   private record Part(String journal, String writer) {}
 
-  /** What answers were like after steps of one kind. */
+  /** Reply statistics for one kind of step. */
   private static final class Tally {
     private int steps;
     private long answers;
@@ -47,12 +46,11 @@ public final class WorkerChecker {
     this.history = history;
   }
 
-  /** Judges. */
-  public static WorkerVerdict judge(WorkerHistory history) {
-    return new WorkerChecker(history).judge();
+  public static WorkerVerdict check(WorkerHistory history) {
+    return new WorkerChecker(history).check();
   }
 
-  private WorkerVerdict judge() {
+  private WorkerVerdict check() {
     for (var step : history.steps()) {
       steps.put(step.atNanos(), step);
       tally(step.kind()).steps++;
@@ -87,7 +85,7 @@ public final class WorkerChecker {
       tally.longestNanos = Math.max(tally.longestNanos, written.nanos());
       if (written.nanos() > kind.allowedNanos() || !written.isAcknowledged()) {
         tally.late++;
-        late.add(tell(written, kind));
+        late.add(describe(written, kind));
       }
       if (written.isAcknowledged()) {
         var part = new Part(written.journal(), written.writer());
@@ -99,11 +97,11 @@ public final class WorkerChecker {
         missing.put(part, now);
       }
     }
-    complain("answers that took too long", late);
+    report("answers that took too long", late);
   }
 
-  /** The kind of step that allows the most, among those that the answer may have waited for. */
-  private Step.Kind kindOf(Written written) {
+  /** Of the steps that overlap the write, the kind with the highest limit. */
+  private Step.Kind kindOf(WriteResult written) {
     var first = steps.floorKey(written.beganNanos());
     var during =
         steps.subMap(first == null ? steps.firstKey() : first, true, written.endedNanos(), true);
@@ -113,14 +111,14 @@ public final class WorkerChecker {
         .orElseThrow(() -> new IllegalArgumentException("expected a step before " + written));
   }
 
-  private static String tell(Written written, Step.Kind kind) {
+  private static String describe(WriteResult written, Step.Kind kind) {
     return "%s %s after %d ms (%s)%s"
         .formatted(
             written.journal(),
             written.isAcknowledged() ? "answered" : "had not answered",
             Duration.ofNanos(written.nanos()).toMillis(),
             kind,
-            written.failure().isEmpty() ? "" : ", before that: " + written.failure());
+            written.failure().isEmpty() ? "" : ", last failure: " + written.failure());
   }
 
   private Found checkJournals() {
@@ -136,19 +134,19 @@ public final class WorkerChecker {
         lost.add("%s lost %d of %s".formatted(part.journal(), missing, part.writer()));
       }
     }
-    complain("journals that lost acknowledged writes", lost);
+    report("journals that lost acknowledged writes", lost);
     long duplicated = held.values().stream().mapToLong(Entries::duplicated).sum();
     long outOfOrder = held.values().stream().mapToLong(Entries::outOfOrder).sum();
     if (duplicated > 0) {
-      complaints.add("%d writes were entered twice".formatted(duplicated));
+      complaints.add("%d writes were applied twice".formatted(duplicated));
     }
     if (outOfOrder > 0) {
-      complaints.add("%d writes were entered after a later one".formatted(outOfOrder));
+      complaints.add("%d writes were applied after a later one".formatted(outOfOrder));
     }
     return new Found(sum, duplicated, outOfOrder);
   }
 
-  private static Map<Part, Entries> byPart(Stream<Held> all) {
+  private static Map<Part, Entries> byPart(Stream<WriterEntries> all) {
     var parts = new HashMap<Part, Entries>();
     all.forEach(
         held ->
@@ -163,11 +161,11 @@ public final class WorkerChecker {
                 .filter(entry -> entry.getValue() != 1)
                 .map(entry -> "%s has %d".formatted(entry.getKey(), entry.getValue()))
                 .toList();
-    complain("journals that do not have one process", wrong);
+    report("journals that do not have one process", wrong);
     return wrong.size();
   }
 
-  private void complain(String what, List<String> examples) {
+  private void report(String what, List<String> examples) {
     if (!examples.isEmpty()) {
       complaints.add(
           "%d %s: %s%s"

@@ -9,9 +9,9 @@ import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.drill.workers.WorkerHistory.Kept;
-import io.roster.testkit.journal.Held;
 import io.roster.testkit.journal.JournalClientMain;
 import io.roster.testkit.journal.JournalModule;
+import io.roster.testkit.journal.WriterEntries;
 import io.roster.testkit.network.NetnsNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,15 +19,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/**
- * The nodes of a drill, {@code n1}, {@code n2} and so on, each a JVM of its own, on this machine's
- * loopback or on hosts of a network that can be cut. Confined to one thread.
- */
+/** The node JVMs of a drill, on loopback or in network namespaces. Not thread-safe. */
 final class WorkerCluster implements AutoCloseable {
 
   static final String NAME = "drill";
@@ -35,18 +33,18 @@ final class WorkerCluster implements AutoCloseable {
   private static final List<String> CLIENT_OPTIONS =
       List.of(JvmLaunch.NODE_LOGGING, "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-  private static final Duration READY_WITHIN = Duration.ofMinutes(1);
-  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(20);
-  private static final Duration WHOLE_WITHIN = Duration.ofMinutes(1);
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /* Several JVMs share few cores here: one collector thread and one compiler each are enough. */
+  /*
+   * The JVMs share few cores, so each gets one GC thread and one compiler.
+   */
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx256m",
-          // Pauses that are no fault of the drill's making: first touches of memory, full
-          // collections for
-          // class metadata, and writes to the JVM's statistics file.
+          // Avoid pauses from page faults, metaspace collections and the JVM's statistics file.
           "-Xms256m",
           "-XX:+AlwaysPreTouch",
           "-XX:MetaspaceSize=128m",
@@ -64,17 +62,10 @@ final class WorkerCluster implements AutoCloseable {
   private final NodeReplies replies = new NodeReplies();
   private final Map<Integer, JvmNode> running = new TreeMap<>();
 
-  private final List<Held> kept = new CopyOnWriteArrayList<>();
+  private final List<WriterEntries> kept = new CopyOnWriteArrayList<>();
 
-  /** Of those that run and are ready. */
   private final Map<Integer, ReadyLine> addresses = new TreeMap<>();
 
-  /**
-   * A cluster without nodes.
-   *
-   * @param journals the names of the journals that it is to run
-   * @param network where the nodes run; empty for loopback; closed with the cluster
-   */
   WorkerCluster(Path folder, List<String> journals, Optional<NetnsNetwork> network) {
     this.journals = journals;
     this.jvms = JvmCluster.open(folder, ReadyLine::is);
@@ -84,13 +75,7 @@ final class WorkerCluster implements AutoCloseable {
     this.clientSecret = SecretFile.create(folder, "client-secret");
   }
 
-  /**
-   * How a node sees the cluster.
-   *
-   * @param nodes how many nodes are up
-   * @param journalsRunning how many journals run, on any node
-   * @param processes the journals that have a process on this node
-   */
+  /** One node's count of live nodes and running journals, and its own journal processes. */
   private record View(int nodes, int journalsRunning, List<String> processes) {
 
     private static View parse(AgentLine line) {
@@ -98,7 +83,7 @@ final class WorkerCluster implements AutoCloseable {
     }
   }
 
-  /** Starts a node with the name that it had before, if it ran already; returns at once. */
+  /** Returns without waiting for the node. */
   void start(int number) {
     var address = network.map(hosts -> hosts.address(number)).orElse("127.0.0.1");
     var arguments =
@@ -127,10 +112,7 @@ final class WorkerCluster implements AutoCloseable {
     running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
   }
 
-  /**
-   * The launcher provides one. It halves the processor time that a start takes from the other
-   * nodes.
-   */
+  /** The launcher's AOT cache halves the CPU time that a start takes from the other nodes. */
   private List<String> classCache() {
     String output = System.getProperty("roster.drill.aotOutput");
     if (output != null && !clients.nodes().isEmpty()) {
@@ -142,37 +124,30 @@ final class WorkerCluster implements AutoCloseable {
   }
 
   private void on(AgentLine line) {
-    if (line.verb().equals(Held.VERB)) {
-      kept.add(Held.parse(line));
+    if (line.verb().equals(WriterEntries.VERB)) {
+      kept.add(WriterEntries.parse(line));
     } else {
       replies.on(line);
     }
   }
 
   void awaitReady(int number) throws InterruptedException {
-    addresses.put(number, ReadyLine.parse(node(number).awaitReady(READY_WITHIN)));
+    addresses.put(number, ReadyLine.parse(node(number).awaitReady(READY_TIMEOUT)));
   }
 
-  /** The nodes that were started and neither killed nor asked to leave since. */
   List<Integer> running() {
     return List.copyOf(running.keySet());
   }
 
-  /** A node that runs. */
   JvmNode node(int number) {
-    var node = running.get(number);
-    if (node == null) {
-      throw new IllegalStateException("invariant: n" + number + " runs");
-    }
-    return node;
+    return Objects.requireNonNull(running.get(number), "the node is not running");
   }
 
-  /** {@code kill -9}. */
   void kill(int number) throws InterruptedException {
     forget(number).kill();
   }
 
-  /** Asks a node to leave, as SIGTERM does; returns at once. */
+  /** Sends SIGTERM and returns at once. */
   JvmNode leave(int number) {
     var node = forget(number);
     node.askToEnd();
@@ -186,7 +161,6 @@ final class WorkerCluster implements AutoCloseable {
     return node;
   }
 
-  /** Has the cluster run its journals, and waits until it does. */
   void startJournals() throws InterruptedException {
     var answer = ask(running().getFirst(), "start", journals.size());
     if (answer.words().size() > 1) {
@@ -194,14 +168,9 @@ final class WorkerCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until every record has its copies again, and every journal has one process that all nodes
-   * know.
-   *
-   * @throws IllegalStateException if that takes too long
-   */
-  void awaitWhole() throws InterruptedException {
-    await(this::whatIsWrong);
+  /** Waits until all records are replicated and all nodes see exactly one process per journal. */
+  void awaitRecovery() throws InterruptedException {
+    await(this::findProblem);
   }
 
   /** Waits until a node that has joined runs its share of the journals. */
@@ -209,7 +178,7 @@ final class WorkerCluster implements AutoCloseable {
     await(
         () ->
             Boolean.parseBoolean(ask(number, "placed").word(1))
-                ? whatIsWrong()
+                ? findProblem()
                 : Optional.of("n%d does not have its share".formatted(number)));
   }
 
@@ -219,20 +188,20 @@ final class WorkerCluster implements AutoCloseable {
   }
 
   private static void await(Check check) throws InterruptedException {
-    long deadline = System.nanoTime() + WHOLE_WITHIN.toNanos();
+    long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
     var wrong = check.problem();
     while (wrong.isPresent()) {
       if (System.nanoTime() - deadline > 0) {
         throw new IllegalStateException(
-            "the cluster is not whole again after %d s: %s"
-                .formatted(WHOLE_WITHIN.toSeconds(), wrong.get()));
+            "the cluster has not recovered after %d s: %s"
+                .formatted(RECOVERY_TIMEOUT.toSeconds(), wrong.get()));
       }
       Thread.sleep(POLL);
       wrong = check.problem();
     }
   }
 
-  private Optional<String> whatIsWrong() throws InterruptedException {
+  private Optional<String> findProblem() throws InterruptedException {
     var views = views();
     for (var view : views.entrySet()) {
       if (view.getValue().nodes() != running.size()) {
@@ -256,13 +225,13 @@ final class WorkerCluster implements AutoCloseable {
     }
     for (int number : running()) {
       if (!Boolean.parseBoolean(ask(number, "copies").word(1))) {
-        return Optional.of("n%d says that records lack copies".formatted(number));
+        return Optional.of("n%d reports records without backups".formatted(number));
       }
     }
     return Optional.empty();
   }
 
-  /** How many processes each journal has, on all nodes that run. */
+  /** The number of processes of each journal. */
   Map<String, Integer> processes() throws InterruptedException {
     return processes(views().values());
   }
@@ -284,11 +253,10 @@ final class WorkerCluster implements AutoCloseable {
     return views;
   }
 
-  /** What is kept of the sides of splits that could not be merged. */
   Kept kept() throws InterruptedException {
     kept.clear();
     int conflicts = ask(running().getFirst(), "kept").number(1);
-    return new Kept(conflicts, kept);
+    return new Kept(conflicts, List.copyOf(kept));
   }
 
   private AgentLine ask(int number, String verb, Object... words) throws InterruptedException {
@@ -296,14 +264,10 @@ final class WorkerCluster implements AutoCloseable {
     var all = new ArrayList<>(List.of(words));
     all.addFirst(question.id());
     node(number).writeLine(AgentLine.of(verb, all.toArray()).toString());
-    return replies.await(question, ANSWER_WITHIN, "node n" + number);
+    return replies.await(question, REPLY_TIMEOUT, "node n" + number);
   }
 
-  /**
-   * Starts a client and waits until it is connected.
-   *
-   * @param host where it runs, a host that no node has
-   */
+  /** Starts a client on a host without a node, and waits until it is connected. */
   JournalClient client(String name, int host) throws InterruptedException {
     var arguments =
         new ArrayList<>(
@@ -313,12 +277,11 @@ final class WorkerCluster implements AutoCloseable {
         JvmLaunch.of(name, JournalClientMain.class.getName(), arguments)
             .withJvmOptions(CLIENT_OPTIONS)
             .withPlace(place(host));
-    return JournalClient.start(clients, launch, READY_WITHIN);
+    return JournalClient.start(clients, launch, READY_TIMEOUT);
   }
 
-  /** The network; there is one if it was given. */
   NetnsNetwork network() {
-    return network.orElseThrow(() -> new IllegalStateException("invariant: there is a network"));
+    return network.orElseThrow();
   }
 
   private Place place(int host) {

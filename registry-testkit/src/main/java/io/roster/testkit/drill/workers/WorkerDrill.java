@@ -1,7 +1,7 @@
 package io.roster.testkit.drill.workers;
 
 import io.roster.testkit.journal.JournalModule;
-import io.roster.testkit.journal.Written;
+import io.roster.testkit.journal.WriteResult;
 import io.roster.testkit.network.NetnsNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,15 +13,14 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Starts nodes that run journals, has clients write to them, does one thing after the other to the
- * nodes, and compares what the clients were told with what the journals hold. Confined to one
- * thread.
+ * Injects faults while clients write to journals, then checks that the journals contain all
+ * acknowledged writes.
  */
 public final class WorkerDrill {
 
   private static final int JOURNALS = 40;
   private static final Duration WARM_UP = Duration.ofSeconds(5);
-  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(30);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final WorkerDrillOptions options;
@@ -40,13 +39,7 @@ public final class WorkerDrill {
     this.random = new Random(options.seed());
   }
 
-  /**
-   * Runs a drill.
-   *
-   * @param logs the folder for the logs of all JVMs
-   * @param progress hears a line at every step, for people
-   * @throws IllegalStateException if this machine does not allow it, or the nodes do not start
-   */
+  /** Throws {@link IllegalStateException} if the network or the nodes cannot be started. */
   public static WorkerVerdict run(WorkerDrillOptions options, Path logs, Consumer<String> progress)
       throws InterruptedException {
     Optional<NetnsNetwork> network =
@@ -54,7 +47,7 @@ public final class WorkerDrill {
             ? Optional.of(NetnsNetwork.open(clientHosts(options).getLast()))
             : Optional.empty();
     try (var cluster = new WorkerCluster(logs, JournalModule.names(JOURNALS), network)) {
-      return WorkerChecker.judge(new WorkerDrill(options, cluster, progress).run());
+      return WorkerChecker.check(new WorkerDrill(options, cluster, progress).run());
     }
   }
 
@@ -75,7 +68,7 @@ public final class WorkerDrill {
     clients.forEach(JournalClient::write);
     Thread.sleep(WARM_UP);
     try {
-      makeFaults(nemesis);
+      injectFaults(nemesis);
     } catch (IllegalStateException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
@@ -94,14 +87,14 @@ public final class WorkerDrill {
     }
     progress.accept("starting %d workers".formatted(JOURNALS));
     cluster.startJournals();
-    cluster.awaitWhole();
+    cluster.awaitRecovery();
     for (int host : clientHosts(options)) {
       clients.add(cluster.client("client" + (clients.size() + 1), host));
     }
   }
 
-  /** All faults in random order, then all of them again in another one, until the time is over. */
-  private void makeFaults(Nemesis nemesis) throws InterruptedException {
+  /** Injects all faults in random order, in rounds, until the time is up. */
+  private void injectFaults(Nemesis nemesis) throws InterruptedException {
     long began = System.nanoTime();
     var order = new ArrayList<WorkerFault>();
     while (faults < options.faults().size()
@@ -112,39 +105,41 @@ public final class WorkerDrill {
       }
       long beginNanos = System.nanoTime();
       faults++;
-      nemesis.make(order.removeFirst());
+      nemesis.inject(order.removeFirst());
       awaitAnswers();
-      progress.accept(tellSince(beginNanos));
+      progress.accept(summarySince(beginNanos));
     }
   }
 
-  /* An answer that waits for the end of one fault must not wait for the end of the next one too. */
+  /*
+   * Ensures that no call is delayed by two faults in a row.
+   */
   private void awaitAnswers() throws InterruptedException {
     long nowNanos = System.nanoTime();
     while (clients.stream().anyMatch(client -> client.answering(nowNanos) < JOURNALS)
-        && System.nanoTime() - nowNanos < ANSWERS_WITHIN.toNanos()) {
+        && System.nanoTime() - nowNanos < REPLY_TIMEOUT.toNanos()) {
       Thread.sleep(POLL);
     }
   }
 
-  private String tellSince(long nanos) {
+  private String summarySince(long nanos) {
     var writes = clients.stream().flatMap(client -> client.since(nanos).stream()).toList();
-    long longest = writes.stream().mapToLong(Written::nanos).max().orElse(0);
-    long forgetful =
+    long longest = writes.stream().mapToLong(WriteResult::nanos).max().orElse(0);
+    long incomplete =
         writes.stream()
             .filter(written -> written.missing().orElse(0) > 0)
-            .map(Written::journal)
+            .map(WriteResult::journal)
             .distinct()
             .count();
-    return "  all is well again: %d writes, the longest took %d ms%s"
+    return "  recovered: %d writes, the longest took %d ms%s"
         .formatted(
             writes.size(),
             Duration.ofNanos(longest).toMillis(),
-            forgetful == 0 ? "" : ", %d workers miss earlier writes".formatted(forgetful));
+            incomplete == 0 ? "" : ", %d workers lack earlier writes".formatted(incomplete));
   }
 
   private WorkerHistory finish(List<Step> steps) throws InterruptedException {
-    progress.accept("asking every worker what it holds");
+    progress.accept("reading the final states");
     for (var client : clients) {
       client.finish();
     }

@@ -2,29 +2,27 @@ package io.roster.testkit.drill.workers;
 
 import java.util.Locale;
 
-/** What happens to nodes that run workers. */
+/** The faults that the workers drill injects. */
 public enum WorkerFault {
-  /** One stands still, {@code SIGSTOP}, and goes on later. */
+  /** SIGSTOP, then SIGCONT. */
   PAUSE,
-  /** One is killed, {@code kill -9}, and started again. */
+  /** {@code kill -9}, then a restart. */
   KILL,
-  /** One leaves, {@code SIGTERM}, and is started again. */
+  /** A graceful leave, then a restart. */
   SIGTERM,
-  /** One leaves, and another is killed while it takes workers from the first. */
+  /** One node leaves, and another is killed while it receives the workers. */
   DRAIN_KILL,
-  /** One more joins, and leaves later. */
+  /** An extra node joins and then leaves. */
   JOIN,
-  /** Nothing passes between two sides. */
   SPLIT,
-  /** Nothing passes between two nodes that all others reach. */
+  /** The link between two nodes fails. All other nodes reach both. */
   LINK;
 
-  /** Whether it needs a network that can be cut. */
   boolean needsNetwork() {
     return this == SPLIT || this == LINK;
   }
 
-  /** As it is written on the command line. */
+  /** The name on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -1,10 +1,4 @@
-/**
- * Whether workers keep what they acknowledged while nodes are killed, paused, cut off, started and
- * stopped.
- *
- * <p>Begin with {@link io.roster.testkit.drill.workers.WorkerDrill}; {@link
- * io.roster.testkit.drill.workers.WorkerChecker} judges.
- */
+/** A drill that checks that workers keep acknowledged writes through node and network faults. */
 @NullMarked
 package io.roster.testkit.drill.workers;
 

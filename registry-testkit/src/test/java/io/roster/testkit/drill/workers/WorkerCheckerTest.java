@@ -7,8 +7,8 @@ import io.roster.testkit.drill.workers.WorkerHistory.Kept;
 import io.roster.testkit.drill.workers.WorkerVerdict.Found;
 import io.roster.testkit.journal.Entries;
 import io.roster.testkit.journal.Entries.Range;
-import io.roster.testkit.journal.Held;
-import io.roster.testkit.journal.Written;
+import io.roster.testkit.journal.WriteResult;
+import io.roster.testkit.journal.WriterEntries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Begins with a history that passes, and spoils it in every way that there is a complaint for. */
+/** Each test adds one violation to a history that passes. */
 class WorkerCheckerTest {
 
   private static final String ADA = "ada";
@@ -28,10 +28,11 @@ class WorkerCheckerTest {
   /* Three writes of each writer, of 10 ms each, then a kill at 1 s. Times are in milliseconds. */
   private final List<Step> steps =
       new ArrayList<>(List.of(step(Kind.WARM_UP, 0), step(Kind.KILL, 1_000)));
-  private final List<Written> writes = new ArrayList<>();
-  private final List<Held> held = new ArrayList<>(List.of(held(ADA, 1, 3), held(BOB, 1, 3)));
+  private final List<WriteResult> writes = new ArrayList<>();
+  private final List<WriterEntries> held =
+      new ArrayList<>(List.of(held(ADA, 1, 3), held(BOB, 1, 3)));
   private final Map<String, Integer> processes = new HashMap<>(Map.of("j", 1));
-  private final List<Held> kept = new ArrayList<>();
+  private final List<WriterEntries> kept = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
   WorkerCheckerTest() {
@@ -43,7 +44,7 @@ class WorkerCheckerTest {
 
   @Test
   void a_history_without_fault_passes() {
-    var verdict = judge();
+    var verdict = check();
 
     assertThat(verdict.complaints()).isEmpty();
     assertThat(verdict.toJson())
@@ -54,10 +55,10 @@ class WorkerCheckerTest {
 
   @Test
   void an_acknowledged_write_that_is_missing_is_lost() {
-    held.set(0, new Held("j", ADA, new Entries(List.of(new Range(2, 2)), 0, 0)));
+    held.set(0, new WriterEntries("j", ADA, new Entries(List.of(new Range(2, 2)), 0, 0)));
 
-    assertThat(judge().found()).isEqualTo(new Found(2, 0, 0));
-    assertThat(judge().complaints())
+    assertThat(check().found()).isEqualTo(new Found(2, 0, 0));
+    assertThat(check().complaints())
         .containsExactly("1 journals that lost acknowledged writes: j lost 2 of ada");
   }
 
@@ -65,19 +66,19 @@ class WorkerCheckerTest {
   void all_writes_to_a_journal_that_does_not_answer_at_the_end_are_lost() {
     held.clear();
 
-    assertThat(judge().found().lost()).isEqualTo(6);
-    assertThat(judge().isPass()).isFalse();
+    assertThat(check().found().lost()).isEqualTo(6);
+    assertThat(check().isPass()).isFalse();
   }
 
   @Test
   void a_write_that_was_never_answered_may_be_missing_but_fails_the_drill() {
     writes.add(
-        new Written(ADA, "j", 4, nanos(1_100), nanos(1_200), OptionalLong.empty(), "no name"));
+        new WriteResult(ADA, "j", 4, nanos(1_100), nanos(1_200), OptionalLong.empty(), "no name"));
 
-    assertThat(judge().found().lost()).isZero();
-    assertThat(judge().complaints())
+    assertThat(check().found().lost()).isZero();
+    assertThat(check().complaints())
         .containsExactly(
-            "1 answers that took too long: j had not answered after 100 ms (kill), before that:"
+            "1 answers that took too long: j had not answered after 100 ms (kill), last failure:"
                 + " no name");
   }
 
@@ -86,22 +87,22 @@ class WorkerCheckerTest {
     held.set(1, held(BOB, 1, 1));
     kept.add(held(BOB, 1, 3));
 
-    assertThat(judge().isPass()).isTrue();
-    assertThat(judge().conflictsKept()).isEqualTo(1);
+    assertThat(check().isPass()).isTrue();
+    assertThat(check().conflictsKept()).isEqualTo(1);
   }
 
   @Test
   void a_write_that_was_applied_twice_fails_the_drill() {
-    held.set(0, new Held("j", ADA, new Entries(List.of(new Range(1, 3)), 1, 0)));
+    held.set(0, new WriterEntries("j", ADA, new Entries(List.of(new Range(1, 3)), 1, 0)));
 
-    assertThat(judge().complaints()).containsExactly("1 writes were entered twice");
+    assertThat(check().complaints()).containsExactly("1 writes were applied twice");
   }
 
   @Test
   void a_write_that_was_applied_after_a_later_one_fails_the_drill() {
-    held.set(0, new Held("j", ADA, new Entries(List.of(new Range(1, 3)), 0, 1)));
+    held.set(0, new WriterEntries("j", ADA, new Entries(List.of(new Range(1, 3)), 0, 1)));
 
-    assertThat(judge().complaints()).containsExactly("1 writes were entered after a later one");
+    assertThat(check().complaints()).containsExactly("1 writes were applied after a later one");
   }
 
   @ParameterizedTest(name = "{0} processes")
@@ -109,8 +110,8 @@ class WorkerCheckerTest {
   void a_worker_that_does_not_run_once_fails_the_drill(int count) {
     processes.put("j", count);
 
-    assertThat(judge().notAliveOnce()).isEqualTo(1);
-    assertThat(judge().complaints())
+    assertThat(check().notAliveOnce()).isEqualTo(1);
+    assertThat(check().complaints())
         .containsExactly("1 journals that do not have one process: j has " + count);
   }
 
@@ -128,7 +129,7 @@ class WorkerCheckerTest {
     writes.add(written(ADA, 4, 10_100, millis));
     held.set(0, held(ADA, 1, 4));
 
-    assertThat(judge().isPass()).isEqualTo(passes);
+    assertThat(check().isPass()).isEqualTo(passes);
   }
 
   @Test
@@ -139,35 +140,35 @@ class WorkerCheckerTest {
     writes.add(written(ADA, 4, 10_900, 2_000));
     held.set(0, held(ADA, 1, 4));
 
-    assertThat(judge().isPass()).isTrue();
-    assertThat(judge().longest()).isEqualTo(Duration.ofSeconds(2));
+    assertThat(check().isPass()).isTrue();
+    assertThat(check().longest()).isEqualTo(Duration.ofSeconds(2));
   }
 
   @Test
   void a_loss_is_attributed_to_the_preceding_fault() {
-    writes.add(new Written(ADA, "j", 4, nanos(1_100), nanos(1_110), OptionalLong.of(3), ""));
+    writes.add(new WriteResult(ADA, "j", 4, nanos(1_100), nanos(1_110), OptionalLong.of(3), ""));
 
-    assertThat(judge().periods())
+    assertThat(check().periods())
         .extracting(period -> period.kind() + " " + period.missing())
         .containsExactly("warm-up 0", "kill 3");
   }
 
   @Test
   void a_cluster_that_does_not_recover_fails_the_drill() {
-    problems.add("the cluster is not whole");
+    problems.add("the cluster has not recovered");
 
-    assertThat(judge().complaints()).containsExactly("the cluster is not whole");
+    assertThat(check().complaints()).containsExactly("the cluster has not recovered");
   }
 
   @Test
   void a_drill_without_writes_fails() {
     writes.clear();
 
-    assertThat(judge().complaints()).containsExactly("nothing was acknowledged");
+    assertThat(check().complaints()).containsExactly("nothing was acknowledged");
   }
 
-  private WorkerVerdict judge() {
-    return WorkerChecker.judge(
+  private WorkerVerdict check() {
+    return WorkerChecker.check(
         new WorkerHistory(
             1, steps, writes, held, processes, new Kept(kept.size(), kept), problems));
   }
@@ -176,13 +177,13 @@ class WorkerCheckerTest {
     return new Step(kind, nanos(atMillis));
   }
 
-  private static Written written(String writer, long number, int atMillis, int tookMillis) {
-    return new Written(
+  private static WriteResult written(String writer, long number, int atMillis, int tookMillis) {
+    return new WriteResult(
         writer, "j", number, nanos(atMillis), nanos(atMillis + tookMillis), OptionalLong.of(0), "");
   }
 
-  private static Held held(String writer, long first, long last) {
-    return new Held("j", writer, new Entries(List.of(new Range(first, last)), 0, 0));
+  private static WriterEntries held(String writer, long first, long last) {
+    return new WriterEntries("j", writer, new Entries(List.of(new Range(first, last)), 0, 0));
   }
 
   private static long nanos(int millis) {

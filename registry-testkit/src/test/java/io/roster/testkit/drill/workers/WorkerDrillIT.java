@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The drill against real nodes. How fast they answer is the command's verdict, not this test's. */
+/** Runs the drill on real nodes. Ignores reply times, which depend on the machine. */
 @Timeout(300)
 class WorkerDrillIT {
 
@@ -27,7 +27,7 @@ class WorkerDrillIT {
     var verdict = WorkerDrill.run(options, logs, System.err::println);
 
     assertThat(verdict.complaints())
-        .allMatch(complaint -> complaint.contains("took too long"), "none but of time");
+        .allMatch(complaint -> complaint.contains("took too long"), "only late replies");
     assertThat(verdict.faults()).isEqualTo(3);
     assertThat(verdict.acknowledged()).isGreaterThan(1_000);
   }

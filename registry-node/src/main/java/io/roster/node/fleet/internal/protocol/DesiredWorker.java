@@ -98,7 +98,7 @@ public record DesiredWorker(
     return new DesiredWorker(name, next, Status.NEW, writer, workerType, args, 0);
   }
 
-  /** Part of the wire format. */
+  /** Nodes compare these hashes, so the input must not change. NEW is "WANTED" on the wire. */
   long hash() {
     return Hashing.murmur3_128()
         .newHasher()

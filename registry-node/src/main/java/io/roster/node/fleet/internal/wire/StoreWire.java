@@ -11,14 +11,10 @@ import io.roster.node.fleet.internal.record.StateChange;
 import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.proto.records.Ancestor;
 import io.roster.proto.records.Branch;
-import io.roster.proto.records.Close;
-import io.roster.proto.records.Confirm;
-import io.roster.proto.records.Discard;
 import io.roster.proto.records.Held;
 import io.roster.proto.records.Open;
 import io.roster.proto.records.RecordStatus;
 import io.roster.proto.records.Stored;
-import io.roster.proto.records.Superseded;
 import io.roster.proto.records.Write;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,53 +39,39 @@ public final class StoreWire {
 
   public static byte[] encode(RecordOperation operation) {
     var builder = io.roster.proto.records.RecordOperation.newBuilder();
+    String name = operation.name().value();
     switch (operation) {
-      case RecordOperation.Open open -> builder.setOpen(encode(open));
-      case RecordOperation.Write write -> builder.setWrite(encode(write));
-      case RecordOperation.Confirm(var name, var epoch, long version) ->
-          builder.setConfirm(
-              Confirm.newBuilder()
-                  .setName(name.value())
-                  .setEpoch(toProto(epoch))
-                  .setVersion(version));
+      case RecordOperation.Open(var _, long generation, boolean isNew, var over, var epoch) -> {
+        var out = builder.getOpenBuilder().setName(name).setEpoch(toProto(epoch));
+        out.setGeneration(generation).setNew(isNew);
+        over.ifPresent(expected -> out.setOver(toProto(expected)));
+      }
+      case RecordOperation.Write(
+              var _,
+              var epoch,
+              long version,
+              var change,
+              var merged,
+              var kept) -> {
+        var out = builder.getWriteBuilder().setName(name).setEpoch(toProto(epoch));
+        out.setVersion(version)
+            .setChange(
+                io.roster.proto.records.StateChange.newBuilder()
+                    .setOffset(change.offset())
+                    .setRemoved(change.removed())
+                    .setInserted(change.inserted()));
+        merged.forEach(branch -> out.addMerged(toProto(branch)));
+        kept.forEach(branch -> out.addKept(toProto(branch)));
+      }
+      case RecordOperation.Confirm(var _, var epoch, long version) ->
+          builder.getConfirmBuilder().setName(name).setEpoch(toProto(epoch)).setVersion(version);
       case RecordOperation.Restore(var record) -> builder.setRestore(toProto(record));
-      case RecordOperation.Close(var name, var epoch, boolean isFinal) ->
-          builder.setClose(
-              Close.newBuilder()
-                  .setName(name.value())
-                  .setEpoch(toProto(epoch))
-                  .setForGood(isFinal));
-      case RecordOperation.Discard(var name, var branch) ->
-          builder.setDiscard(Discard.newBuilder().setName(name.value()).setBranch(toProto(branch)));
+      case RecordOperation.Close(var _, var epoch, boolean isFinal) ->
+          builder.getCloseBuilder().setName(name).setEpoch(toProto(epoch)).setForGood(isFinal);
+      case RecordOperation.Discard(var _, var branch) ->
+          builder.getDiscardBuilder().setName(name).setBranch(toProto(branch));
     }
     return builder.build().toByteArray();
-  }
-
-  private static Open encode(RecordOperation.Open open) {
-    var builder =
-        Open.newBuilder()
-            .setName(open.name().value())
-            .setGeneration(open.generation())
-            .setNew(open.isNew())
-            .setEpoch(toProto(open.epoch()));
-    open.over().ifPresent(over -> builder.setOver(toProto(over)));
-    return builder.build();
-  }
-
-  private static Write encode(RecordOperation.Write write) {
-    var builder = Write.newBuilder();
-    write.merged().forEach(epoch -> builder.addMerged(toProto(epoch)));
-    write.kept().forEach(epoch -> builder.addKept(toProto(epoch)));
-    return builder
-        .setName(write.name().value())
-        .setEpoch(toProto(write.epoch()))
-        .setVersion(write.version())
-        .setChange(
-            io.roster.proto.records.StateChange.newBuilder()
-                .setOffset(write.change().offset())
-                .setRemoved(write.change().removed())
-                .setInserted(write.change().inserted()))
-        .build();
   }
 
   public static RecordOperation decodeOperation(byte[] bytes) throws WireException {
@@ -113,7 +95,7 @@ public final class StoreWire {
             new RecordOperation.Discard(
                 IdentityWire.processName(operation.getDiscard().getName()),
                 fromProto(operation.getDiscard().getBranch()));
-        case KIND_NOT_SET -> throw unknown("operation");
+        case KIND_NOT_SET -> throw new WireException("expected an operation, got: an unknown kind");
       };
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new WireException("expected an operation on a record, got: " + e.getMessage(), e);
@@ -156,7 +138,7 @@ public final class StoreWire {
                   .setVersion(version)
                   .addAllUnmerged(Lists.transform(unmerged, StoreWire::toProto)));
       case RecordAnswer.Superseded(var by, boolean isIncluded) ->
-          builder.setSuperseded(Superseded.newBuilder().setBy(toProto(by)).setIncluded(isIncluded));
+          builder.getSupersededBuilder().setBy(toProto(by)).setIncluded(isIncluded);
       case RecordAnswer.Lost() -> builder.setLost(true);
       case RecordAnswer.Outdated() -> builder.setOutdated(true);
       case RecordAnswer.Unavailable _, RecordAnswer.Indeterminate _ ->
@@ -184,15 +166,11 @@ public final class StoreWire {
                 fromProto(answer.getSuperseded().getBy()), answer.getSuperseded().getIncluded());
         case LOST -> new RecordAnswer.Lost();
         case OUTDATED -> new RecordAnswer.Outdated();
-        case KIND_NOT_SET -> throw unknown("answer");
+        case KIND_NOT_SET -> throw new WireException("expected an answer, got: an unknown kind");
       };
     } catch (InvalidProtocolBufferException e) {
       throw new WireException("expected an answer of a record, got: " + e.getMessage(), e);
     }
-  }
-
-  private static WireException unknown(String what) {
-    return new WireException("expected a known " + what + " of the record store, got: another");
   }
 
   private static io.roster.proto.records.Epoch toProto(Epoch epoch) {

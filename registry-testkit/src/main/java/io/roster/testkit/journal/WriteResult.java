@@ -4,19 +4,13 @@ import io.roster.testkit.agent.AgentLine;
 import java.util.OptionalLong;
 
 /**
- * What a writer was told about one number. Times are those of {@link System#nanoTime}, which is the
- * same in all programs of a machine.
+ * The result of one write, including its retries. Times come from {@link System#nanoTime}, which
+ * all processes of a machine share.
  *
- * @param writer who wrote
- * @param journal to whom
- * @param number the number
- * @param beganNanos when it was first written
- * @param endedNanos when the answer came, or when the writer gave up
- * @param missing how many of the writer's earlier numbers the journal did not have; empty if there
- *     was no answer
- * @param failure why the last attempt without an answer failed; empty if the first one succeeded
+ * @param missing how many earlier numbers the journal lacked; empty if it never replied
+ * @param failure why the last failed attempt failed; empty if none did
  */
-public record Written(
+public record WriteResult(
     String writer,
     String journal,
     long number,
@@ -25,7 +19,6 @@ public record Written(
     OptionalLong missing,
     String failure) {
 
-  /** The verb of its line. */
   public static final String VERB = "written";
 
   AgentLine toLine() {
@@ -40,9 +33,8 @@ public record Written(
         failure.replaceAll("\\s+", " "));
   }
 
-  /** Reads a line with its verb. */
-  public static Written parse(AgentLine line) {
-    return new Written(
+  public static WriteResult parse(AgentLine line) {
+    return new WriteResult(
         line.word(0),
         line.word(1),
         Long.parseLong(line.word(2)),
@@ -54,12 +46,10 @@ public record Written(
         line.word(6));
   }
 
-  /** Whether the journal has answered. */
   public boolean isAcknowledged() {
     return missing.isPresent();
   }
 
-  /** From the first attempt to the end. */
   public long nanos() {
     return endedNanos - beganNanos;
   }

@@ -4,16 +4,9 @@ import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.journal.Entries.Range;
 import java.util.ArrayList;
 
-/**
- * What a journal says that it holds of one writer.
- *
- * @param journal the journal
- * @param writer who wrote
- * @param entries the numbers
- */
-public record Held(String journal, String writer, Entries entries) {
+/** The entries of one writer in one journal. */
+public record WriterEntries(String journal, String writer, Entries entries) {
 
-  /** The verb of its line. */
   public static final String VERB = "held";
 
   private static final int FIRST_RANGE = 4;
@@ -31,13 +24,12 @@ public record Held(String journal, String writer, Entries entries) {
     return AgentLine.of(VERB, words.toArray());
   }
 
-  /** Reads a line with its verb. */
-  public static Held parse(AgentLine line) {
+  public static WriterEntries parse(AgentLine line) {
     var ranges = new ArrayList<Range>();
     for (int i = FIRST_RANGE; i < line.words().size(); i += 2) {
       ranges.add(new Range(Long.parseLong(line.word(i)), Long.parseLong(line.word(i + 1))));
     }
-    return new Held(
+    return new WriterEntries(
         line.word(0),
         line.word(1),
         new Entries(ranges, Long.parseLong(line.word(2)), Long.parseLong(line.word(3))));
