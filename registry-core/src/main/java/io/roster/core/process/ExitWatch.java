@@ -26,7 +26,7 @@ public interface ExitWatch {
    * Sends a {@link Signal.Exit} message to a local process, even if its mailbox is full. Cheaper
    * than a monitor, but cannot be flushed.
    */
-  void whenExitedTell(Pid process);
+  void notifyOnExit(Pid process);
 
   void cancel();
 }

@@ -124,7 +124,7 @@ public final class DuplicateRegistry<K, V> {
    * @return false if it is dead
    */
   public boolean register(K key, Pid pid, V value) {
-    return own.note(key, pid) && announcer.inOrder(pid, () -> enter(key, pid, value));
+    return own.add(key, pid) && announcer.inOrder(pid, () -> enter(key, pid, value));
   }
 
   private boolean enter(K key, Pid pid, V value) {
@@ -149,7 +149,7 @@ public final class DuplicateRegistry<K, V> {
    */
   public boolean unregister(K key, Pid pid) {
     // Forgotten first, so that a registration which comes in between stays noted.
-    own.forget(key, pid);
+    own.remove(key, pid);
     return drop(key, pid);
   }
 
@@ -173,7 +173,7 @@ public final class DuplicateRegistry<K, V> {
               return last;
             });
     if (gone) {
-      own.forget(key, pid);
+      own.remove(key, pid);
     }
     return taken[0];
   }

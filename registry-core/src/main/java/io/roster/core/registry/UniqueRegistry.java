@@ -103,7 +103,7 @@ public final class UniqueRegistry<K, V> {
 
   /** Claims {@code key} for {@code pid}, a process of this node. */
   public Claim register(K key, Pid pid, V value) {
-    if (!own.note(key, pid)) {
+    if (!own.add(key, pid)) {
       return new Claim.NotAlive();
     }
     var mine = new Entry<>(pid, value);
@@ -121,7 +121,7 @@ public final class UniqueRegistry<K, V> {
     Entry<V> holder = entries.putIfAbsent(key, mine);
     if (holder == null) {
       // Another claim that failed meanwhile may have taken the note away.
-      if (!own.note(key, mine.pid)) {
+      if (!own.add(key, mine.pid)) {
         entries.remove(key, mine);
         return Optional.of(new Claim.NotAlive());
       }
@@ -148,8 +148,8 @@ public final class UniqueRegistry<K, V> {
     do {
       holds = holds(key, pid);
       if (!holds) {
-        own.forget(key, pid);
-      } else if (!own.note(key, pid)) {
+        own.remove(key, pid);
+      } else if (!own.add(key, pid)) {
         clear(key, pid);
       }
     } while (holds(key, pid) != holds);
@@ -223,7 +223,7 @@ public final class UniqueRegistry<K, V> {
    *     meanwhile nobody holds it
    */
   public boolean giveAway(K key, Pid from, Pid to) {
-    if (!holds(key, from) || from.equals(to) || !own.note(key, to)) {
+    if (!holds(key, from) || from.equals(to) || !own.add(key, to)) {
       return false;
     }
     boolean given = handOver(key, from, to);

@@ -78,7 +78,7 @@ final class ServerReactor<S, M> implements Reactor {
         }
         // Killed or overdue, and init swallowed the interrupt: the end completes the start.
         context.system().exit(context.pid(), ExitReason.killed());
-        yield Reaction.GO_ON;
+        yield Reaction.CONTINUE;
       }
       case Init.Ignore<S>() -> {
         refusal = new StartResult.Ignored<>();
@@ -104,7 +104,7 @@ final class ServerReactor<S, M> implements Reactor {
   public Reaction on(Object item) throws Exception {
     if (idle != null) {
       if (item instanceof IdleTimer.Fired fired) {
-        return idle.isCurrent(fired) ? signal(new ServerSignal.IdleTimeout()) : Reaction.GO_ON;
+        return idle.isCurrent(fired) ? signal(new ServerSignal.IdleTimeout()) : Reaction.CONTINUE;
       }
       idle.cancel();
     }
@@ -113,7 +113,7 @@ final class ServerReactor<S, M> implements Reactor {
           signal(new ServerSignal.Down(monitor, object, reason));
       case Signal.Exit(Pid from, ExitReason reason, boolean _) ->
           signal(new ServerSignal.Exit(from, reason));
-      case IdleTimer.Fired _ -> Reaction.GO_ON;
+      case IdleTimer.Fired _ -> Reaction.CONTINUE;
       default ->
           messageType.isInstance(item)
               ? apply(server.handle(message(item), held()), "handle", item)
@@ -134,7 +134,7 @@ final class ServerReactor<S, M> implements Reactor {
     return switch (next) {
       case Next.Proceed<S>(S after, Follow follow) -> {
         state = after;
-        yield follow instanceof Follow.Nothing ? Reaction.GO_ON : follow(follow);
+        yield follow instanceof Follow.Nothing ? Reaction.CONTINUE : follow(follow);
       }
       case Next.Unhandled<S>(S after) -> {
         state = after;
@@ -142,7 +142,7 @@ final class ServerReactor<S, M> implements Reactor {
         context()
             .system()
             .report(new ProcessReport.UnexpectedMessage(context().pid(), context().label(), shown));
-        yield Reaction.GO_ON;
+        yield Reaction.CONTINUE;
       }
       case Next.Stop<S>(ExitReason reason, S after) -> {
         state = after;
@@ -154,12 +154,12 @@ final class ServerReactor<S, M> implements Reactor {
 
   private Reaction follow(Follow follow) throws Exception {
     return switch (follow) {
-      case Follow.Nothing() -> Reaction.GO_ON;
+      case Follow.Nothing() -> Reaction.CONTINUE;
       case Follow.IdleAfter(var timeout) -> {
         IdleTimer timer = idle == null ? new IdleTimer(context()) : idle;
         idle = timer;
         timer.arm(timeout);
-        yield Reaction.GO_ON;
+        yield Reaction.CONTINUE;
       }
       case Follow.Continue(Object message) -> goOnWith(message);
     };
@@ -178,7 +178,7 @@ final class ServerReactor<S, M> implements Reactor {
       state = after;
       message = more;
     }
-    return Reaction.GO_ON;
+    return Reaction.CONTINUE;
   }
 
   @Override

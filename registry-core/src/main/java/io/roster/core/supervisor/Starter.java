@@ -63,7 +63,7 @@ record Starter(SupervisorConfig config, ProcessContext self, Children children) 
       return pending;
     }
     ExitWatch watch = self.system().watchExit(pending.pid());
-    watch.whenExitedTell(self.pid());
+    watch.notifyOnExit(self.pid());
     child.starting(pending, watch);
     children.processIs(child, pending.pid());
     return pending;

@@ -64,7 +64,7 @@ final class StreamedTask<I> implements ExitHook {
     untie();
     Pid begun = pid;
     if (begun != null && goesOnInVain(outcome)) {
-      request.killWorker(begun);
+      request.stopTask(begun, ExitReason.killed());
     }
   }
 

@@ -223,9 +223,9 @@ public final class Task<T extends @Nullable Object> {
   public Optional<TaskResult<T>> shutdown(Duration within) {
     requireOwner();
     ExitWatch end = system.watchExit(pid);
-    request.stopWorker(pid, ExitReason.shutdown());
+    request.stopTask(pid, ExitReason.shutdown());
     if (end.await(within).isEmpty()) {
-      request.stopWorker(pid, KILLED);
+      request.stopTask(pid, KILLED);
     }
     return Optional.of(resultAt(end))
         .filter(result -> !result.equals(new TaskResult.Exited<T>(ExitReason.shutdown())));
@@ -238,7 +238,7 @@ public final class Task<T extends @Nullable Object> {
   public Optional<TaskResult<T>> kill() {
     requireOwner();
     ExitWatch end = system.watchExit(pid);
-    request.stopWorker(pid, KILLED);
+    request.stopTask(pid, KILLED);
     return Optional.of(resultAt(end));
   }
 

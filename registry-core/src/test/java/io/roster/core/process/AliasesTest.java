@@ -15,14 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An address of a process that ends before the process does. */
 @Timeout(60)
 class AliasesTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();
 
   @Test
-  void a_revoked_alias_drops_what_comes() {
+  void a_revoked_alias_drops_messages() {
     node.inProcess(
         self -> {
           var alias = self.alias();
@@ -39,7 +38,7 @@ class AliasesTest {
   }
 
   @Test
-  void who_is_watched_answers_to_an_alias_and_its_end_is_told_after_that() {
+  void a_reply_to_an_alias_arrives_before_the_down() {
     node.inProcess(
         self -> {
           var other = self.spawnMonitor(own -> own.send(own.receive(Alias.class), "answer"));
@@ -53,7 +52,7 @@ class AliasesTest {
   }
 
   @Test
-  void an_alias_for_one_takes_one() {
+  void a_single_use_alias_accepts_one_message() {
     node.inProcess(
         self -> {
           var alias = self.aliasForOne();
@@ -68,7 +67,7 @@ class AliasesTest {
   }
 
   @Test
-  void an_alias_ends_with_its_process() {
+  void an_alias_is_revoked_when_its_process_exits() {
     var probe = new Probe<Alias>();
     Pid pid =
         node.system()
@@ -84,13 +83,13 @@ class AliasesTest {
     assertThat(node.system().send(alias, 1)).isEqualTo(new SendResult.NoSuchProcess(alias));
   }
 
-  @SuppressWarnings("NullAway") // what unchecked callers do
+  @SuppressWarnings("NullAway") // simulates a caller without null checks
   private static Object nothing() {
     return null;
   }
 
   @Test
-  void null_is_no_message() {
+  void a_null_message_is_rejected() {
     node.inProcess(
         self -> {
           var alias = self.aliasForOne();

@@ -50,7 +50,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_link_to_a_dead_process_answers_no_process() {
+    void a_link_to_a_dead_process_fires_with_no_process() {
       node.inProcess(
           self -> {
             self.trapExits(true);
@@ -65,7 +65,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_link_to_a_dead_process_ends_who_does_not_trap() {
+    void a_link_to_a_dead_process_terminates_a_process_that_does_not_trap() {
       Pid dead = node.system().spawn(_ -> {});
       node.system().awaitExit(dead, LocalNode.DEADLINE);
 
@@ -99,7 +99,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void after_unlink_no_exit_comes() {
+    void no_exit_signal_arrives_after_unlink() {
       node.inProcess(
           self -> {
             self.trapExits(true);
@@ -114,7 +114,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_normal_end_leaves_the_linked_alone() {
+    void a_normal_exit_does_not_terminate_linked_processes() {
       node.inProcess(
           self -> {
             Pid other = self.spawnLink(_ -> {});
@@ -125,7 +125,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_chain_of_links_ends_as_one_however_long_it_is() {
+    void an_exit_propagates_through_a_long_chain_of_links() {
       var all = new ArrayList<Pid>();
       var linked = new Probe<Boolean>();
       Pid last = forever();
@@ -150,7 +150,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void spawn_link_cannot_miss_the_end() {
+    void spawn_link_cannot_miss_the_exit() {
       node.inProcess(
           self -> {
             self.trapExits(true);
@@ -189,7 +189,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_normal_exit_signal_does_nothing_to_another() {
+    void a_normal_exit_signal_does_not_terminate_another_process() {
       Pid pid = forever();
 
       node.system().exit(pid, ExitReason.normal());
@@ -198,7 +198,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_normal_exit_signal_to_itself_ends_a_process() {
+    void a_normal_exit_signal_to_itself_terminates_a_process() {
       node.inProcess(
           self -> {
             var child =
@@ -214,7 +214,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_normal_exit_signal_reaches_who_traps() {
+    void a_normal_exit_signal_can_be_trapped() {
       var seen = new Probe<Object>();
       Pid pid = node.trapping(seen);
 
@@ -226,7 +226,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void an_exit_signal_ends_a_process_at_once_even_if_it_never_receives() {
+    void an_exit_signal_terminates_a_busy_process_immediately() {
       var release = new Probe<Boolean>();
       var running = new Probe<Boolean>();
       var name = new ProcessName("busy");
@@ -240,7 +240,7 @@ class ExitSignalsTest {
                     }
                   });
       node.system().names().register(name, pid);
-      running.next(); // one that has not begun leaves no zombie
+      running.next(); // only running code can become a zombie
 
       node.system().exit(pid, BOOM);
 
@@ -251,7 +251,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void what_a_dead_process_asks_is_refused() {
+    void operations_of_a_dead_process_throw() {
       var go = new Probe<Boolean>();
       var refused = new Probe<Throwable>();
       var name = new Probe<ProcessContext>();
@@ -286,7 +286,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_crash_tells_its_reason_and_is_reported_with_its_ancestors() {
+    void a_crash_is_reported_with_its_reason_and_ancestors() {
       node.inProcess(
           self -> {
             var child =
@@ -338,7 +338,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_detail_that_fails_itself_leaves_the_summary() {
+    void a_crash_keeps_its_summary_if_its_detail_throws() {
       final class Worse extends IllegalStateException implements CrashDetail {
         private static final long serialVersionUID = 1L;
 
@@ -370,7 +370,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_process_may_end_itself_with_any_reason() {
+    void a_process_can_exit_with_any_reason() {
       node.inProcess(
           self -> {
             var child = self.spawnMonitor(own -> own.exit(new ExitReason.Shutdown("done")));
@@ -382,7 +382,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void a_large_reason_survives() {
+    void a_large_reason_is_delivered_intact() {
       var large = new ExitReason.Crashed("x".repeat(1 << 20));
       Pid pid = forever();
       ExitWatch watch = node.system().watchExit(pid);
@@ -393,7 +393,7 @@ class ExitSignalsTest {
     }
 
     @Test
-    void an_interrupt_from_outside_ends_the_process() {
+    void an_external_interrupt_kills_the_process() {
       var thread = new Probe<Thread>();
       Pid pid =
           node.system()

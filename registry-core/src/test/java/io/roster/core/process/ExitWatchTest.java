@@ -19,12 +19,12 @@ class ExitWatchTest {
   @RegisterExtension final LocalNode node = new LocalNode(Limits.DEFAULT.withMailboxMax(1));
 
   @Test
-  void a_process_is_told_though_its_mailbox_is_full() {
+  void notifies_a_process_whose_mailbox_is_full() {
     Pid watched = node.forever();
     node.inProcess(
         self -> {
           ExitWatch watch = self.system().watchExit(watched);
-          watch.whenExitedTell(self.pid());
+          watch.notifyOnExit(self.pid());
           self.send(self.pid(), "fills it");
           var tooMuch = new Signal.Message("too much");
           assertThat(SignalGateway.of(self.system()).deliver(watched, self.pid(), tooMuch))
@@ -39,13 +39,13 @@ class ExitWatchTest {
   }
 
   @Test
-  void a_process_is_told_of_one_that_is_gone() {
+  void notifies_immediately_if_the_target_is_dead() {
     Pid watched = node.forever();
     node.system().exit(watched, BOOM);
     node.inProcess(
         self -> {
           ExitWatch watch = self.system().watchExit(watched);
-          watch.whenExitedTell(self.pid());
+          watch.notifyOnExit(self.pid());
 
           assertThat(watch.reason()).contains(ExitReason.noProcess());
           assertThat(self.receive(Signal.Exit.class).reason()).isEqualTo(ExitReason.noProcess());
@@ -53,7 +53,7 @@ class ExitWatchTest {
   }
 
   @Test
-  void of_one_that_runs_there_is_no_reason_yet() {
+  void has_no_reason_while_the_target_is_alive() {
     ExitWatch watch = node.system().watchExit(node.forever());
 
     assertThat(watch.reason()).isEmpty();

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A process may say what it is about. */
 @Timeout(60)
 class LabelTest {
 
@@ -21,7 +20,7 @@ class LabelTest {
   private record Order(int number) {}
 
   @Test
-  void a_label_is_kept_as_it_is_and_shown_beside_what_the_process_runs() {
+  void a_label_is_stored_unchanged_and_shown_after_the_class_name() {
     var labelled = new Probe<String>();
     Pid pid =
         node.system()
@@ -41,7 +40,7 @@ class LabelTest {
   }
 
   @Test
-  void who_has_given_itself_none_or_has_ended_has_none() {
+  void unlabelled_and_dead_processes_have_no_label() {
     Pid pid = node.forever();
     assertThat(node.system().label(pid)).isEmpty();
 
@@ -52,7 +51,7 @@ class LabelTest {
   }
 
   @Test
-  void a_label_whose_text_cannot_be_had_disturbs_nothing() {
+  void a_label_whose_to_string_throws_is_tolerated() {
     var bad =
         new Object() {
           @Override
@@ -71,7 +70,7 @@ class LabelTest {
   }
 
   @Test
-  void a_crash_report_shows_it() {
+  void a_crash_report_includes_the_label() {
     node.inProcess(
         self -> {
           self.spawnMonitor(
@@ -90,7 +89,7 @@ class LabelTest {
   }
 
   @Test
-  void a_report_of_code_that_outlives_its_process_shows_it() {
+  void a_zombie_report_includes_the_label() {
     var release = new AtomicBoolean();
     var begun = new Probe<Boolean>();
     Pid pid =

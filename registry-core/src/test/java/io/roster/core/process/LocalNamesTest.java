@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Names on one node. */
 @Timeout(60)
 class LocalNamesTest {
 
@@ -38,7 +37,7 @@ class LocalNamesTest {
   }
 
   @Test
-  void only_the_holder_gives_a_name_up() {
+  void only_the_holder_can_unregister_a_name() {
     Pid first = forever();
     Pid second = forever();
     node.system().names().register(name, first);
@@ -49,7 +48,7 @@ class LocalNamesTest {
   }
 
   @Test
-  void a_dead_process_gets_no_name() {
+  void a_dead_process_cannot_register() {
     Pid dead = node.system().spawn(_ -> {});
     node.system().awaitExit(dead, LocalNode.DEADLINE);
 
@@ -58,7 +57,7 @@ class LocalNamesTest {
   }
 
   @Test
-  void a_process_of_another_node_gets_no_name() {
+  void a_remote_process_cannot_register() {
     var far = new Pid(new NodeId(new NodeName("b"), 1), 5);
 
     assertThatThrownBy(() -> node.system().names().register(name, far))
@@ -67,7 +66,7 @@ class LocalNamesTest {
   }
 
   @Test
-  void a_send_to_an_unknown_name_says_so() {
+  void a_send_to_an_unknown_name_returns_no_such_process() {
     var nobody = new Named(name, node.system().node().name());
 
     assertThat(node.system().send(nobody, 1)).isEqualTo(new SendResult.NoSuchProcess(nobody));

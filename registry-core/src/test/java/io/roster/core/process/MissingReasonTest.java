@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Code that no compiler has checked for null cannot leave a process half dead. */
 @Timeout(60)
 class MissingReasonTest {
 
@@ -22,13 +21,13 @@ class MissingReasonTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();
 
-  @SuppressWarnings("NullAway") // what unchecked callers do
+  @SuppressWarnings("NullAway") // simulates a caller without null checks
   private static ExitReason nothing() {
     return null;
   }
 
   @Test
-  void an_exit_and_a_stop_without_a_reason_are_refused_and_end_nobody() {
+  void exit_and_stop_reject_a_null_reason() {
     ProcessSystem system = node.system();
     Pid server = system.start(Agent.of(() -> 1)).ref().pid().orElseThrow();
     for (Pid pid : List.of(node.forever(), server)) {
@@ -43,7 +42,7 @@ class MissingReasonTest {
   }
 
   @Test
-  void a_process_that_ends_itself_without_a_reason_crashes_with_a_clear_one() {
+  void a_process_that_exits_with_a_null_reason_crashes() {
     node.inProcess(
         self -> {
           self.spawnMonitor(own -> own.exit(nothing()));

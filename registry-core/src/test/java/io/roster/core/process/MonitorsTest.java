@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A monitor tells once of the end of what it watches. */
 @Timeout(60)
 class MonitorsTest {
 
@@ -60,7 +59,7 @@ class MonitorsTest {
   }
 
   @Test
-  void an_active_monitor_ends_for_good() {
+  void a_removed_monitor_does_not_fire() {
     node.inProcess(
         self -> {
           Pid other = forever();
@@ -75,7 +74,7 @@ class MonitorsTest {
   }
 
   @Test
-  void a_flush_removes_the_down_that_has_come() {
+  void a_flush_removes_a_queued_down() {
     node.inProcess(
         self -> {
           Pid other = forever();
@@ -92,7 +91,7 @@ class MonitorsTest {
   }
 
   @Test
-  void a_flush_removes_a_down_that_a_receive_passed_over() {
+  void a_flush_removes_a_down_that_a_receive_skipped() {
     node.inProcess(
         self -> {
           Pid other = forever();
@@ -108,7 +107,7 @@ class MonitorsTest {
   }
 
   @Test
-  void a_monitor_by_name_names_the_name() {
+  void the_down_of_a_monitor_by_name_contains_the_name() {
     node.inProcess(
         self -> {
           Pid other = forever();
@@ -173,7 +172,7 @@ class MonitorsTest {
   }
 
   @Test
-  void spawn_monitor_cannot_miss_the_end() {
+  void spawn_monitor_cannot_miss_the_exit() {
     node.inProcess(
         self -> {
           for (int i = 0; i < 500; i++) {

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A monitor of a name goes on with the process where it moves, on this node or another. */
 @Timeout(60)
 class MovedMonitorsTest {
 
@@ -39,7 +38,6 @@ class MovedMonitorsTest {
   private final Named nameAtA = new Named(NAME, nodes.a().node().name());
   private final Probe<Object> seen = new Probe<>();
 
-  /** A registry that knows what the test enters. */
   private record Owners(Map<ProcessName, Pid> owners) implements NameRegistry {
 
     @Override
@@ -67,7 +65,7 @@ class MovedMonitorsTest {
     there.exit(from, new ExitReason.Moved(to));
   }
 
-  /** A process of A that runs {@code first}, and then whatever it is sent. */
+  /** Starts a process on A that runs {@code first} and then records its messages. */
   private Pid watcher(Consumer<ProcessContext> first) {
     var ready = new Probe<Boolean>();
     Pid pid =
@@ -93,7 +91,7 @@ class MovedMonitorsTest {
 
   @ParameterizedTest(name = "begins on another node: {0}")
   @ValueSource(booleans = {false, true})
-  void a_monitor_of_a_name_fires_once_when_the_process_has_moved_and_ends(boolean far) {
+  void a_monitor_by_name_fires_once_after_several_moves(boolean far) {
     ProcessSystem first = far ? nodes.b() : nodes.a();
     ProcessSystem other = far ? nodes.a() : nodes.b();
     Pid one = worker(first);
@@ -116,7 +114,7 @@ class MovedMonitorsTest {
 
   @ParameterizedTest(name = "on another node: {0}")
   @ValueSource(booleans = {false, true})
-  void a_monitor_of_a_name_on_a_node_follows_and_one_of_a_pid_does_not(boolean far) {
+  void a_monitor_by_name_follows_a_move_but_a_monitor_by_pid_fires(boolean far) {
     ProcessSystem there = far ? nodes.b() : nodes.a();
     Pid one = worker(there);
     Pid two = worker(nodes.a());
@@ -133,7 +131,7 @@ class MovedMonitorsTest {
   }
 
   @Test
-  void a_monitor_that_begins_late_finds_the_process_where_it_has_moved() {
+  void a_monitor_created_after_a_move_finds_the_new_process() {
     Pid one = worker(nodes.b());
     Pid two = worker(nodes.a());
     owners.put(NAME, one);
@@ -146,7 +144,7 @@ class MovedMonitorsTest {
   }
 
   @Test
-  void a_monitor_that_has_moved_can_be_ended() {
+  void a_monitor_can_be_removed_after_a_move() {
     Pid one = worker(nodes.a());
     Pid two = worker(nodes.b());
     owners.put(NAME, one);
@@ -163,14 +161,14 @@ class MovedMonitorsTest {
   }
 
   @Test
-  void a_name_that_nobody_has_is_reported_at_once() {
+  void a_monitor_of_an_unregistered_name_fires_immediately() {
     Ref ref = monitored(self -> self.monitor(via));
 
     assertThat(seen.next()).isEqualTo(new Signal.Down(ref, nameAtA, ExitReason.noProcess()));
   }
 
   @Test
-  void a_node_that_is_lost_after_the_move_ends_the_monitor() {
+  void a_monitor_fires_when_the_new_node_is_lost() {
     Pid one = worker(nodes.a());
     Pid two = worker(nodes.b());
     owners.put(NAME, one);

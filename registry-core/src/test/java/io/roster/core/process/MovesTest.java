@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What comes for a process that goes on elsewhere. */
 @Timeout(60)
 class MovesTest {
 
@@ -22,7 +21,7 @@ class MovesTest {
   }
 
   @Test
-  void messages_to_a_moved_process_follow_it() {
+  void messages_to_a_moved_process_are_forwarded() {
     var seen = new Probe<Object>();
     Pid target = node.trapping(seen);
     Pid old = forever();
@@ -71,7 +70,7 @@ class MovesTest {
   }
 
   @Test
-  void who_is_linked_to_a_moved_process_goes_on() {
+  void a_move_does_not_terminate_linked_processes() {
     node.inProcess(
         self -> {
           Pid old = self.spawnLink(ProcessContext::receive);
@@ -84,7 +83,7 @@ class MovesTest {
   }
 
   @Test
-  void a_monitor_of_a_moved_process_says_where_it_went() {
+  void a_monitor_of_a_moved_process_reports_the_new_pid() {
     node.inProcess(
         self -> {
           Pid old = forever();

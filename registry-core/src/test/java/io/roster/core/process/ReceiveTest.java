@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a process takes from its mailbox, and in which order. */
 @Timeout(60)
 class ReceiveTest {
 
@@ -39,7 +38,7 @@ class ReceiveTest {
   }
 
   @Test
-  void a_selective_receive_leaves_the_others_in_their_order() {
+  void a_selective_receive_preserves_the_order_of_skipped_messages() {
     node.inProcess(
         self -> {
           self.send(self.pid(), "first");
@@ -52,7 +51,7 @@ class ReceiveTest {
   }
 
   @Test
-  void a_receive_gives_up_after_its_time() {
+  void a_receive_times_out() {
     node.inProcess(
         self -> {
           self.send(self.pid(), "other");
@@ -75,7 +74,7 @@ class ReceiveTest {
   }
 
   @Test
-  void a_delayed_message_tells_how_long_it_still_waits_until_it_is_over() {
+  void a_timer_reports_its_remaining_time() {
     var hour = Duration.ofHours(1);
     node.inProcess(
         self -> {
@@ -91,7 +90,7 @@ class ReceiveTest {
   }
 
   @Test
-  void a_wait_of_more_milliseconds_than_an_int_holds_is_not_over_at_once() {
+  void a_very_long_timeout_does_not_overflow() {
     var got = new Probe<Optional<Object>>();
     Pid waiting = node.system().spawn(self -> got.put(self.receive(Duration.ofMillis(1L << 32))));
     LocalNode.eventually(
@@ -108,7 +107,7 @@ class ReceiveTest {
   }
 
   @Test
-  void a_receive_on_a_foreign_thread_is_refused() {
+  void a_receive_on_another_thread_throws() {
     var context = new Probe<ProcessContext>();
     node.system()
         .spawn(
@@ -124,7 +123,7 @@ class ReceiveTest {
   }
 
   @Test
-  void a_full_mailbox_refuses_and_says_so_once() {
+  void a_full_mailbox_rejects_messages_and_reports_once() {
     var small = new LocalNode(Limits.DEFAULT.withMailboxMax(2));
     var release = new Probe<Boolean>();
     Pid pid = small.system().spawn(_ -> release.next());

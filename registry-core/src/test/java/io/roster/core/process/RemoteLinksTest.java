@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Links and unlinks of two nodes whose signals cross, delivered one after the other. */
+/** Concurrent links and unlinks between two nodes, with signals delivered one at a time. */
 @Timeout(60)
 class RemoteLinksTest {
 
@@ -27,7 +27,7 @@ class RemoteLinksTest {
   private final Puppet a = new Puppet(nodes.a());
   private final Puppet b = new Puppet(nodes.b());
 
-  /** A process that traps exits and does what it is told before {@code does} returns. */
+  /** A process that traps exits and runs the test's commands synchronously. */
   private static final class Puppet {
 
     private final ProcessSystem system;
@@ -66,13 +66,13 @@ class RemoteLinksTest {
     }
 
     private List<Signal.Exit> exits() {
-      does(_ -> {}); // What came before has been taken.
+      does(_ -> {}); // Drains the mailbox.
       return exits.all();
     }
   }
 
   @Test
-  void an_unlink_that_crosses_with_a_link_undoes_it_at_both_ends() {
+  void an_unlink_wins_against_a_concurrent_link() {
     nodes.holdBack();
     a.does(self -> self.link(b.pid));
     nodes.deliverAll();
@@ -88,7 +88,7 @@ class RemoteLinksTest {
   }
 
   @Test
-  void no_exit_of_a_link_comes_after_unlink() {
+  void no_exit_signal_arrives_after_unlink() {
     nodes.holdBack();
     a.does(self -> self.link(b.pid));
     nodes.deliverAll();
@@ -101,7 +101,7 @@ class RemoteLinksTest {
   }
 
   @Test
-  void a_link_made_while_an_unlink_is_on_its_way_holds() {
+  void a_link_after_an_unacknowledged_unlink_stays_active() {
     nodes.holdBack();
     a.does(self -> self.link(b.pid));
     nodes.deliverAll();
@@ -121,7 +121,7 @@ class RemoteLinksTest {
   }
 
   @Test
-  void an_unlink_of_a_process_that_has_ended_waits_for_nothing() {
+  void unlinking_a_dead_process_leaks_nothing() {
     nodes.holdBack();
     a.does(self -> self.link(b.pid));
     nodes.deliverAll();
@@ -134,7 +134,7 @@ class RemoteLinksTest {
   }
 
   @Test
-  void a_lost_node_ends_the_wait_for_its_acknowledgement() {
+  void losing_a_node_clears_unacknowledged_unlinks() {
     nodes.holdBack();
     a.does(self -> self.link(b.pid));
     nodes.deliverAll();

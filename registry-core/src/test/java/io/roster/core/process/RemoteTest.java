@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The rules of signals, once more over a border. */
+/** Signals between two nodes. */
 @Timeout(60)
 class RemoteTest {
 
@@ -33,7 +33,6 @@ class RemoteTest {
 
   @RegisterExtension final TwoNodes nodes = new TwoNodes();
 
-  /** A question that carries its reply address. */
   private record Ask(Alias replyTo) {}
 
   private void onA(ProcessBody body) {
@@ -92,7 +91,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_remote_monitor_fires_once_when_its_process_ends() {
+  void a_remote_monitor_fires_once_when_its_process_exits() {
     onA(
         self -> {
           Pid far = foreverOnB();
@@ -140,7 +139,7 @@ class RemoteTest {
   }
 
   @Test
-  void both_ends_of_a_link_hear_of_a_lost_node() {
+  void a_lost_connection_fires_both_ends_of_a_link() {
     var seen = new Probe<Object>();
     Pid far =
         nodes
@@ -172,7 +171,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_remote_link_carries_the_exit_of_either_end() {
+  void a_remote_link_delivers_the_exit_signal() {
     onA(
         self -> {
           self.trapExits(true);
@@ -186,7 +185,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_remote_link_to_a_dead_process_answers_no_process() {
+  void a_remote_link_to_a_dead_process_fires_with_no_process() {
     onA(
         self -> {
           self.trapExits(true);
@@ -199,7 +198,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_remote_unlink_holds_at_both_ends() {
+  void no_exit_signal_arrives_after_a_remote_unlink() {
     onA(
         self -> {
           Pid far = foreverOnB();
@@ -213,7 +212,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_demonitored_remote_process_is_forgotten_at_both_ends() {
+  void demonitor_removes_the_monitor_on_both_nodes() {
     onA(
         self -> {
           Pid far = foreverOnB();
@@ -228,7 +227,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_question_is_answered_over_the_border() {
+  void a_remote_request_gets_its_reply() {
     Pid far =
         nodes
             .b()
@@ -249,7 +248,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_lost_node_ends_a_question() {
+  void a_lost_node_fails_a_request() {
     Request request = Request.of(nodes.a());
     request.send(foreverOnB(), new Ask(request.alias()));
 
@@ -260,7 +259,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_question_to_a_name_nobody_has_finds_nobody() {
+  void a_request_to_an_unregistered_name_fails_with_no_process() {
     var nobody = new Named(new ProcessName("nobody"), new NodeName("b"));
     Request request = Request.of(nodes.a());
 
@@ -271,7 +270,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_process_that_moves_to_another_node_is_followed_there() {
+  void messages_and_requests_follow_a_move_to_another_node() {
     var seen = new Probe<Object>();
     Pid target =
         nodes
@@ -300,7 +299,7 @@ class RemoteTest {
   }
 
   @Test
-  void a_question_to_one_that_moved_over_the_border_may_have_been_taken_though_nobody_is_there() {
+  void a_request_fails_with_moved_if_the_new_process_is_dead() {
     for (var gone : List.of(new Pid(nodes.b().node(), 99), new Pid(nodes.a().node(), 99))) {
       Pid moving = foreverOnB();
       Request open = Request.of(nodes.a());

@@ -11,14 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A process that is held still from outside. */
 @Timeout(60)
 class SuspendTest {
 
   @RegisterExtension final LocalNode node = new LocalNode();
 
   @Test
-  void a_suspended_process_holds_still_and_can_be_killed() {
+  void a_suspended_process_can_be_resumed_or_killed() {
     var seen = new Probe<Object>();
     Pid pid = node.trapping(seen);
     node.system().suspend(pid);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each way to watch a process against each way to lose it: one event, with the right reason. */
+/** Combines every kind of link and monitor with every kind of exit. */
 @Timeout(60)
 class WatchMatrixTest {
 
@@ -30,7 +30,6 @@ class WatchMatrixTest {
 
   @RegisterExtension final TwoNodes nodes = new TwoNodes();
 
-  /** How a process is watched. */
   enum Watch {
     LINK,
     MONITOR_PID,
@@ -38,7 +37,6 @@ class WatchMatrixTest {
     MONITOR_ALIAS
   }
 
-  /** How it is lost. */
   enum Loss {
     EXITS,
     CRASHES,
@@ -58,7 +56,7 @@ class WatchMatrixTest {
     }
   }
 
-  /** A process to be watched, which does what it is sent. */
+  /** A process that runs the commands it receives. */
   private record Watched(ProcessSystem there, Pid pid, Alias alias) {
 
     static Watched on(ProcessSystem there) {
@@ -116,7 +114,7 @@ class WatchMatrixTest {
 
   @ParameterizedTest(name = "far: {0}, {1}, {2}")
   @MethodSource("cells")
-  void one_event_with_the_right_reason(boolean far, Watch watch, Loss loss) {
+  void delivers_one_event_with_the_right_reason(boolean far, Watch watch, Loss loss) {
     ProcessSystem there = far ? nodes.b() : nodes.a();
     Watched watched = Watched.on(there);
     if (loss == Loss.IS_GONE_BEFORE) {

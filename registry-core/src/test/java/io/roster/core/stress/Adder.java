@@ -7,7 +7,7 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ServerSignal;
 import java.util.function.LongConsumer;
 
-/** Hands numbers on. */
+/** Passes each number to a consumer. */
 final class Adder implements GenServer<Boolean, Long> {
 
   private final LongConsumer sink;

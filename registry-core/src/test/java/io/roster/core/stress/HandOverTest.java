@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Mailboxes and ties between a thread that gives and one that takes, ends or takes back. */
+/** Races between sending, receiving and removing links, monitors and aliases. */
 @Timeout(120)
 class HandOverTest {
 
@@ -36,7 +36,7 @@ class HandOverTest {
   }
 
   @Test
-  void a_server_that_falls_idle_again_and_again_keeps_the_order_of_each_sender() {
+  void a_server_that_is_often_idle_preserves_the_order_of_each_sender() {
     int senders = 4;
     int each = 2_000;
     var last = new AtomicLongArray(senders);
@@ -101,7 +101,7 @@ class HandOverTest {
   }
 
   @Test
-  void a_message_that_races_with_a_receive_that_gives_up_is_taken_then_or_later() {
+  void a_message_that_races_with_a_receive_timeout_is_not_lost() {
     var taken = new AtomicLong();
     var go = new Probe<Boolean>();
     var ready = new Probe<Boolean>();
@@ -133,7 +133,7 @@ class HandOverTest {
   }
 
   @Test
-  void a_demonitor_that_says_it_was_active_hears_no_end_and_one_that_does_not_has_heard_it() {
+  void demonitor_returns_true_exactly_if_no_down_was_delivered() {
     for (int i = 0; i < race.rounds(); i++) {
       Pid other = node.forever();
       var result = new Probe<Boolean>();
@@ -172,7 +172,8 @@ class HandOverTest {
                     ready.put(true);
                     self.receive(String.class);
                     self.unlink(other);
-                    var _ = self.receive(Signal.Exit.class, Duration.ZERO); // It had come before.
+                    var _ =
+                        self.receive(Signal.Exit.class, Duration.ZERO); // Sent before the unlink.
                     later.put(true);
                     self.receive(String.class);
                     later.put(self.receive(Signal.Exit.class, Duration.ZERO).isPresent());
@@ -188,7 +189,7 @@ class HandOverTest {
   }
 
   @Test
-  void one_of_two_claimants_of_a_name_gets_it_even_from_a_holder_that_ends() {
+  void one_of_two_concurrent_registrations_wins() {
     var name = new ProcessName("contended");
     for (int i = 0; i < race.rounds(); i++) {
       Pid holder = node.forever();
@@ -213,7 +214,7 @@ class HandOverTest {
   }
 
   @Test
-  void a_message_to_an_alias_that_is_revoked_meanwhile_arrives_or_is_refused() {
+  void a_message_that_races_with_unalias_is_delivered_or_rejected() {
     for (int i = 0; i < race.rounds(); i++) {
       var made = new Probe<Alias>();
       var arrived = new Probe<Boolean>();
@@ -241,7 +242,7 @@ class HandOverTest {
   }
 
   @Test
-  void a_kill_that_races_with_a_suspended_process_ends_it() {
+  void a_kill_that_races_with_resume_terminates_the_process() {
     for (int i = 0; i < race.rounds(); i++) {
       Pid pid = node.forever();
       system().suspend(pid);

@@ -4,7 +4,7 @@ import io.roster.core.support.LocalNode;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Runs two actions at the same time, round after round. Its seed goes into every message. */
+/** Runs two actions concurrently. Include it in assertion messages to show the seed. */
 public final class Race {
 
   private final long seed = Long.getLong("stress.seed", System.nanoTime());
@@ -19,7 +19,7 @@ public final class Race {
     return random;
   }
 
-  /** Runs both on threads of their own, one of them a little earlier, and waits for both. */
+  /** Starts both actions with a random offset and waits for them. */
   public void run(Runnable first, Runnable second) {
     var ready = new AtomicInteger(2);
     var done = new AtomicInteger(2);

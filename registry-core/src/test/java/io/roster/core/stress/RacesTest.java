@@ -36,7 +36,7 @@ class RacesTest {
   }
 
   @Test
-  void no_message_is_lost_or_taken_twice_between_many_senders_and_one_idle_server() {
+  void messages_of_many_senders_are_handled_exactly_once() {
     var sum = new AtomicLong();
     var handled = new AtomicInteger();
     int senders = 8;
@@ -65,7 +65,7 @@ class RacesTest {
   }
 
   @Test
-  void a_monitor_that_races_with_an_end_fires_exactly_once() {
+  void a_monitor_that_races_with_an_exit_fires_exactly_once() {
     node.inProcess(
         self -> {
           for (int i = 0; i < race.rounds(); i++) {
@@ -98,7 +98,7 @@ class RacesTest {
   }
 
   @Test
-  void a_link_that_races_with_an_end_breaks_exactly_once() {
+  void a_link_that_races_with_an_exit_fires_exactly_once() {
     for (int i = 0; i < race.rounds(); i++) {
       Pid other = node.forever();
       var exits = new Probe<Signal.Exit>();
@@ -123,7 +123,7 @@ class RacesTest {
   }
 
   @Test
-  void two_ends_of_a_link_that_end_at_once_leave_nothing() {
+  void concurrent_exits_of_linked_processes_leak_nothing() {
     for (int i = 0; i < race.rounds(); i++) {
       Pid first = node.forever();
       var linked = new Probe<Boolean>();
@@ -146,7 +146,7 @@ class RacesTest {
   }
 
   @Test
-  void a_name_that_is_taken_while_its_claimant_ends_is_free_afterwards() {
+  void a_registration_that_races_with_an_exit_leaves_the_name_free() {
     var name = new ProcessName("contended");
     for (int i = 0; i < race.rounds(); i++) {
       Pid claimant = node.forever();
@@ -166,7 +166,7 @@ class RacesTest {
   }
 
   @Test
-  void a_reply_that_races_with_a_time_out_is_either_taken_or_refused() {
+  void a_reply_that_races_with_a_timeout_is_accepted_or_rejected() {
     for (int i = 0; i < race.rounds(); i++) {
       Request request = Request.of(system());
       Alias alias = request.alias();
@@ -184,7 +184,7 @@ class RacesTest {
   }
 
   @Test
-  void a_question_that_races_with_the_end_of_its_server_is_always_answered() {
+  void a_request_that_races_with_the_exit_of_its_server_completes() {
     for (int i = 0; i < race.rounds(); i++) {
       Pid server = system().start(new Adder(_ -> {})).pid().orElseThrow();
       Request request = Request.of(system());
@@ -228,7 +228,7 @@ class RacesTest {
   }
 
   @Test
-  void ten_thousand_processes_come_and_go_and_nothing_is_left() {
+  void ten_thousand_short_processes_leak_nothing() {
     node.inProcess(
         self -> {
           for (int i = 0; i < 10_000; i++) {

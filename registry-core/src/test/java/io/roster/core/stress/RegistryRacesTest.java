@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A key that two threads change at the same time: whoever has it in the end gives it back. */
+/** Concurrent changes of one key must leave it with one holder, whose exit releases it. */
 @Timeout(120)
 class RegistryRacesTest {
 
@@ -46,7 +46,7 @@ class RegistryRacesTest {
             });
   }
 
-  /** Ends both, the holder's end must free the key, and begins anew. */
+  /** Kills both processes, checks that the key is free and prepares the next round. */
   private void end() {
     Pid holder = registry.whereis("k").orElseThrow();
     assertThat(registry.keys(holder)).as("%s", race).containsExactly("k");
@@ -62,7 +62,7 @@ class RegistryRacesTest {
   }
 
   @Test
-  void given_away_by_two() {
+  void two_transfers_race() {
     for (int i = 0; i < race.rounds(); i++) {
       race.run(this::give, this::give);
       end();
@@ -70,7 +70,7 @@ class RegistryRacesTest {
   }
 
   @Test
-  void given_away_and_claimed_by_who_gets_it() {
+  void a_transfer_races_with_a_registration_by_the_recipient() {
     for (int i = 0; i < race.rounds(); i++) {
       race.run(this::give, () -> registry.register("k", to, 2));
       end();
@@ -78,7 +78,7 @@ class RegistryRacesTest {
   }
 
   @Test
-  void its_holder_is_killed_while_its_value_changes() {
+  void a_kill_races_with_an_update() {
     for (int i = 0; i < race.rounds(); i++) {
       race.run(
           () -> system().exit(from, ExitReason.killed()),
@@ -94,7 +94,7 @@ class RegistryRacesTest {
   }
 
   @Test
-  void given_away_while_its_value_changes() {
+  void a_transfer_races_with_an_update() {
     for (int i = 0; i < race.rounds(); i++) {
       var given = new AtomicBoolean();
       race.run(
@@ -110,7 +110,7 @@ class RegistryRacesTest {
   }
 
   @Test
-  void given_away_while_it_is_given_up() {
+  void a_transfer_races_with_unregister() {
     for (int i = 0; i < race.rounds(); i++) {
       race.run(this::give, () -> registry.unregister("k", from));
       assertThat(registry.keys(from)).as("%s", race).isEmpty();

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Waits that have a limit. */
 @Timeout(120)
 class SchedulingTest {
 
@@ -30,7 +29,6 @@ class SchedulingTest {
 
   private record Ask(ReplyTo<Boolean> replyTo) {}
 
-  /** Answers at once. */
   private static final class Echo implements GenServer<Boolean, Ask> {
     @Override
     public Init<Boolean> init(ProcessContext self) {
@@ -49,7 +47,7 @@ class SchedulingTest {
   }
 
   @Test
-  void no_wake_up_is_lost_where_many_processes_set_their_first_limit_at_once() {
+  void no_wake_up_is_lost_when_many_processes_start_their_first_timer() {
     for (int round = 0; round < rounds; round++) {
       var done = new AtomicInteger();
       ServerRef<Ask> server = echo();
@@ -70,7 +68,7 @@ class SchedulingTest {
   }
 
   @Test
-  void a_wait_ends_whatever_the_limits_of_earlier_waits() {
+  void a_wait_times_out_regardless_of_earlier_timeouts() {
     var random = new SplittableRandom(seed);
     node.inProcess(
         self -> {
@@ -116,7 +114,7 @@ class SchedulingTest {
   }
 
   @Test
-  void handlers_that_compute_without_pause_do_not_keep_others_from_running() {
+  void cpu_bound_handlers_do_not_starve_other_processes() {
     int computing = Runtime.getRuntime().availableProcessors() * 2;
     var release = new AtomicBoolean();
     var begun = new AtomicInteger();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A child that ends, or is ended, at the moment at which its start succeeds. */
+/** Races between the start of a child and its exit. */
 @Timeout(120)
 class StartRacesTest {
 
@@ -49,7 +49,7 @@ class StartRacesTest {
     supervisor = started();
   }
 
-  /** Tells who it is as soon as it runs. */
+  /** Publishes its pid during {@code init}. */
   private final class Child implements GenServer<String, Object> {
 
     private final BooleanSupplier initMayEnd;
@@ -71,7 +71,7 @@ class StartRacesTest {
     }
   }
 
-  /** Starts a child while {@code other} does something to its first process. */
+  /** Starts a child while {@code other} acts on its first pid. */
   private ChildResult startAgainst(Consumer<Pid> other) {
     var result = new AtomicReference<ChildResult>();
     begun.set(null);
@@ -106,9 +106,8 @@ class StartRacesTest {
   }
 
   /**
-   * The one order that chance never brings about: the supervisor hears of the end while the start
-   * is still open, then {@code init} returns, and only then does the end come to answer the start.
-   * The seed says who looks at the children meanwhile.
+   * Forces a rare order: the supervisor receives the exit signal, then {@code init} returns, then
+   * the exit completes the start.
    */
   @Test
   void a_child_that_is_dead_when_its_init_returns_has_failed_to_start() {
@@ -122,7 +121,7 @@ class StartRacesTest {
       racer(() -> result.set(supervisor.startChild(spec)));
       LocalNode.eventually("its init runs, " + race, () -> begun.get() != null);
       Pid first = Objects.requireNonNull(begun.get());
-      // Links fire before watches, and watches before the start is answered.
+      // Links fire first, then watches, then the start completes.
       node.system()
           .whenExited(
               first,
@@ -132,7 +131,7 @@ class StartRacesTest {
               });
       racer(() -> node.system().exit(first, ExitReason.killed()));
       LocalNode.eventually("its links have fired, " + race, endIsHeld::get);
-      // Whoever asks the supervisor now is answered after it has heard of the end.
+      // The supervisor handles this call after the exit signal.
       assertThat(supervisor.counts().specs()).as("%s", race).isEqualTo(1);
 
       initMayEnd.set(true);
@@ -166,7 +165,7 @@ class StartRacesTest {
   }
 
   @Test
-  void a_child_that_is_terminated_is_gone() {
+  void a_child_terminated_during_its_start_is_removed() {
     for (int i = 0; i < race.rounds(); i++) {
       var terminated = new AtomicReference<ChildResult>();
 

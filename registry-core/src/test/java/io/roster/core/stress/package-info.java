@@ -1,3 +1,3 @@
-/** Races, provoked many times; each run prints the seed of its schedule. */
+/** Stress tests for races. Failures include the random seed. */
 @org.jspecify.annotations.NullMarked
 package io.roster.core.stress;

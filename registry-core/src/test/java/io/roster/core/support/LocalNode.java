@@ -24,13 +24,10 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * One node for one test. Afterwards no tie may lead nowhere, and once all processes have ended
- * nothing may be left of them: name, alias, tie or timer.
- */
+/** A process system for one test. Checks for leaks afterwards. */
 public final class LocalNode implements AfterEachCallback {
 
-  /** Long enough for a machine that does other things as well; nothing waits for it to pass. */
+  /** Generous, for busy machines. Passing tests never wait this long. */
   public static final Duration DEADLINE = Duration.ofSeconds(30);
 
   private final List<Report> reports = new CopyOnWriteArrayList<>();
@@ -59,12 +56,12 @@ public final class LocalNode implements AfterEachCallback {
     return reports;
   }
 
-  /** For tests whose processes ignore interruption until the test lets them go. */
+  /** For tests whose processes ignore interrupts. */
   public void allowZombies() {
     zombiesAllowed = true;
   }
 
-  /** Runs {@code body} as a process and fails as it fails. */
+  /** Runs {@code body} as a process and rethrows its failure. */
   public void inProcess(ProcessBody body) {
     var outcome = new CompletableFuture<Boolean>();
     system.spawn(
@@ -89,7 +86,7 @@ public final class LocalNode implements AfterEachCallback {
     }
   }
 
-  /** Starts a process that takes every message and ends when it is told to. */
+  /** Starts a process that discards all messages. */
   public Pid forever() {
     return system.spawn(
         self -> {
@@ -104,14 +101,13 @@ public final class LocalNode implements AfterEachCallback {
     long end = System.nanoTime() + DEADLINE.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
-        throw new AssertionError("still not so: " + what + "; " + carriers());
+        throw new AssertionError("timed out waiting until: " + what + "; " + carriers());
       }
-      // A look now and then, so that what is waited for gets the processor.
       LockSupport.parkNanos(50_000);
     }
   }
 
-  /** Whether the JDK's scheduler has carriers left, which a test that waits in vain may lack. */
+  /** Describes the JDK's scheduler, because a lack of carriers can cause a timeout. */
   private static String carriers() {
     var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     return "the JDK's carriers: %d of %d, %d at work, %d virtual threads wait for one"
@@ -122,16 +118,16 @@ public final class LocalNode implements AfterEachCallback {
             scheduler.getQueuedVirtualThreadCount());
   }
 
-  /** Waits until no tie of {@code system} leads nowhere. */
+  /** Waits until the audit finds no leaks. */
   static void auditOf(ProcessSystem system) {
     long end = System.nanoTime() + DEADLINE.toNanos();
     var found = system.audit();
-    // What ends at this moment is being cleared away.
+    // Exiting processes cause temporary findings.
     while (!found.isEmpty() && System.nanoTime() < end) {
       LockSupport.parkNanos(50_000);
       found = system.audit();
     }
-    assertThat(found).as("ties that lead nowhere").isEmpty();
+    assertThat(found).as("leaks").isEmpty();
   }
 
   @Override
@@ -141,7 +137,7 @@ public final class LocalNode implements AfterEachCallback {
     if (!zombiesAllowed) {
       eventually("no zombie is left", () -> system.stats().zombies() == 0);
     }
-    // Whoever was ending when the system was closed goes on with that, on its own thread.
+    // Exits may still be in progress on other threads.
     eventually("no process is left", () -> system.stats().processes() == 0);
     SystemStats left = system.stats();
     assertThat(left.processes()).as("processes left").isZero();
@@ -152,7 +148,7 @@ public final class LocalNode implements AfterEachCallback {
     timers.close();
   }
 
-  /** A process that traps exits, and tells {@code seen} of all that it receives. */
+  /** Starts a process that traps exits and passes all messages to {@code seen}. */
   public Pid trapping(Probe<Object> seen) {
     var ready = new Probe<Boolean>();
     Pid pid =

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Where code of processes leaves what a test waits for. Thread-safe. */
+/** A blocking queue that passes values from processes to a test. */
 public final class Probe<T> {
 
   private final LinkedBlockingQueue<T> seen = new LinkedBlockingQueue<>();
@@ -14,7 +14,6 @@ public final class Probe<T> {
     seen.add(value);
   }
 
-  /** The next value, waiting for it. */
   public T next() {
     try {
       T value = seen.poll(LocalNode.DEADLINE.toSeconds(), TimeUnit.SECONDS);
@@ -27,7 +26,6 @@ public final class Probe<T> {
     }
   }
 
-  /** The next {@code count} values. */
   public List<T> next(int count) {
     var values = new ArrayList<T>();
     for (int i = 0; i < count; i++) {

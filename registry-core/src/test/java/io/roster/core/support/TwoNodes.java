@@ -20,10 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * Two nodes and a link between them that delivers at once, until it is cut. Held back, it keeps
- * what is sent in the order of each direction, and a test delivers one signal after the other.
- */
+/** Two process systems with an in-memory connection that a test can delay or cut. */
 public final class TwoNodes implements AfterEachCallback {
 
   private final List<Report> reports = new CopyOnWriteArrayList<>();
@@ -52,23 +49,21 @@ public final class TwoNodes implements AfterEachCallback {
     return b;
   }
 
-  /** From here on signals arrive when they are delivered. */
+  /** Queues all further signals until the test delivers them. */
   public void holdBack() {
     heldBack = true;
   }
 
-  /** Delivers the oldest signal that is on its way to A; false if there is none. */
+  /** Delivers the oldest signal queued for A. Returns false if there is none. */
   public boolean deliverToA() {
     return deliver(toA);
   }
 
-  /** Delivers the oldest signal that is on its way to B; false if there is none. */
   public boolean deliverToB() {
     return deliver(toB);
   }
 
-  /** Delivers until nothing is on its way. */
-  @SuppressWarnings("EmptyBlockStatement") // each round delivers
+  @SuppressWarnings("EmptyBlockStatement") // the condition does the work
   public void deliverAll() {
     while (deliverToA() || deliverToB()) {}
   }
@@ -89,7 +84,7 @@ public final class TwoNodes implements AfterEachCallback {
     }
   }
 
-  /** Loses the connection, as both sides see it, and what was on its way. */
+  /** Breaks the connection on both sides and drops queued signals. */
   public void cut() {
     connected = false;
     toA.clear();
@@ -112,7 +107,7 @@ public final class TwoNodes implements AfterEachCallback {
       if (!connected || target == null) {
         return new SendResult.ConnectionLost(to.nodeName());
       }
-      // What comes of it at the other end is not known here, as on a real link.
+      // As on a real connection, the sender does not see the result.
       carry(
           target,
           () -> {
@@ -147,7 +142,7 @@ public final class TwoNodes implements AfterEachCallback {
       LocalNode.eventually("no zombie is left", () -> system.stats().zombies() == 0);
       assertThat(system.stats().processes()).as("processes left").isZero();
       assertThat(system.stats().aliases()).as("aliases left").isZero();
-      // A thread that has just told the other node of an end may still follow a request there.
+      // Another thread may still be forwarding a request.
       LocalNode.eventually(
           "no remote link or monitor is left", () -> system.stats().remoteRelations() == 0);
     }

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
-/** Real timers that know which of them still run. Thread-safe. */
+/** Real timers that detect leaks. Thread-safe. */
 final class WatchedTimers implements Timers, AutoCloseable {
 
-  /** Shorter ones are over by themselves before they can add up. */
+  /** Shorter timers expire too soon to count as leaks. */
   private static final Duration SHORT = Duration.ofSeconds(2);
 
   private final SystemTimers real = new SystemTimers("timers@a");
@@ -45,10 +45,7 @@ final class WatchedTimers implements Timers, AutoCloseable {
     };
   }
 
-  /**
-   * Timers of more than a moment that nobody has cancelled. A process that has just ended may still
-   * be doing that, so they are looked at until there are none, or for so long.
-   */
+  /** Returns the leaked timers, after giving exiting processes time to cancel theirs. */
   List<String> left() {
     long end = System.nanoTime() + SHORT.toNanos();
     while (!running.isEmpty() && System.nanoTime() < end) {

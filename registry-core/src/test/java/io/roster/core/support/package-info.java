@@ -1,3 +1,3 @@
-/** What the tests of core share. */
+/** Shared test fixtures. */
 @org.jspecify.annotations.NullMarked
 package io.roster.core.support;

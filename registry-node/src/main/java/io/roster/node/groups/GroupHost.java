@@ -61,7 +61,7 @@ final class GroupHost implements Scheduler {
   }
 
   synchronized GroupResult join(GroupId key, Pid pid) {
-    if (!joined.note(key, pid)) {
+    if (!joined.add(key, pid)) {
       return GroupResult.NOT_ALIVE;
     }
     host.handle(new GroupMachine.Local(key, pid, false));
@@ -74,7 +74,7 @@ final class GroupHost implements Scheduler {
       return GroupResult.NOT_JOINED;
     }
     if (count == 1) {
-      joined.forget(key, pid);
+      joined.remove(key, pid);
     }
     host.handle(new GroupMachine.Local(key, pid, true));
     return GroupResult.OK;
@@ -93,14 +93,14 @@ final class GroupHost implements Scheduler {
   /** Adds a monitor, and runs {@code query} before the first event. */
   synchronized <T> T monitor(Watched what, Pid pid, Function<GroupMachine, T> query) {
     system.requireHere(pid);
-    if (watched.note(what, pid)) {
+    if (watched.add(what, pid)) {
       monitors.put(what, pid);
     }
     return query.apply(machine);
   }
 
   synchronized void demonitor(Watched what, Pid pid) {
-    watched.forget(what, pid);
+    watched.remove(what, pid);
     monitors.remove(what, pid);
   }
 

@@ -87,7 +87,7 @@ public final class Carriers implements Executor {
   }
 
   /** Installs {@code io} permanently. Call it once, and only if {@link #arePresent}. */
-  public static void take(CarrierIo io) {
+  public static void installIo(CarrierIo io) {
     if (INSTANCE == null || INSTANCE.io != null) {
       throw new IllegalStateException("expected carriers without I/O");
     }

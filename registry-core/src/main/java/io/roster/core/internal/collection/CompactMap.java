@@ -1,5 +1,6 @@
 package io.roster.core.internal.collection;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +43,9 @@ public final class CompactMap<K, V> {
   }
 
   public List<K> keys() {
-    return List.copyOf(toMap().keySet());
+    var keys = new ArrayList<K>();
+    forEach((key, _) -> keys.add(key));
+    return List.copyOf(keys);
   }
 
   /** Returns a copy. */

@@ -318,7 +318,7 @@ final class Exits {
     }
 
     @Override
-    public void whenExitedTell(Pid process) {
+    public void notifyOnExit(Pid process) {
       ProcessCell cell = system.find(process).orElse(null);
       if (cell != null) {
         whenExited(reason -> cell.offerSystem(new Signal.Exit(target, reason, true)));

@@ -26,12 +26,12 @@ public final class HeldKeys<K> {
   }
 
   /** Adds a key if it is absent. Returns false if {@code pid} is not a live local process. */
-  public boolean note(K key, Pid pid) {
+  public boolean add(K key, Pid pid) {
     ProcessCell cell = system.find(pid).orElse(null);
     return cell != null && cell.update(it -> it.addKey(this, key));
   }
 
-  public void forget(K key, Pid pid) {
+  public void remove(K key, Pid pid) {
     system.find(pid).ifPresent(cell -> cell.withRelations(it -> it.removeKey(this, key)));
   }
 

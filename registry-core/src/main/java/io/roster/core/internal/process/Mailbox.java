@@ -78,7 +78,7 @@ final class Mailbox {
   }
 
   /** Appends a user message unless the mailbox is full. */
-  Offer offerWithin(Object body) {
+  Offer offerBounded(Object body) {
     return append(body, Math.max(0, lengthMax - postponed));
   }
 

@@ -163,7 +163,7 @@ final class ProcessCell implements Schedulable {
   }
 
   /** The reason given to senders and monitors that arrive after the exit. */
-  ExitReason reasonForLate() {
+  ExitReason reasonAfterExit() {
     return exited instanceof ExitReason.Moved moved ? moved : ExitReason.noProcess();
   }
 
@@ -176,7 +176,7 @@ final class ProcessCell implements Schedulable {
 
   /** Appends a user message unless the mailbox is full. */
   Mailbox.Offer offerUser(Object body, boolean callerParks) {
-    return offered(mailbox.offerWithin(body), callerParks);
+    return offered(mailbox.offerBounded(body), callerParks);
   }
 
   private Mailbox.Offer offered(Mailbox.Offer offer, boolean callerParks) {
@@ -406,7 +406,7 @@ final class ProcessCell implements Schedulable {
   /** Adds a watcher, or returns the exit reason if the process is dead. */
   Optional<ExitReason> addWatcher(Object key, Object watcher) {
     boolean added = update(it -> it.addWatcher(key, watcher));
-    return added ? Optional.empty() : Optional.of(reasonForLate());
+    return added ? Optional.empty() : Optional.of(reasonAfterExit());
   }
 
   void removeWatcher(Object key) {
@@ -455,7 +455,7 @@ final class ProcessCell implements Schedulable {
       if (once) {
         relations.aliases().remove(alias);
       }
-      offer = mailbox.offerWithin(body);
+      offer = mailbox.offerBounded(body);
     }
     return offered(offer, false);
   }

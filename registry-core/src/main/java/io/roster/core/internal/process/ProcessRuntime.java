@@ -49,11 +49,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements {@link ProcessSystem} and holds the tables that its processes share.
- *
- * @see <a href="https://www.erlang.org/doc/system/ref_man_processes.html">Erlang's processes</a>
- */
+/** Implements {@link ProcessSystem} and holds the tables that its processes share. */
 public final class ProcessRuntime implements ProcessSystem {
 
   final Pid outside;

@@ -12,9 +12,9 @@ public interface Reactor {
 
   sealed interface Reaction {
 
-    Reaction GO_ON = new GoOn();
+    Reaction CONTINUE = new Continue();
 
-    record GoOn() implements Reaction {}
+    record Continue() implements Reaction {}
 
     record Stop(ExitReason reason) implements Reaction {
       public Stop {

@@ -258,7 +258,7 @@ final class ReactorRunner implements Runner {
     // Write before checking liveness: either Exits sees the request, or this sees the exit.
     current = request;
     if (!cell.isAlive()) {
-      request.serverEnded(cell.pid(), cell.reasonForLate());
+      request.serverEnded(cell.pid(), cell.reasonAfterExit());
       return false;
     }
     Object body = request.body();

@@ -371,19 +371,15 @@ public final class Request {
     complete(new Outcome.TimedOut(waited));
   }
 
-  public void killWorker(Pid worker) {
-    stopWorker(worker, ExitReason.killed());
-  }
-
   /**
    * Unlinks the caller from a task and sends the task an exit signal. The signal is sent even if
    * the caller dies in between, because no link would stop the task then.
    */
-  public void stopWorker(Pid worker, ExitReason reason) {
+  public void stopTask(Pid task, ExitReason reason) {
     if (caller != null) {
-      system.linker.unlink(caller, worker);
+      system.linker.unlink(caller, task);
     }
-    system.exit(from(), worker, reason);
+    system.exit(from(), task, reason);
   }
 
   /**

@@ -66,7 +66,7 @@ final class TimedSends {
     }
 
     private boolean attachToTarget() {
-      while (to instanceof Pid target && system.isHere(target) && !byTarget.note(this, target)) {
+      while (to instanceof Pid target && system.isHere(target) && !byTarget.add(this, target)) {
         Optional<Pid> moved = system.movedTo(target);
         if (moved.isEmpty()) {
           return false;
@@ -108,7 +108,7 @@ final class TimedSends {
 
     private void forget() {
       if (to instanceof Pid pid) {
-        byTarget.forget(this, pid);
+        byTarget.remove(this, pid);
       }
     }
   }

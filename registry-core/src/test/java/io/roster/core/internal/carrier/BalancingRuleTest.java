@@ -12,7 +12,7 @@ class BalancingRuleTest {
   private final BalancingRule<String> balancing = new BalancingRule<>();
   private int turns;
 
-  /** One look at one carrier that has had {@code more} turns since the last. */
+  /** Checks a carrier that has run {@code more} turns since the last check. */
   private int check(int idle, int more, int waiting) {
     turns += more;
     balancing.beginCheck(idle);
@@ -20,7 +20,7 @@ class BalancingRuleTest {
   }
 
   @Test
-  void what_has_not_waited_from_one_look_to_the_next_stays() {
+  void tasks_move_only_after_waiting_for_two_checks() {
     assertThat(check(1, FEW, 7)).isZero();
     assertThat(check(1, FEW, 0)).isZero();
     assertThat(check(1, FEW, 7)).isZero();
@@ -28,14 +28,14 @@ class BalancingRuleTest {
   }
 
   @Test
-  void all_that_waits_for_a_carrier_that_is_held_goes_even_where_nobody_is_idle() {
+  void a_stalled_carrier_loses_all_tasks_even_if_none_is_idle() {
     check(0, MANY, 7);
 
     assertThat(check(0, 0, 7)).isEqualTo(7);
   }
 
   @Test
-  void a_count_of_turns_that_overflows_is_no_standstill() {
+  void an_overflowing_turn_count_is_not_a_stall() {
     turns = Integer.MAX_VALUE - 1;
     check(0, 0, 7);
 
@@ -53,7 +53,7 @@ class BalancingRuleTest {
   }
 
   @Test
-  void a_single_one_behind_short_turns_stays() {
+  void a_single_task_behind_short_turns_stays() {
     check(1, MANY, 1);
 
     for (int i = 0; i < 200; i++) {
@@ -62,7 +62,7 @@ class BalancingRuleTest {
   }
 
   @Test
-  void half_of_what_waits_behind_short_turns_is_moved_again_and_again_while_it_stays_moved() {
+  void successful_trial_moves_are_repeated() {
     check(1, MANY, 8);
 
     for (int i = 0; i < 10; i++) {
@@ -72,7 +72,7 @@ class BalancingRuleTest {
   }
 
   @Test
-  void work_that_comes_back_is_moved_less_and_less_often() {
+  void failed_trial_moves_back_off() {
     check(1, MANY, 8);
     int moves = 0;
     int lastMove = 0;
@@ -91,7 +91,7 @@ class BalancingRuleTest {
   }
 
   @Test
-  void a_carrier_that_has_gone_is_forgotten() {
+  void a_removed_carrier_is_forgotten() {
     check(1, FEW, 8);
     balancing.beginCheck(1);
     balancing.beginCheck(1);

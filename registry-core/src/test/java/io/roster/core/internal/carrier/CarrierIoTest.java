@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@SuppressWarnings("ThreadPriorityCheck") // to give way is what is tested
+@SuppressWarnings("ThreadPriorityCheck") // the tests are about yielding
 class CarrierIoTest {
 
   private final Wire wire = new Wire();
@@ -44,7 +44,7 @@ class CarrierIoTest {
   }
 
   @Test
-  void a_carrier_that_computes_does_not_keep_io_waiting() {
+  void a_busy_carrier_does_not_block_io() {
     var carriers = new Carriers(2);
     carriers.startBalancer();
     carriers.begin(wire);
@@ -67,8 +67,7 @@ class CarrierIoTest {
   }
 
   @Test
-  void io_is_done_while_more_threads_compute_than_there_can_be_carriers()
-      throws InterruptedException {
+  void io_continues_when_all_carriers_are_busy() throws InterruptedException {
     // Not a probe: a thread could park in its lock.
     var computing = new CountDownLatch(ScalingRule.of(1).max());
     var carriers = new Carriers(1);
@@ -93,8 +92,7 @@ class CarrierIoTest {
   }
 
   @Test
-  void a_thread_that_the_last_io_of_an_ending_carrier_wakes_runs_on_another()
-      throws InterruptedException {
+  void a_thread_woken_by_a_stopping_carrier_runs_on_another() throws InterruptedException {
     var computing = new CountDownLatch(2);
     var carriers = new Carriers(2);
     var ran = new Probe<String>();
@@ -124,7 +122,7 @@ class CarrierIoTest {
   }
 
   @Test
-  void threads_that_always_have_something_to_do_let_io_be_done() {
+  void yielding_threads_do_not_starve_io() {
     var carriers = new Carriers(1);
     carriers.begin(wire);
     var ran = new Probe<String>();
@@ -144,7 +142,7 @@ class CarrierIoTest {
   }
 
   @Test
-  void no_wake_up_of_a_carrier_that_waits_for_io_is_lost() throws InterruptedException {
+  void a_carrier_that_waits_for_io_misses_no_wake_up() throws InterruptedException {
     var carriers = new Carriers(1);
     carriers.begin(wire);
     for (int i = 0; i < 10_000; i++) {
@@ -162,7 +160,7 @@ class CarrierIoTest {
     }
   }
 
-  /** What arrives is a task. */
+  /** Fake I/O whose events are tasks. */
   private static final class Wire implements CarrierIo {
 
     private final LinkedBlockingQueue<Runnable> arrived = new LinkedBlockingQueue<>();

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@SuppressWarnings("ThreadPriorityCheck") // to give way is what is tested
+@SuppressWarnings("ThreadPriorityCheck") // the tests are about yielding
 class CarriersTest {
 
-  /** Ends what computes or talks for as long as a test runs. */
+  /** Stops the busy loops after each test. */
   private final AtomicBoolean over = new AtomicBoolean();
 
   @AfterEach
@@ -35,7 +35,7 @@ class CarriersTest {
     }
   }
 
-  /** Starts a thread that starts another, which runs {@code code}, and computes. */
+  /** Queues {@code code} behind a CPU-bound thread. */
   private void startBehindOneThatComputes(Carriers carriers, Runnable code) {
     start(
         carriers,
@@ -52,13 +52,13 @@ class CarriersTest {
   }
 
   @Test
-  void processes_run_on_them_where_the_jdk_lets_them() {
+  void carriers_are_used_unless_disabled() {
     assertThat(Carriers.arePresent())
         .isEqualTo(!"jdk".equals(System.getProperty("roster.carriers")));
   }
 
   @Test
-  void a_thread_that_is_woken_runs_where_the_one_that_woke_it_runs() {
+  void a_woken_thread_runs_on_the_carrier_that_woke_it() {
     var carriers = new Carriers(4);
     var ran = new Probe<Thread>();
     start(
@@ -75,7 +75,7 @@ class CarriersTest {
   }
 
   @Test
-  void more_threads_than_a_carrier_has_room_for_all_run() {
+  void threads_that_overflow_the_run_queue_still_run() {
     var carriers = new Carriers(1);
     var ran = new CountDownLatch(5_000);
     start(
@@ -90,7 +90,7 @@ class CarriersTest {
   }
 
   @Test
-  void threads_that_wake_each_other_without_end_do_not_keep_out_who_comes_from_outside() {
+  void yielding_threads_do_not_starve_the_shared_queue() {
     var carriers = new Carriers(1);
     var ran = new Probe<String>();
     for (int i = 0; i < 3; i++) {
@@ -108,7 +108,7 @@ class CarriersTest {
   }
 
   @Test
-  void whoever_does_step_after_step_gives_way_to_who_waits_for_the_same_carrier() {
+  void step_yields_to_waiting_threads() {
     var carriers = new Carriers(1);
     var ran = new Probe<String>();
     start(
@@ -124,8 +124,8 @@ class CarriersTest {
   }
 
   @Test
-  void work_behind_code_that_computes_goes_to_an_idle_carrier() {
-    var carriers = watched(2);
+  void work_moves_from_a_busy_carrier_to_an_idle_one() {
+    var carriers = balanced(2);
     var ran = new Probe<String>();
     startBehindOneThatComputes(carriers, () -> ran.put("moved"));
 
@@ -133,8 +133,8 @@ class CarriersTest {
   }
 
   @Test
-  void there_are_more_carriers_while_all_are_held_and_as_many_as_before_afterwards() {
-    var carriers = watched(2);
+  void carriers_are_added_under_load_and_removed_afterwards() {
+    var carriers = balanced(2);
     var ran = new Probe<String>();
     var _ = start(carriers, this::compute);
     var _ = start(carriers, this::compute);
@@ -150,8 +150,8 @@ class CarriersTest {
   }
 
   @Test
-  void the_watch_sleeps_when_nothing_runs_and_wakes_when_something_does() {
-    var carriers = watched(2);
+  void the_balancer_sleeps_while_idle_and_wakes_for_work() {
+    var carriers = balanced(2);
     var ran = new Probe<String>();
     for (int i = 0; i < 3; i++) {
       LocalNode.eventually("it sleeps", carriers::isAsleep);
@@ -163,10 +163,10 @@ class CarriersTest {
   }
 
   @Test
-  void a_short_piece_of_work_costs_the_watch_few_looks() {
-    var carriers = watched(2);
+  void short_work_causes_few_balancer_checks() {
+    var carriers = balanced(2);
     int fewest = Integer.MAX_VALUE;
-    // Carriers that wait for a processor are not idle, so some pieces may cost more.
+    // Use the minimum: a carrier that waits for a CPU causes extra checks.
     for (int i = 0; i < 20; i++) {
       LocalNode.eventually("it sleeps", carriers::isAsleep);
       int before = carriers.checks();
@@ -181,23 +181,23 @@ class CarriersTest {
   }
 
   @Test
-  void a_task_that_throws_costs_no_carrier() {
+  void a_carrier_survives_a_task_that_throws() {
     var carriers = new Carriers(1);
-    var told = new Probe<Throwable>();
+    var failures = new Probe<Throwable>();
     var ran = new Probe<String>();
-    carriers.carriers().getFirst().setUncaughtExceptionHandler((_, thrown) -> told.put(thrown));
+    carriers.carriers().getFirst().setUncaughtExceptionHandler((_, thrown) -> failures.put(thrown));
     carriers.executeAnywhere(
         () -> {
           throw new IllegalStateException("broken");
         });
     start(carriers, () -> ran.put("goes on"));
 
-    assertThat(told.next()).hasMessage("broken");
+    assertThat(failures.next()).hasMessage("broken");
     assertThat(ran.next()).isEqualTo("goes on");
   }
 
   @Test
-  void no_wake_up_is_lost_between_who_gives_work_and_who_goes_to_sleep() throws Exception {
+  void a_carrier_that_becomes_idle_misses_no_wake_up() throws Exception {
     long seed = new Random().nextLong();
     var random = new Random(seed);
     var carriers = new Carriers(2);
@@ -225,7 +225,7 @@ class CarriersTest {
     }
   }
 
-  private static Carriers watched(int min) {
+  private static Carriers balanced(int min) {
     var carriers = new Carriers(min);
     carriers.startBalancer();
     return carriers;

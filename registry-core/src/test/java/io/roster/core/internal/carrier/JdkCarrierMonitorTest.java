@@ -25,7 +25,6 @@ class JdkCarrierMonitorTest {
 
   private record Check(Duration delay, Runnable action) {}
 
-  /** JdkCarriers that do nothing until the test lets them. */
   private static final class Fake implements JdkCarriers {
 
     private int number = 2;
@@ -51,7 +50,7 @@ class JdkCarrierMonitorTest {
     @Override
     public void start(Runnable code) {
       if (refuses) {
-        throw new IllegalStateException("no thread to be had");
+        throw new IllegalStateException("cannot start a thread");
       }
       started.add(code);
     }
@@ -82,7 +81,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void several_systems_share_one_watch_from_the_first_to_the_last() {
+  void the_monitor_runs_until_the_last_lease_is_closed() {
     var first = monitor.acquire();
     var second = monitor.acquire();
     assertThat(made).hasSize(1);
@@ -101,7 +100,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void a_watch_that_has_ended_begins_again() {
+  void a_stopped_monitor_can_restart() {
     monitor.acquire().close();
     checks(1);
 
@@ -113,7 +112,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void a_number_that_others_have_set_is_not_taken_back() {
+  void close_keeps_an_externally_set_number() {
     var acquire = monitor.acquire();
     checks(2);
     carriers.setNumber(7);
@@ -124,7 +123,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void while_a_carrier_is_left_nothing_is_started() {
+  void no_probe_starts_while_a_carrier_is_free() {
     carriers.left = true;
     var _ = monitor.acquire();
 
@@ -135,7 +134,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void a_watch_that_finds_carriers_left_looks_less_often_until_none_is() {
+  void checks_slow_down_while_a_carrier_is_free() {
     carriers.left = true;
     var _ = monitor.acquire();
 
@@ -150,7 +149,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void a_watch_does_not_rest_while_there_are_more_carriers_than_at_first() {
+  void checks_stay_frequent_while_there_are_extra_carriers() {
     var _ = monitor.acquire();
     checks(2);
     carriers.left = true;
@@ -162,7 +161,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void a_thread_that_still_waits_at_the_next_look_brings_more_carriers() {
+  void a_waiting_probe_adds_carriers() {
     carriers.left = true;
     var _ = monitor.acquire();
     checks(1);
@@ -170,16 +169,16 @@ class JdkCarrierMonitorTest {
     carriers.left = false;
     checks(1);
     assertThat(carriers.number).isEqualTo(2);
-    // What has just been said to be left does not count while a thread waits.
+    // A reported free carrier is ignored while the probe still waits.
     carriers.left = true;
     checks(1);
 
     assertThat(carriers.number).isEqualTo(4);
-    assertThat(carriers.started).as("one to wait, one to bring the carrier").hasSize(2);
+    assertThat(carriers.started).as("the probe and the task that adds a carrier").hasSize(2);
   }
 
   @Test
-  void a_thread_that_has_run_brings_none() {
+  void a_completed_probe_adds_no_carriers() {
     var _ = monitor.acquire();
 
     for (int i = 0; i < 10; i++) {
@@ -191,10 +190,10 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void a_look_that_fails_is_followed_by_others() {
+  void checks_continue_after_a_failure() {
     try (var _ = monitor.acquire()) {
       carriers.refuses = true;
-      assertThatThrownBy(() -> checks(1)).hasMessage("no thread to be had");
+      assertThatThrownBy(() -> checks(1)).hasMessage("cannot start a thread");
 
       carriers.refuses = false;
       checks(2);
@@ -204,7 +203,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void a_late_look_is_no_evidence() {
+  void a_late_check_changes_nothing() {
     var _ = monitor.acquire();
     checks(1);
 
@@ -215,7 +214,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void the_watch_of_the_jvm_has_one_thread_as_long_as_it_is_wanted() {
+  void all_leases_share_one_thread() {
     var first = JdkCarrierMonitor.ofJvm().acquire();
     var second = JdkCarrierMonitor.ofJvm().acquire();
     assertThat(watchers()).isEqualTo(1);

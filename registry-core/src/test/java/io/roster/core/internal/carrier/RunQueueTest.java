@@ -20,7 +20,7 @@ class RunQueueTest {
   }
 
   @Test
-  void the_oldest_comes_first_also_where_positions_overflow() {
+  void order_is_preserved_when_positions_overflow() {
     var queue = new RunQueue(Integer.MAX_VALUE - 100);
     for (int i = 0; i < 1_000; i++) {
       queue.offer(new Task(2 * i));
@@ -34,7 +34,7 @@ class RunQueueTest {
   }
 
   @Test
-  void a_full_queue_takes_no_more_until_one_is_taken() {
+  void a_full_queue_rejects_tasks() {
     var queue = new RunQueue();
     for (int i = 0; i < RunQueue.CAPACITY; i++) {
       assertThat(queue.offer(new Task(i))).isTrue();
@@ -47,7 +47,7 @@ class RunQueueTest {
   }
 
   @Test
-  void of_two_who_take_at_once_each_task_goes_to_one_and_to_each_in_order() throws Exception {
+  void concurrent_consumers_get_each_task_once_and_in_order() throws Exception {
     var queue = new RunQueue();
     var away = new ConcurrentLinkedQueue<Integer>();
     Thread watch =

@@ -18,19 +18,19 @@ class ScalingRuleTest {
   }
 
   @Test
-  void a_thread_left_waiting_doubles_the_carriers_up_to_the_most() {
+  void a_waiting_probe_doubles_the_carriers_up_to_the_maximum() {
     assertThat(checks(start, Check.WAITING, 1).current()).isEqualTo(4);
     assertThat(checks(start, Check.WAITING, 2).current()).isEqualTo(8);
     assertThat(checks(start, Check.WAITING, 9).current()).isEqualTo(16);
   }
 
   @Test
-  void a_late_look_proves_nothing() {
+  void a_late_check_changes_nothing() {
     assertThat(checks(start, Check.LATE, 3)).isEqualTo(start);
   }
 
   @Test
-  void the_carriers_are_given_back_after_a_calm_while_and_not_before() {
+  void extra_carriers_are_removed_after_a_quiet_period() {
     ScalingRule raised = checks(start, Check.WAITING, 2);
 
     ScalingRule almost = checks(raised, Check.PROMPT, ScalingRule.QUIET_CHECKS - 1);
@@ -43,7 +43,7 @@ class ScalingRuleTest {
   }
 
   @Test
-  void what_others_have_set_is_built_on() {
+  void scaling_starts_from_an_externally_set_number() {
     assertThat(start.after(Check.WAITING, 8).current()).isEqualTo(16);
     assertThat(start.after(Check.PROMPT, 8).current()).isEqualTo(8);
   }

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Each kind of tie, broken on purpose, is found. */
 @Timeout(60)
 class AuditTest {
 
@@ -45,14 +44,14 @@ class AuditTest {
   }
 
   @Test
-  void a_link_that_one_side_alone_knows() {
+  void finds_a_one_sided_link() {
     one.addLink(other.pid());
 
     finds("dangling link: " + other.pid());
   }
 
   @Test
-  void a_monitor_that_its_target_does_not_know() {
+  void finds_a_one_sided_monitor() {
     one.update(
         it -> it.addMonitor(new Ref(system.node(), 1), new MonitorTarget(other.pid(), other)));
 
@@ -60,14 +59,14 @@ class AuditTest {
   }
 
   @Test
-  void a_watcher_that_does_not_watch() {
+  void finds_a_watcher_without_a_monitor() {
     one.addWatcher(new Ref(system.node(), 1), new Watcher(other, one.pid()));
 
     finds("dangling watcher");
   }
 
   @Test
-  void a_question_that_nobody_waits_for() {
+  void finds_a_completed_request_among_the_watchers() {
     Request request = Request.of(system);
     request.cancel();
     one.addWatcher(request, request);
@@ -76,21 +75,21 @@ class AuditTest {
   }
 
   @Test
-  void a_name_that_the_table_does_not_know() {
+  void finds_an_unregistered_name() {
     one.update(it -> it.addName(new ProcessName("ghost")));
 
     finds("dangling name: ghost");
   }
 
   @Test
-  void an_alias_that_leads_nowhere() {
+  void finds_an_inactive_alias() {
     one.update(it -> it.addAlias(new Alias(system.node(), 1)));
 
     finds("dangling alias");
   }
 
   @Test
-  void a_timer_that_will_never_ring() {
+  void finds_a_cancelled_timer() {
     var timer = new LocalContext(other).sendAfter(Duration.ofHours(1), one.pid(), "never");
     timer.cancel();
     one.update(it -> it.addKey(system.timedSends.byTarget, timer));

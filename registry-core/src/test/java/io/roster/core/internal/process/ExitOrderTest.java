@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What is free, and what is known, at each step of an end: seen on the thread that ends. */
 @Timeout(60)
 class ExitOrderTest {
 
@@ -49,7 +48,7 @@ class ExitOrderTest {
   }
 
   @Test
-  void names_are_given_up_before_a_watcher_hears() {
+  void names_are_released_before_watchers_are_notified() {
     Pid pid = named();
     var namesThen = new Probe<Integer>();
     system().whenExited(pid, _ -> namesThen.put(system().stats().names()));
@@ -60,7 +59,7 @@ class ExitOrderTest {
   }
 
   @Test
-  void names_are_given_up_before_another_node_hears_of_a_broken_link_or_a_monitor() {
+  void names_are_released_before_remote_links_and_monitors_fire() {
     var far = new NodeId(new NodeName("far"), 1);
     List<Object> seen = new ArrayList<>();
     SignalGateway.of(system())
@@ -88,7 +87,7 @@ class ExitOrderTest {
   }
 
   @Test
-  void a_request_that_ends_while_its_monitor_is_on_the_way_takes_the_monitor_back() {
+  void a_request_cancelled_while_sending_removes_its_remote_monitor() {
     List<Object> seen = new ArrayList<>();
     Request request = Request.of(system());
     SignalGateway.of(system())
@@ -115,7 +114,7 @@ class ExitOrderTest {
   }
 
   @Test
-  void a_hook_runs_when_the_process_is_dead_and_before_a_watcher_hears() {
+  void a_hook_runs_after_the_exit_and_before_watchers_are_notified() {
     Pid pid = named();
     List<String> order = new ArrayList<>();
     system().whenExited(pid, _ -> order.add("watcher"));
@@ -127,7 +126,7 @@ class ExitOrderTest {
   }
 
   @Test
-  void a_claimant_that_dies_between_its_claim_and_the_entry_gets_no_name() {
+  void a_process_that_dies_during_registration_gets_no_name() {
     Pid pid = system().spawn(self -> self.receive());
     var table =
         new ConcurrentHashMap<ProcessName, ProcessCell>() {
@@ -148,7 +147,7 @@ class ExitOrderTest {
   }
 
   @Test
-  void a_claimant_takes_a_name_over_from_a_holder_whose_end_is_under_way() {
+  void a_name_can_be_taken_from_a_holder_that_is_exiting() {
     Pid dead = system().spawn(self -> self.receive());
     Pid next = system().spawn(self -> self.receive());
     var table = new ConcurrentHashMap<ProcessName, ProcessCell>();

@@ -29,21 +29,21 @@ class StartPromiseTest {
   private final StartPromise<String> start = new StartPromise<>(node.system());
 
   @Test
-  void everybody_is_told_once_in_the_order_in_which_they_came() {
-    var told = new ArrayList<String>();
-    start.whenDone(_ -> told.add("first"));
-    start.whenDone(_ -> told.add("second"));
-    start.whenDone(_ -> told.add("third"));
+  void listeners_are_called_once_in_order() {
+    var calls = new ArrayList<String>();
+    start.whenDone(_ -> calls.add("first"));
+    start.whenDone(_ -> calls.add("second"));
+    start.whenDone(_ -> calls.add("third"));
 
     start.complete(IGNORED);
     start.complete(IGNORED);
-    start.whenDone(_ -> told.add("late"));
+    start.whenDone(_ -> calls.add("late"));
 
-    assertThat(told).containsExactly("first", "second", "third", "late");
+    assertThat(calls).containsExactly("first", "second", "third", "late");
   }
 
   @Test
-  void the_first_answer_counts() {
+  void the_first_result_wins() {
     start.of(node.forever(), StartOptions.DEFAULT);
     assertThat(start.outcome()).isEmpty();
 
@@ -54,7 +54,7 @@ class StartPromiseTest {
     assertThat(start.await()).isEqualTo(IGNORED);
   }
 
-  /** A start whose limit is over when the test says so. */
+  /** A start whose timeout the test triggers. */
   private static final class Limited implements AutoCloseable {
 
     static final Duration LIMIT = Duration.ofSeconds(1);
@@ -83,7 +83,7 @@ class StartPromiseTest {
   }
 
   @Test
-  void a_limit_that_passes_after_the_start_has_succeeded_kills_nobody() {
+  void a_timeout_after_a_successful_start_does_not_kill_the_process() {
     try (var limited = new Limited()) {
       limited.start.complete(new StartResult.Started<>(limited.pid, "handle"));
 
@@ -94,7 +94,7 @@ class StartPromiseTest {
   }
 
   @Test
-  void no_start_succeeds_after_its_limit() {
+  void a_start_cannot_succeed_after_its_timeout() {
     try (var limited = new Limited()) {
       limited.pass();
 
@@ -107,22 +107,22 @@ class StartPromiseTest {
   }
 
   @Test
-  void one_who_is_told_and_throws_keeps_nobody_else_from_it() {
-    var told = new ArrayList<String>();
+  void a_listener_that_throws_does_not_affect_other_listeners() {
+    var calls = new ArrayList<String>();
     start.whenDone(
         _ -> {
           throw new IllegalStateException("as told");
         });
-    start.whenDone(_ -> told.add("second"));
+    start.whenDone(_ -> calls.add("second"));
 
     start.complete(IGNORED);
 
-    assertThat(told).containsExactly("second");
+    assertThat(calls).containsExactly("second");
     assertThat(node.reports()).hasSize(1);
   }
 
   @Test
-  void all_who_wait_are_woken() {
+  void all_waiting_threads_are_woken() {
     var waiting = new ArrayList<Thread>();
     var seen = new AtomicReference<>(List.<StartResult<String>>of());
     for (int i = 0; i < 3; i++) {

@@ -28,20 +28,19 @@ class TimedSendsTest {
 
   private static final Duration LATER = Duration.ofHours(1);
 
-  private final ByHand timers = new ByHand();
+  private final ManualTimers timers = new ManualTimers();
   private final ProcessRuntime system =
       ProcessRuntime.of(
           ProcessSystem.builder(new NodeId(new NodeName("a"), 2)).timers(timers).build());
   private final Probe<Object> seen = new Probe<>();
   private final Pid sender = listening();
 
-  /** Timers whose time the test decides, if they are the test's. */
-  private static final class ByHand implements Timers {
+  private static final class ManualTimers implements Timers {
 
     private final List<Runnable> armed = new CopyOnWriteArrayList<>();
 
-    /** Happens while a timer is armed. */
-    private Runnable meanwhile = () -> {};
+    /** Runs while a timer is being scheduled. */
+    private Runnable duringScheduling = () -> {};
 
     @Override
     public Scheduled after(Duration delay, Runnable action) {
@@ -49,11 +48,11 @@ class TimedSendsTest {
         return () -> false;
       }
       armed.add(action);
-      meanwhile.run();
+      duringScheduling.run();
       return () -> armed.remove(action);
     }
 
-    void ringAll() {
+    void fireAll() {
       armed.forEach(
           action -> {
             armed.remove(action);
@@ -92,7 +91,7 @@ class TimedSendsTest {
 
   @ParameterizedTest
   @MethodSource("ends")
-  void the_end_of_a_process_cancels_what_is_aimed_at_its_pid(ExitReason end) {
+  void an_exit_cancels_timers_for_that_pid(ExitReason end) {
     Pid to = listening();
     Pid other = listening();
     var timer = sendLater(to, "never");
@@ -103,12 +102,12 @@ class TimedSendsTest {
 
     assertThat(timers.armed).hasSize(1);
     assertThat(timer.cancel()).isFalse();
-    timers.ringAll();
+    timers.fireAll();
     assertThat(seen.next()).isEqualTo("for another");
   }
 
   @Test
-  void nothing_is_armed_for_a_process_that_is_dead() {
+  void no_timer_starts_for_a_dead_process() {
     Pid to = listening();
     system.exit(to, ExitReason.killed());
 
@@ -119,7 +118,7 @@ class TimedSendsTest {
   }
 
   @Test
-  void nothing_is_armed_for_an_earlier_start_of_the_node() {
+  void no_timer_starts_for_an_earlier_incarnation() {
     var timer = sendLater(new Pid(new NodeId(new NodeName("a"), 1), sender.serial()), "never");
 
     assertThat(timers.armed).isEmpty();
@@ -127,19 +126,19 @@ class TimedSendsTest {
   }
 
   @Test
-  void one_that_has_rung_cannot_be_cancelled() {
+  void a_fired_timer_cannot_be_cancelled() {
     var timer = sendLater(listening(), "now");
 
-    timers.ringAll();
+    timers.fireAll();
 
     assertThat(seen.next()).isEqualTo("now");
     assertThat(timer.cancel()).isFalse();
   }
 
   @Test
-  void the_end_of_a_process_while_a_timer_is_armed_cancels_it() {
+  void an_exit_during_scheduling_cancels_the_timer() {
     Pid to = listening();
-    timers.meanwhile = () -> system.exit(to, ExitReason.killed());
+    timers.duringScheduling = () -> system.exit(to, ExitReason.killed());
 
     var timer = sendLater(to, "never");
 
@@ -148,8 +147,8 @@ class TimedSendsTest {
   }
 
   @Test
-  void one_that_rings_while_it_is_armed_is_over() {
-    timers.meanwhile = timers::ringAll;
+  void a_timer_can_fire_during_scheduling() {
+    timers.duringScheduling = timers::fireAll;
 
     var timer = sendLater(listening(), "at once");
 
@@ -158,7 +157,7 @@ class TimedSendsTest {
   }
 
   @Test
-  void one_is_cancelled_once() {
+  void only_the_first_cancel_succeeds() {
     var timer = sendLater(listening(), "never");
 
     assertThat(timer.cancel()).isTrue();
@@ -167,7 +166,7 @@ class TimedSendsTest {
   }
 
   @Test
-  void one_that_rings_while_it_is_cancelled_sends_nothing() {
+  void a_timer_that_fires_after_cancel_sends_nothing() {
     Pid to = listening();
     var timer = sendLater(to, "never");
     Runnable late = timers.armed.getFirst();
@@ -180,17 +179,17 @@ class TimedSendsTest {
   }
 
   @Test
-  void the_end_of_its_sender_cancels_nothing() {
+  void the_exit_of_the_sender_does_not_cancel_a_timer() {
     sendLater(listening(), "still");
 
     system.exit(sender, ExitReason.killed());
-    timers.ringAll();
+    timers.fireAll();
 
     assertThat(seen.next()).isEqualTo("still");
   }
 
   @Test
-  void one_by_name_goes_to_whoever_has_the_name_then() {
+  void a_name_is_resolved_when_the_timer_fires() {
     var name = new ProcessName("office");
     Pid first = listening();
     system.names().register(name, first);
@@ -198,19 +197,19 @@ class TimedSendsTest {
 
     system.exit(first, ExitReason.killed());
     system.names().register(name, listening());
-    timers.ringAll();
+    timers.fireAll();
 
     assertThat(seen.next()).isEqualTo("to the office");
   }
 
   @Test
-  void one_for_a_process_that_has_moved_goes_with_the_end_of_where_it_went() {
+  void a_timer_for_a_moved_process_belongs_to_the_new_process() {
     Pid here = listening();
     Pid there = listening();
     system.exit(here, new ExitReason.Moved(there));
     sendLater(here, "after it");
 
-    timers.ringAll();
+    timers.fireAll();
     assertThat(seen.next()).isEqualTo("after it");
 
     var timer = sendLater(here, "never");
@@ -220,7 +219,7 @@ class TimedSendsTest {
   }
 
   @Test
-  void a_process_at_which_none_is_aimed_makes_no_ties_for_it() {
+  void a_timer_allocates_no_relations_for_its_sender() {
     ProcessCell cell = system.find(sender).orElseThrow();
     var timer = sendLater(listening(), "never");
     timer.cancel();

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** How waits begin and end. */
 @Timeout(60)
 class WaitsTest {
 
@@ -27,7 +26,7 @@ class WaitsTest {
   }
 
   @Test
-  void a_process_that_is_killed_leaves_no_timer_of_its_wait() {
+  void killing_a_waiting_process_cancels_its_timer() {
     Pid pid = system().spawn(self -> self.receive(Duration.ofHours(1)));
     LocalNode.eventually("its wait is timed", () -> system().waits.pending() == 1);
 
@@ -38,7 +37,7 @@ class WaitsTest {
   }
 
   @Test
-  void an_alarm_that_was_taken_back_is_not_set_again() {
+  void a_cancelled_alarm_schedules_no_timer() {
     var set = new AtomicInteger();
     Timers timers =
         (_, _) -> {
@@ -59,7 +58,7 @@ class WaitsTest {
   }
 
   @Test
-  void an_alarm_that_is_taken_back_while_its_timer_is_being_set_cancels_it() {
+  void cancelling_an_alarm_during_scheduling_cancels_its_timer() {
     var cancelled = new AtomicInteger();
     var alarm = new Alarm[1];
     Timers timers =
@@ -76,7 +75,7 @@ class WaitsTest {
   }
 
   @Test
-  void a_message_that_came_while_a_suspension_overtook_the_rest_is_taken_after_it()
+  void resume_wakes_a_process_that_became_idle_during_suspend()
       throws ReflectiveOperationException {
     var seen = new Probe<Object>();
     Pid pid =
@@ -93,7 +92,7 @@ class WaitsTest {
     LocalNode.eventually("it rests", () -> cell.info().status() == ProcessInfo.Status.WAITING);
     cell.suspend();
     system().send(pid, "second");
-    // As it is left where the runner looked before the suspension, and wrote after it.
+    // Simulates a runner that read the flag before suspend() and wrote the phase after it.
     MethodHandles.privateLookupIn(ProcessCell.class, MethodHandles.lookup())
         .findVarHandle(ProcessCell.class, "phase", int.class)
         .setVolatile(cell, ProcessCell.IDLE);

@@ -29,7 +29,7 @@ class CallThreadsTest {
   }
 
   @Test
-  void the_same_thread_serves_the_same_one_each_time() {
+  void a_caller_always_gets_the_same_thread() {
     assertThat(callThreads.run(this::note)).isTrue();
     Thread first = ran.next();
     for (int i = 0; i < 10; i++) {
@@ -41,7 +41,7 @@ class CallThreadsTest {
   }
 
   @Test
-  void while_it_is_blocked_there_is_none() throws InterruptedException {
+  void a_busy_thread_rejects_work() throws InterruptedException {
     var go = new CountDownLatch(1);
     var work = new Probe<Thread>();
     callThreads.run(
@@ -65,7 +65,7 @@ class CallThreadsTest {
   }
 
   @Test
-  void an_interrupt_meant_for_the_work_before_does_not_reach_the_next() {
+  void a_late_interrupt_does_not_reach_the_next_work() {
     callThreads.run(this::note);
     Thread thread = ran.next();
     awaitWaiting(thread);
@@ -80,7 +80,7 @@ class CallThreadsTest {
   }
 
   @Test
-  void closing_ends_those_that_wait_and_those_that_work() {
+  void close_stops_idle_and_busy_threads() {
     var go = new CountDownLatch(1);
     callThreads.run(this::note);
     Thread waiting = ran.next();

@@ -30,7 +30,7 @@ class VirtualThreadPoolTest {
   }
 
   @Test
-  void a_stray_interrupt_neither_keeps_a_thread_from_waiting_nor_reaches_the_next_work() {
+  void an_idle_thread_clears_a_stray_interrupt() {
     var ran = new Probe<Thread>();
     var interrupted = new Probe<Boolean>();
     pool.run(_ -> ran.put(Thread.currentThread()));
@@ -50,13 +50,13 @@ class VirtualThreadPoolTest {
   }
 
   @Test
-  void work_that_leaves_its_thread_interrupted_leaves_nothing_to_the_next() {
+  void the_interrupt_flag_is_cleared_between_two_tasks() {
     var others = new CountDownLatch(1);
     var threads = new AtomicInteger();
     var ran = new Probe<Thread>();
     var interrupted = new Probe<Boolean>();
     var factory = Thread.ofVirtual().factory();
-    // The first thread does both pieces without a wait in between: no other comes in time.
+    // Other threads are blocked, so the first thread runs both tasks without parking.
     try (var alone =
         new VirtualThreadPool(
             work ->
@@ -85,7 +85,7 @@ class VirtualThreadPoolTest {
   }
 
   @Test
-  void one_thread_comes_for_much_work_and_another_for_what_it_leaves_behind() {
+  void threads_are_woken_one_at_a_time() {
     var gate = new CountDownLatch(1);
     var threads = new AtomicInteger();
     var opened = new CountDownLatch(1);
@@ -117,7 +117,7 @@ class VirtualThreadPoolTest {
   }
 
   @Test
-  void work_goes_on_behind_work_that_blocks() {
+  void blocked_work_does_not_block_the_queue() {
     var ran = new Probe<Integer>();
     int pairs = 10_000;
     for (int i = 0; i < pairs; i++) {
@@ -139,7 +139,7 @@ class VirtualThreadPoolTest {
   }
 
   @Test
-  void work_that_is_given_by_work_that_then_blocks_is_done() {
+  void work_can_wait_for_work_that_it_submits() {
     var ran = new Probe<Boolean>();
     for (int i = 0; i < 10_000; i++) {
       pool.run(
@@ -149,13 +149,13 @@ class VirtualThreadPoolTest {
             awaitOpen(opened);
             ran.put(true);
           });
-      // One after the other: behind more work somebody would come for that.
+      // One at a time: more queued work would hide a lost wake-up.
       ran.next();
     }
   }
 
   @Test
-  void work_is_done_by_threads_that_see_whose_it_is() {
+  void a_reused_thread_knows_its_current_process() {
     try (var system = ProcessSystem.local("a")) {
       var seen = new Probe<Pid>();
       for (int i = 0; i < 1_000; i++) {

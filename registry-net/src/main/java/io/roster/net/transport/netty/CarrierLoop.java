@@ -76,7 +76,7 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
       return null;
     }
     var made = new CarrierLoop(Connector.ioHandlers());
-    Carriers.take(made);
+    Carriers.installIo(made);
     return made;
   }
 
