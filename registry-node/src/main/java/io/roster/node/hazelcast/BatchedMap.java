@@ -165,9 +165,7 @@ final class BatchedMap<V, O, A> {
     }
   }
 
-  /*
-   * Does not throw, because every operation must complete.
-   */
+  /** Does not throw, because every operation must complete. */
   private Iterator<byte[]> split(byte[] joined) {
     try {
       return Batch.split(joined).iterator();

@@ -372,9 +372,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     }
   }
 
-  /*
-   * Lets another node found the cluster after a failed start.
-   */
+  /** Lets another node found the cluster after a failed start. */
   private void withdrawOffer() {
     notBeforeNanos = ticker.nowNanos() + RETRY_NANOS;
     membership.updateMetadata(NodeMetadata::withoutArbiter);
@@ -506,9 +504,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     return metadata.withArbiter(address).withArbiterReady(ready).withArbiterOutnumbered(false);
   }
 
-  /*
-   * Chooses the port before the member starts, because gossip announces it.
-   */
+  /** Chooses the port before the member starts, because gossip announces it. */
   private static InetSocketAddress freeAddress(InetSocketAddress bind) throws IOException {
     try (var socket = new ServerSocket()) {
       socket.setReuseAddress(true);
@@ -519,9 +515,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     }
   }
 
-  /*
-   * Shuts down gracefully, or terminates after a timeout.
-   */
+  /** Shuts down gracefully, or terminates after a timeout. */
   private static void shutDown(HazelcastInstance instance) {
     var graceful =
         Thread.ofPlatform()

@@ -23,7 +23,7 @@ final class HazelcastConfigs {
   /** Members without it run an older version that cannot wait for backups of names. */
   static final String REPLICATES_ATTRIBUTE = "roster.replicates";
 
-  /*
+  /**
    * Timeouts are much shorter than the defaults. The merge timer is off because gossip triggers
    * merges, and two searches would merge twice. Its interval still limits how long a cluster may
    * take to freeze.
@@ -106,9 +106,7 @@ final class HazelcastConfigs {
         .setMergePolicyConfig(new MergePolicyConfig(policy.getName(), mergeBatch));
   }
 
-  /*
-   * Opens only the member endpoint: no client, REST or memcache endpoint.
-   */
+  /** Opens only the member endpoint: no client, REST or memcache endpoint. */
   private static void network(
       AdvancedNetworkConfig network, InetSocketAddress address, DiscoveryService discovery) {
     network.setEnabled(true);
@@ -128,7 +126,7 @@ final class HazelcastConfigs {
     join.getDiscoveryConfig().setDiscoveryServiceProvider(_ -> discovery);
   }
 
-  /*
+  /**
    * Members need Java serialization for exceptions and, during merges, the cluster state. Excludes
    * Hazelcast classes that run code and JDK packages that exceptions do not need.
    */

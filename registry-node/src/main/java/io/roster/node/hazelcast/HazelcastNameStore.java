@@ -72,9 +72,7 @@ final class HazelcastNameStore implements NameStore {
     }
   }
 
-  /*
-   * Does not use a batch, because older members reject batches that contain this operation.
-   */
+  /** Does not use a batch, because older members reject batches that contain this operation. */
   private void find(ProcessName name, Consumer<StoreAnswer> done) {
     var current = instance;
     String reason = current == null ? "Hazelcast has not joined yet" : guard.get();

@@ -77,7 +77,7 @@ record Views(
     return new NodeName(node.substring(0, node.lastIndexOf('#')));
   }
 
-  /*
+  /**
    * If members are missing, a majority stays, as does a half with the first node. Other parts
    * restart. The part with the first node restarts later, so that one part is always left to join.
    * If Hazelcast has extra members, the oldest live member restarts first, because the others copy

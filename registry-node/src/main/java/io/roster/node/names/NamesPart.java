@@ -159,6 +159,9 @@ final class NamesPart {
 
   CompletableFuture<Boolean> unregister(ProcessName name, Pid pid) {
     Objects.requireNonNull(name, "name");
+    if (closed) {
+      return completedFuture(false);
+    }
     var call = removals.add(pid.node(), false);
     if (pid.node().equals(self)) {
       host.send(new NamesInput.Unregister(call.id, name, pid));

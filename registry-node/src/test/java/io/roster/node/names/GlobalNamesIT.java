@@ -570,4 +570,23 @@ class GlobalNamesIT {
       assertThat(visible).succeedsWithin(TIMEOUT).isEqualTo(false);
     }
   }
+
+  @Test
+  void names_survive_a_restart_of_their_part() {
+    var pid = a.spawn();
+    var crash = new ProcessName("crash");
+    a.names().register(ORDERS, pid);
+    try (var _ =
+        a.names()
+            .watch(
+                crash,
+                _ -> {
+                  throw new AssertionError("crashes the part");
+                })) {
+      assertThat(a.names().register(crash, pid)).isInstanceOf(Registration.Registered.class);
+    }
+
+    eventuallyEverywhere(crash, pid);
+    eventuallyEverywhere(ORDERS, pid);
+  }
 }

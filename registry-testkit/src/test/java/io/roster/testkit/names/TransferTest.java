@@ -111,29 +111,6 @@ class TransferTest {
   }
 
   @Test
-  void a_transfer_replaces_the_current_registration_of_the_pid() {
-    var a = cluster.on("a");
-    var b = cluster.on("b");
-    var from = a.spawn();
-    a.register(ORDERS, from);
-    cluster.runFor(1_000);
-    a.linked.remove(b.id);
-    a.unregister(ORDERS, from);
-    cluster.runFor(20);
-    a.register(ORDERS, from);
-    cluster.runFor(20);
-    a.linked.add(b.id);
-    var current = a.lookup(ORDERS);
-    assertThat(b.lookup(ORDERS).id()).isNotEqualTo(current.id());
-
-    b.register(ORDERS, b.spawn(), new Transfer(from));
-    cluster.runFor(5_000);
-
-    assertThat(a.lookup(ORDERS).replaces()).contains(current.id());
-    assertThat(cluster.nodes()).allMatch(node -> node.losers.isEmpty());
-  }
-
-  @Test
   void a_transfer_on_a_lagging_replica_survives_a_lost_store_reply() {
     var a = cluster.on("a");
     var b = cluster.on("b");

@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
 final class MemberAcceptor {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberAcceptor.class);
-  private static final int NEWCOMERS_MAX = 256;
+  private static final int PENDING_MAX = 256;
 
   /** Several nodes may share an address and connect at once. */
-  private static final int NEWCOMERS_PER_ADDRESS_MAX = 128;
+  private static final int PENDING_PER_ADDRESS_MAX = 128;
 
   private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
   private static final int RETRIES = 100;
@@ -33,8 +33,8 @@ final class MemberAcceptor {
   private final MemberPort members;
 
   /** Guarded by this. */
-  private final PendingHandshakes<SocketChannel> newcomers =
-      new PendingHandshakes<>(NEWCOMERS_PER_ADDRESS_MAX);
+  private final PendingHandshakes<SocketChannel> pending =
+      new PendingHandshakes<>(PENDING_PER_ADDRESS_MAX);
 
   private MemberAcceptor(ServerSocketChannel port, TcpServer server, MemberPort members) {
     this.port = port;
@@ -59,7 +59,7 @@ final class MemberAcceptor {
       } catch (IOException e) {
         // Probably out of file descriptors: close an unauthenticated connection.
         members.refused("new peers", PeerRefusedException.of("cannot accept: " + e.getMessage()));
-        closeEldest();
+        closeOldest();
         LockSupport.parkNanos(RETRY_NANOS);
       }
     }
@@ -67,16 +67,16 @@ final class MemberAcceptor {
 
   private synchronized void admit(SocketChannel peer) {
     var from = peer.socket().getInetAddress();
-    newcomers.admit(peer, from, NEWCOMERS_MAX).ifPresent(MemberAcceptor::close);
+    pending.admit(peer, from, PENDING_MAX).ifPresent(MemberAcceptor::close);
     Thread.ofVirtual().start(() -> serve(peer, from.getHostAddress()));
   }
 
-  private synchronized void closeEldest() {
-    newcomers
+  private synchronized void closeOldest() {
+    pending
         .oldest()
         .ifPresent(
             peer -> {
-              newcomers.remove(peer);
+              pending.remove(peer);
               close(peer);
             });
   }
@@ -85,7 +85,7 @@ final class MemberAcceptor {
     boolean taken = false;
     try {
       members.accept(peer.socket());
-      leave(peer);
+      removePending(peer);
       taken = handOver(peer);
     } catch (PeerRefusedException e) {
       members.refused(from, e);
@@ -94,19 +94,17 @@ final class MemberAcceptor {
       LOG.debug("name store: lost a connection from {} in its handshake", from, e);
     } finally {
       if (!taken) {
-        leave(peer);
+        removePending(peer);
         close(peer);
       }
     }
   }
 
-  private synchronized void leave(SocketChannel newcomer) {
-    newcomers.remove(newcomer);
+  private synchronized void removePending(SocketChannel peer) {
+    pending.remove(peer);
   }
 
-  /*
-   * Retries, because Hazelcast briefly rejects connections during a merge.
-   */
+  /** Retries, because Hazelcast briefly rejects connections during a merge. */
   private boolean handOver(SocketChannel peer) throws IOException {
     for (int i = 0; i < RETRIES && port.isOpen() && peer.isOpen(); i++) {
       if (HandOver.to(server, peer)) {

@@ -54,9 +54,7 @@ final class TlsDecoder extends InboundHandler<ByteBuffer, ByteBuffer> {
     decrypted.position(decrypted.position() + count);
   }
 
-  /*
-   * Returns false if the next record is incomplete.
-   */
+  /** Returns false if the next record is incomplete. */
   private boolean decrypt() throws SSLException, EOFException {
     decrypted.clear();
     try {

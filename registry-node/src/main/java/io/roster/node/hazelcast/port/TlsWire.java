@@ -62,9 +62,7 @@ final class TlsWire implements Wire {
     }
   }
 
-  /*
-   * Sends the reason of a failure, if the engine has one.
-   */
+  /** Sends the reason of a failure, if the engine has one. */
   private void sendAlert() throws IOException {
     while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && wrap(NOTHING) > 0) {
       // Each call sends one record.
@@ -98,9 +96,7 @@ final class TlsWire implements Wire {
     return new TlsSession(engine, received);
   }
 
-  /*
-   * Returns the number of bytes sent.
-   */
+  /** Returns the number of bytes sent. */
   private int wrap(ByteBuffer from) throws IOException {
     encrypted.clear();
     var _ = engine.wrap(from, encrypted);

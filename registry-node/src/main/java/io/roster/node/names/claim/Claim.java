@@ -86,7 +86,7 @@ public record Claim(
   }
 
   /** Continues the tenure with a new owner. */
-  public Claim handedTo(Pid owner, RegistrationId id, Map<String, String> metadata) {
+  public Claim transferredTo(Pid owner, RegistrationId id, Map<String, String> metadata) {
     return new Claim(name, epoch + 1, since, owner, id, Optional.of(this.id), metadata);
   }
 

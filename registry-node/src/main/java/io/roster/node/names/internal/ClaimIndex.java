@@ -87,7 +87,7 @@ final class ClaimIndex {
     return candidates(both).size() == 2 && resolve(both).isEmpty();
   }
 
-  /*
+  /**
    * Calls the user's resolver. Every node uses the same order of claims and the same fallback;
    * otherwise each owner could keep the name.
    */
@@ -111,9 +111,7 @@ final class ClaimIndex {
     return Resolver.KEEP_OLDER.winner(claims);
   }
 
-  /*
-   * Checks only the first conflicts, because a heal can cause a million.
-   */
+  /** Checks only the first conflicts, because a heal can cause a million. */
   private boolean isNondeterministic(List<Claim> claims, Optional<Claim> winner) {
     if (!nondeterministic && checks < CHECKS_MAX) {
       checks++;

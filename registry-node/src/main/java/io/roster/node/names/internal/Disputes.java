@@ -183,9 +183,7 @@ final class Disputes {
     conflictSinceNanos.put(name, state.nowNanos);
   }
 
-  /*
-   * Finds a lost local claim if the resolver rejects both claims: the peer must then lose too.
-   */
+  /** Finds a lost local claim if the resolver rejects both claims: the peer must then lose too. */
   private Optional<Claim> lostWithoutWinner(RegistrationId id, Claim theirs) {
     return Optional.ofNullable(losses.get(id)).filter(lost -> state.index.bothLose(lost, theirs));
   }

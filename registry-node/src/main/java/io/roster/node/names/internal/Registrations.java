@@ -184,9 +184,7 @@ final class Registrations {
     }
   }
 
-  /*
-   * Asks the store for the owner, because the replica may lag.
-   */
+  /** Asks the store for the owner, because the replica may lag. */
   private void find(Attempt attempt) {
     attempt.phase = Phase.FINDING;
     attempt.waitsFor = "the name store";
@@ -256,7 +254,7 @@ final class Registrations {
         attempt.request.mode() instanceof Mode.Transfer
             ? holder.metadata()
             : attempt.request.metadata();
-    take(attempt, holder.handedTo(attempt.request.pid(), attempt.id, metadata));
+    take(attempt, holder.transferredTo(attempt.request.pid(), attempt.id, metadata));
   }
 
   private Claim first(Attempt attempt) {

@@ -74,7 +74,7 @@ class ResolverTest {
   void within_a_tenure_the_latest_owner_wins() {
     var first = Claims.claim("a", 1, 10);
     var second =
-        first.handedTo(
+        first.transferredTo(
             Claims.claim("b", 2, 0).owner(), new RegistrationId(Claims.node("b"), 9), Map.of());
 
     for (var resolver : ORDERED) {

@@ -26,7 +26,7 @@ class NamesCodecTest {
 
   private static final Claim CLAIM = Claims.claim("a", 3, 1L << 63);
   private static final Claim SUCCESSOR =
-      CLAIM.handedTo(
+      CLAIM.transferredTo(
           Claims.claim("b", 4, 0).owner(),
           new RegistrationId(Claims.node("b"), 7),
           Map.of("zone", "north"));
