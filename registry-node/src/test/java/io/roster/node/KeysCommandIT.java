@@ -107,7 +107,7 @@ class KeysCommandIT {
     var removed = keys(a, "remove", old);
 
     assertThat(old).isEqualTo(GossipKey.text(first.id()));
-    assertThat(installed.text()).contains("where kept is no").contains("--gossip-key-file");
+    assertThat(installed.text()).contains("nodes with kept = no").contains("--gossip-key-file");
     assertThat(lost.code()).as(lost.text()).isEqualTo(1);
     assertThat(lost.text()).contains("would have again after a restart", "got: " + id);
     assertThat(used.code()).as(used.text()).isZero();

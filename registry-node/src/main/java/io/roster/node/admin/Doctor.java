@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -25,20 +25,20 @@ public final class Doctor {
   private Doctor() {}
 
   /** The state of one node at one time. */
-  public record Answers(
+  public record Snapshot(
       NodeView.Members members,
       List<NameRow> names,
       List<NodeView.WorkerRow> workers,
       Check certificate,
       NodeView.Readiness readiness) {
 
-    public static Answers of(NodeView view) {
-      return new Answers(
+    public static Snapshot of(NodeView view) {
+      return new Snapshot(
           view.members(), view.names(), view.workers(), view.certificate(), view.readiness());
     }
   }
 
-  public static List<Check> examine(Answers node) {
+  public static List<Check> examine(Snapshot node) {
     var checks = new ArrayList<Check>();
     var up =
         node.members().members().stream()
@@ -52,7 +52,7 @@ public final class Doctor {
                 .filter(row -> up.stream().noneMatch(id -> row.pid().startsWith("<" + id + ".")))
                 .map(NameRow::name)
                 .toList(),
-            "names whose owner is on a node that is gone"));
+            "names whose owner's node is down"));
     checks.add(
         check(
             "no orphans",
@@ -60,7 +60,7 @@ public final class Doctor {
                 .filter(worker -> worker.node().isEmpty())
                 .map(NodeView.WorkerRow::name)
                 .toList(),
-            "workers that should run and run nowhere"));
+            "workers that should run but do not"));
     checks.add(new Check("views agree", node.members().viewsAgree(), node.members().views()));
     checks.add(protocols(node.members().members().stream().filter(MemberRow::isUp).toList()));
     checks.add(node.certificate());
@@ -70,55 +70,46 @@ public final class Doctor {
 
   /** Checks that the name replicas of several nodes, keyed by node name, are equal. */
   public static Check compare(Map<String, List<NameRow>> replicas) {
-    var owners = new TreeMap<String, TreeSet<String>>();
-    replicas.forEach(
-        (node, rows) ->
-            rows.forEach(
-                row -> owners.computeIfAbsent(row.name(), _ -> new TreeSet<>()).add(row.pid())));
-    var differing =
-        owners.entrySet().stream()
-            .filter(
-                entry ->
-                    entry.getValue().size() > 1
-                        || replicas.values().stream()
-                            .anyMatch(
-                                rows ->
-                                    rows.stream()
-                                        .noneMatch(row -> row.name().equals(entry.getKey()))))
-            .map(Map.Entry::getKey)
-            .toList();
+    var owners = new TreeMap<String, List<String>>();
+    for (var rows : replicas.values()) {
+      rows.forEach(
+          row -> owners.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row.pid()));
+    }
+    owners
+        .values()
+        .removeIf(pids -> pids.size() == replicas.size() && Set.copyOf(pids).size() == 1);
     return check(
-        "replicas equal", differing, "names that not all of " + replicas.keySet() + " see alike");
+        "replicas equal",
+        List.copyOf(owners.keySet()),
+        "names that differ between " + replicas.keySet());
   }
 
   /*
    * Also lists the versions in use, which shows the progress of a rolling upgrade.
    */
   private static Check protocols(List<MemberRow> up) {
-    var spoken =
+    var byVersion =
         up.stream()
             .collect(
                 Collectors.groupingBy(
                     Doctor::protocols,
                     () -> new TreeMap<>(BY_VERSION),
                     Collectors.mapping(MemberRow::name, Collectors.toList())));
-    var strangers = new ArrayList<String>();
-    spoken.forEach(
-        (older, some) ->
-            spoken.tailMap(older).entrySet().stream()
-                .filter(newer -> !older.meets(newer.getKey()))
-                .forEach(
-                    newer ->
-                        strangers.add(
-                            "%s of %s and %s of %s"
-                                .formatted(
-                                    older, some(some), newer.getKey(), some(newer.getValue())))));
+    var incompatible = new ArrayList<String>();
+    for (var older : byVersion.entrySet()) {
+      for (var newer : byVersion.tailMap(older.getKey()).entrySet()) {
+        if (!older.getKey().meets(newer.getKey())) {
+          incompatible.add(describe(older) + " and " + describe(newer));
+        }
+      }
+    }
     var check =
-        check("protocols meet", strangers, "pairs of protocol versions that have none in common");
+        check(
+            "protocols meet", incompatible, "pairs of protocol versions that have none in common");
     var mixture =
-        spoken.size() == 1
-            ? "all speak " + spoken.firstKey()
-            : spoken.entrySet().stream()
+        byVersion.size() == 1
+            ? "all speak " + byVersion.firstKey()
+            : byVersion.entrySet().stream()
                 .map(entry -> entry.getValue().size() + " speak " + entry.getKey())
                 .collect(Collectors.joining(", "));
     return new Check(check.name(), check.ok(), check.detail() + "; " + mixture);
@@ -128,7 +119,11 @@ public final class Doctor {
     return new ProtocolVersions(member.protocolOldest(), member.protocolNewest());
   }
 
-  private static String some(List<String> names) {
+  private static String describe(Map.Entry<ProtocolVersions, List<String>> users) {
+    return users.getKey() + " of " + examples(users.getValue());
+  }
+
+  private static String examples(List<String> names) {
     return names.stream().limit(EXAMPLES_MAX).collect(Collectors.joining(", "))
         + (names.size() > EXAMPLES_MAX ? ", …" : "");
   }
@@ -137,6 +132,6 @@ public final class Doctor {
     if (wrong.isEmpty()) {
       return new Check(name, true, "0 " + what);
     }
-    return new Check(name, false, wrong.size() + " " + what + ": " + some(wrong));
+    return new Check(name, false, wrong.size() + " " + what + ": " + examples(wrong));
   }
 }

@@ -35,7 +35,7 @@ final class GossipMetrics {
   }
 
   private void install() {
-    var datagrams = "Datagrams of gossip; received are authentic ones alone";
+    var datagrams = "Gossip datagrams; received counts only authenticated ones";
     counter("datagrams", datagrams, GossipStats::datagramsSent, "direction", "sent");
     counter("datagrams", datagrams, GossipStats::datagramsReceived, "direction", "received");
     var bytes = "Bytes of gossip in datagrams and streams, with envelopes";
@@ -47,22 +47,20 @@ final class GossipMetrics {
     for (var why : Rejection.values()) {
       counter(
           "rejected",
-          "Datagrams and frames that were not looked at",
+          "Rejected datagrams and frames",
           stats -> stats.rejected().getOrDefault(why, 0L),
           "reason",
           why.name().toLowerCase(Locale.ROOT));
     }
-    counter("pings", "Questions to members, also put again", s -> s.judgements().pings());
+    counter("pings", "Pings sent, including retries", s -> s.judgements().pings());
     counter("suspicions", "Members that became suspect", s -> s.judgements().suspicions());
-    counter("refutations", "Suspects that contradicted", s -> s.judgements().refutations());
+    counter("refutations", "Refuted suspicions", s -> s.judgements().refutations());
     counter("ends", "Members that failed, left or were replaced", s -> s.judgements().ends());
-    counter("pauses", "Times that this process did not run", s -> s.pauses().count());
+    counter("pauses", "Pauses of this process", s -> s.pauses().count());
     counter(
-        "paused.seconds",
-        "For how long this process did not run",
-        s -> s.pauses().total().toNanos() / 1e9);
+        "paused.seconds", "Total length of the pauses", s -> s.pauses().total().toNanos() / 1e9);
     gauge("suspects", "Members that are suspected now", GossipStats::suspects);
-    gauge("news.pending", "News that wait to be passed on", GossipStats::pendingRumors);
+    gauge("news.pending", "Updates waiting to be sent", GossipStats::pendingRumors);
   }
 
   private void counter(

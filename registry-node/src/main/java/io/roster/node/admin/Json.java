@@ -14,16 +14,11 @@ public final class Json {
           .serializeNulls()
           .setStrictness(Strictness.STRICT)
           .create();
-  private static final Gson PRETTY = COMPACT.newBuilder().setPrettyPrinting().create();
 
   private Json() {}
 
   public static String line(Object value) {
     return COMPACT.toJson(value);
-  }
-
-  public static String pretty(Object value) {
-    return PRETTY.toJson(value);
   }
 
   /** Ignores unknown keys. */

@@ -3,18 +3,17 @@ package io.roster.node.admin;
 import com.google.common.base.Throwables;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonDeserializationContext;
+import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializationContext;
+import com.google.gson.JsonSerializer;
 import com.google.gson.JsonSyntaxException;
-import com.google.gson.TypeAdapter;
-import com.google.gson.TypeAdapterFactory;
-import com.google.gson.reflect.TypeToken;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonWriter;
 import io.roster.core.server.ReplyTo;
-import java.io.IOException;
-import java.time.DateTimeException;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,19 +22,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between JSON and the registered message types. A record is named by its alias, a variant
  * of a sealed interface by {@code alias.Variant}. Thread-safe.
  */
-final class JsonMessages {
-
-  private final Map<String, Class<?>> types;
-
-  JsonMessages(Map<String, Class<?>> types) {
-    this.types = Map.copyOf(types);
-  }
+record JsonMessages(Map<String, Class<?>> types) {
 
   List<String> names() {
     var names = new ArrayList<String>();
@@ -102,17 +94,13 @@ final class JsonMessages {
       if (component.getType() == ReplyTo.class) {
         if (!isCall) {
           throw new IllegalArgumentException(
-              "expected a message without an answer, got: " + name + " (use call)");
+              "expected a message without a reply handle, got: " + name + " (use call)");
         }
         components.addProperty(component.getName(), "");
       } else if (!components.has(component.getName())) {
         throw new IllegalArgumentException(
-            "expected the component "
-                + component.getName()
-                + " of "
-                + name
-                + ", got: "
-                + components);
+            "expected the component %s of %s, got: %s"
+                .formatted(component.getName(), name, components));
       }
     }
   }
@@ -120,61 +108,27 @@ final class JsonMessages {
   private static Gson gson(Optional<ReplyTo<Object>> replyTo) {
     return new GsonBuilder()
         .disableHtmlEscaping()
-        .registerTypeAdapter(Duration.class, new AsText<>(Duration::parse))
-        .registerTypeAdapter(Instant.class, new AsText<>(Instant::parse))
-        .registerTypeAdapterFactory(new HandleFactory(replyTo))
+        .registerTypeAdapter(Duration.class, new AsText(json -> Duration.parse(json.getAsString())))
+        .registerTypeAdapter(Instant.class, new AsText(json -> Instant.parse(json.getAsString())))
+        .registerTypeAdapter(
+            ReplyTo.class,
+            new AsText(
+                _ ->
+                    replyTo.orElseThrow(
+                        () -> new JsonSyntaxException("a send has no reply handle"))))
         .create();
   }
 
-  private record HandleFactory(Optional<ReplyTo<Object>> replyTo) implements TypeAdapterFactory {
-
+  private record AsText(Function<JsonElement, Object> parser)
+      implements JsonSerializer<Object>, JsonDeserializer<Object> {
     @Override
-    @SuppressWarnings("unchecked")
-    public <T> @Nullable TypeAdapter<T> create(Gson gson, TypeToken<T> type) {
-      return type.getRawType() == ReplyTo.class ? (TypeAdapter<T>) new Handles(replyTo) : null;
-    }
-  }
-
-  private static final class Handles extends TypeAdapter<ReplyTo<?>> {
-
-    private final Optional<ReplyTo<Object>> replyTo;
-
-    Handles(Optional<ReplyTo<Object>> replyTo) {
-      this.replyTo = replyTo;
+    public JsonElement serialize(Object value, Type type, JsonSerializationContext context) {
+      return new JsonPrimitive(value.toString());
     }
 
     @Override
-    public void write(JsonWriter out, ReplyTo<?> value) throws IOException {
-      out.value(String.valueOf(value));
-    }
-
-    @Override
-    public ReplyTo<?> read(JsonReader in) throws IOException {
-      in.skipValue();
-      return replyTo.orElseThrow(() -> new JsonSyntaxException("a send has no reply handle"));
-    }
-  }
-
-  private static final class AsText<T> extends TypeAdapter<T> {
-
-    private final Function<String, T> parse;
-
-    AsText(Function<String, T> parse) {
-      this.parse = parse;
-    }
-
-    @Override
-    public void write(JsonWriter out, T value) throws IOException {
-      out.value(String.valueOf(value));
-    }
-
-    @Override
-    public T read(JsonReader in) throws IOException {
-      try {
-        return parse.apply(in.nextString());
-      } catch (DateTimeException e) {
-        throw new JsonSyntaxException(e.getMessage(), e);
-      }
+    public Object deserialize(JsonElement json, Type type, JsonDeserializationContext context) {
+      return parser.apply(json);
     }
   }
 
@@ -187,16 +141,10 @@ final class JsonMessages {
       }
       return Objects.requireNonNull(gson(Optional.empty()).fromJson(parsed, type), "null");
     } catch (RuntimeException e) {
+      var reason =
+          String.valueOf(Throwables.getRootCause(e).getMessage()).lines().findFirst().orElse("");
       throw new IllegalArgumentException(
-          "expected a %s as JSON, got: %s (%s)"
-              .formatted(
-                  type.getSimpleName(),
-                  json,
-                  String.valueOf(Throwables.getRootCause(e).getMessage())
-                      .lines()
-                      .findFirst()
-                      .orElse("")),
-          e);
+          "expected a %s as JSON, got: %s (%s)".formatted(type.getSimpleName(), json, reason), e);
     }
   }
 

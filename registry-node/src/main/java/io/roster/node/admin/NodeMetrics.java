@@ -12,10 +12,9 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.roster.core.process.SystemStats;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 
 /** The Prometheus metrics at {@code /metrics}. Values are read at each scrape. Thread-safe. */
-public final class NodeMetrics implements AutoCloseable {
+final class NodeMetrics implements AutoCloseable {
 
   private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -23,7 +22,7 @@ public final class NodeMetrics implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics garbage = new JvmGcMetrics();
 
-  public NodeMetrics(String nodeName) {
+  NodeMetrics(String nodeName) {
     registry.config().commonTags("node", nodeName);
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
@@ -31,61 +30,50 @@ public final class NodeMetrics implements AutoCloseable {
     garbage.bindTo(registry);
   }
 
-  public MeterRegistry registry() {
+  MeterRegistry registry() {
     return registry;
   }
 
-  public void install(AdminRoutes routes, NodeView view) {
+  void install(AdminRoutes routes, NodeView view) {
+    gauge("roster.ready", "1 if the node is ready", () -> view.readiness().ready() ? 1 : 0);
     gauge(
-        view,
-        "roster.ready",
-        "1 if every check of readiness holds",
-        v -> v.readiness().ready() ? 1 : 0);
-    gauge(
-        view,
         "roster.members.up",
         "Members that gossip sees alive or suspect",
-        v -> v.members().members().stream().filter(NodeView.MemberRow::isUp).count());
+        () -> view.members().members().stream().filter(NodeView.MemberRow::isUp).count());
     gauge(
-        view,
         "roster.members.linked",
-        "Members that this node has a link to, itself among them",
-        v -> v.members().members().stream().filter(NodeView.MemberRow::linked).count());
+        "Linked members, including this node",
+        () -> view.members().members().stream().filter(NodeView.MemberRow::linked).count());
     gauge(
-        view,
         "roster.views.disagree.ms",
-        "For how long gossip and Hazelcast have named different members",
-        v -> v.members().viewsDisagreeMs());
+        "How long gossip and Hazelcast have listed different members",
+        () -> view.members().viewsDisagreeMs());
     gauge(
-        view,
         "roster.arbiter.rebuilds",
-        "Times that this node has started its Hazelcast member again to end a disagreement",
-        v -> v.members().arbiterRebuilds());
+        "Restarts of Hazelcast after a disagreement with gossip",
+        () -> view.members().arbiterRebuilds());
     gauge(
-        view,
         "roster.gossip.local.health",
-        "How much this node's gossip doubts itself; 0 is healthy",
-        v -> v.members().localHealth());
-    gauge(view, "roster.names", "Global names in this node's replica", v -> v.names().size());
-    gauge(view, "roster.workers", "Workers that should run", v -> v.workers().size());
+        "Local health score of gossip; 0 is healthy",
+        () -> view.members().localHealth());
+    gauge("roster.names", "Global names in this node's replica", () -> view.names().size());
+    gauge("roster.workers", "Workers that should run", () -> view.workers().size());
     gauge(
-        view,
         "roster.workers.missing",
-        "Workers that should run and run nowhere",
-        v -> v.workers().stream().filter(worker -> worker.node().isEmpty()).count());
-    gauge(
-        view, "roster.conflicts.kept", "Conflicts in the audit record", v -> v.conflicts().size());
+        "Workers that should run but do not",
+        () -> view.workers().stream().filter(worker -> worker.node().isEmpty()).count());
+    gauge("roster.conflicts.kept", "Recent name conflicts", () -> view.conflicts().size());
     routes.get("/metrics", _ -> new AdminRoutes.Text(CONTENT_TYPE, registry.scrape()));
   }
 
-  public void install(Supplier<SystemStats> processes) {
+  void install(Supplier<SystemStats> processes) {
     counter(
         "roster.messages.refused",
         "Messages and calls that full mailboxes have refused",
         () -> processes.get().refusedMessages());
     counter(
         "roster.calls.expired",
-        "Calls that were dropped because their callers had given up",
+        "Calls that were dropped because their callers had timed out",
         () -> processes.get().expiredCalls());
   }
 
@@ -102,8 +90,7 @@ public final class NodeMetrics implements AutoCloseable {
     registry.close();
   }
 
-  private void gauge(
-      NodeView view, String name, String description, ToDoubleFunction<NodeView> value) {
-    Gauge.builder(name, view, value).description(description).register(registry);
+  private void gauge(String name, String description, Supplier<Number> value) {
+    Gauge.builder(name, value).description(description).register(registry);
   }
 }

@@ -26,7 +26,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private static final long CALL_TIMEOUT_MS_MAX = 60_000;
 
   void install(AdminRoutes routes, NodeView view) {
-    routes.get("/doctor", _ -> Doctor.examine(Doctor.Answers.of(view)));
+    routes.get("/doctor", _ -> Doctor.examine(Doctor.Snapshot.of(view)));
     routes.get("/types", _ -> messages.names());
     routes.post("/names/{name}/call", this::call);
     routes.post("/names/{name}/send", this::send);

@@ -3,13 +3,13 @@ package io.roster.node.admin;
 import java.util.Map;
 
 /** Read-only HTTP routes for a {@link NodeView}. */
-public final class StandardRoutes {
+final class StandardRoutes {
 
   private static final int PROCESSES_DEFAULT = 1_000;
 
   private StandardRoutes() {}
 
-  public static void install(AdminRoutes routes, NodeView view) {
+  static void install(AdminRoutes routes, NodeView view) {
     routes.get("/health/live", _ -> Map.of("live", true));
     routes.get("/health/ready", _ -> ready(view));
     routes.get("/members", _ -> view.members());

@@ -5,19 +5,12 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
 
-/**
- * Where a node's admin port is, and whether it speaks HTTPS.
- *
- * @param tls true for HTTPS
- */
+/** The address of an admin port, and whether to use HTTPS. */
 record AdminAddress(boolean tls, HostPort at) {
 
   /**
-   * Reads {@code host:port}, or the address of a node's page as {@code roster node} prints it.
-   * Without a scheme it is HTTPS, except on this machine, so that no token crosses the network in
-   * plain text by mistake.
-   *
-   * @throws IllegalArgumentException if it is not of that form
+   * Parses {@code host:port} or a URL. The default is HTTPS except on this machine, so that a token
+   * is not sent over the network in plain text by mistake.
    */
   static AdminAddress parse(String text) {
     var at = HostPort.parse(text.strip().replaceFirst("^https?://", "").replaceFirst("/$", ""));
@@ -25,7 +18,7 @@ record AdminAddress(boolean tls, HostPort at) {
     return new AdminAddress(tls, at);
   }
 
-  /** Whether nobody on the network can read what is sent there. */
+  /** Whether the connection is encrypted or local. */
   boolean isPrivate() {
     return tls || isThisMachine(at);
   }

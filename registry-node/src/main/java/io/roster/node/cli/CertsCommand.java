@@ -17,13 +17,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code roster certs}: certificates for development, from an authority of its own. */
+/** {@code roster certs}. */
 @Command(
     name = "certs",
     description = {
-      "Creates certificates for nodes and clients, and the authority that signs them if there is"
-          + " none yet.",
-      "Run it again to replace certificates: running nodes take up the new ones by themselves."
+      "Creates certificates for nodes and clients, and a certificate authority if needed.",
+      "Run it again to renew them. Running nodes reload the files."
     },
     footer = {
       "",
@@ -31,12 +30,12 @@ import picocli.CommandLine.Spec;
       "  roster certs a b --client shop",
       "  roster node --name a --certs certs/a",
       "",
-      "The authority's key is in certs/authority: keep it away from the nodes. In production use"
-          + " an authority of your own for this cluster alone. Nodes need the extended key usages"
-          + " serverAuth and clientAuth, clients clientAuth alone."
+      "Do not copy certs/authority to the nodes: it contains the authority's key.",
+      "In production, use a dedicated authority for each cluster. Nodes need the",
+      "extended key usages serverAuth and clientAuth; clients only clientAuth."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class CertsCommand implements RosterCommand {
+final class CertsCommand implements RosterCommand {
 
   private static final String AUTHORITY = "authority";
 
@@ -46,20 +45,16 @@ public final class CertsCommand implements RosterCommand {
   @Parameters(paramLabel = "NODE", arity = "0..*", description = "Names of nodes.")
   private List<String> nodes = List.of();
 
-  @Option(
-      names = "--client",
-      paramLabel = "NAME",
-      description = "Name of a client; may be given several times.")
+  @Option(names = "--client", paramLabel = "NAME", description = "Name of a client. Repeatable.")
   private List<String> clients = List.of();
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
       defaultValue = "certs",
-      description = "Where a folder for each name is created. Default: ${DEFAULT-VALUE}.")
+      description = "Output directory. Default: ${DEFAULT-VALUE}.")
   private Path folder;
 
-  /** A certificate that was created. */
   private record Issued(String name, String role, String folder) {}
 
   @Override
@@ -85,7 +80,7 @@ public final class CertsCommand implements RosterCommand {
 
   private Issued issue(CertificateAuthority authority, String name, Role role) throws IOException {
     if (name.equals(AUTHORITY)) {
-      throw CommandFailure.usage("expected another name than " + AUTHORITY + ", got: " + name);
+      throw CommandFailure.usage("expected a name other than " + AUTHORITY + ", got: " + name);
     }
     var target = folder.resolve(name);
     if (isOfOtherRole(target, role)) {
@@ -96,12 +91,12 @@ public final class CertsCommand implements RosterCommand {
     return new Issued(name, role.name().toLowerCase(Locale.ROOT), target.toString());
   }
 
-  /** A running node would lose its certificate to a client of the same name. */
+  /** Prevents a client certificate from overwriting that of a running node with the same name. */
   private static boolean isOfOtherRole(Path target, Role role) {
     try {
       return Certificates.in(target).isNode() != (role == Role.NODE);
     } catch (IllegalArgumentException e) {
-      // There are none yet, or none that could be used.
+      // The folder has no usable certificate.
       return false;
     }
   }
@@ -113,7 +108,7 @@ public final class CertsCommand implements RosterCommand {
           Json.line(Map.of("authority", folder.resolve(AUTHORITY).toString(), "issued", issued)));
       return;
     }
-    var table = new Table("name", "for a", "folder");
+    var table = new Table("name", "role", "folder");
     issued.forEach(one -> table.row(one.name(), one.role(), one.folder()));
     table.print(out);
   }

@@ -1,6 +1,6 @@
 package io.roster.node.cli;
 
-/** A command cannot go on, for a reason that its user can understand and put right. */
+/** An error that the user can fix. It is printed without a stack trace. */
 public final class CommandFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,25 +12,16 @@ public final class CommandFailure extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /**
-   * It was tried and failed.
-   *
-   * @param message {@code expected X, got: Y}, or what happened to what
-   */
+  /** The operation failed: exit code 1. */
   public static CommandFailure failed(String message) {
     return new CommandFailure(RosterCommand.FAILED, message);
   }
 
-  /**
-   * It makes no sense, so nothing was tried.
-   *
-   * @param message {@code expected X, got: Y}
-   */
+  /** The arguments are invalid and nothing was attempted: exit code 2. */
   public static CommandFailure usage(String message) {
     return new CommandFailure(RosterCommand.USAGE, message);
   }
 
-  /** With what the process ends. */
   public int exitCode() {
     return exitCode;
   }

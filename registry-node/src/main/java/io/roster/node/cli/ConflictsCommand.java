@@ -9,110 +9,66 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code roster conflicts}: what both sides of a split network have claimed or written. Its
- * subcommands read and delete the states that are kept.
- */
+/** {@code roster conflicts}. */
 @Command(
     name = "conflicts",
-    description = {
-      "Shows the latest conflicts of names and how they were decided, and the states of workers",
-      "that both sides of a split network have written and that their type could not merge."
-    },
-    subcommands = {ConflictsCommand.ReadState.class, ConflictsCommand.DiscardState.class})
+    description =
+        "Shows recent name conflicts, and worker states that could not be merged after a split.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class ConflictsCommand implements RosterCommand {
-
+final class ConflictsCommand implements RosterCommand {
   private static final String STATES = "/kept-states";
 
-  @Mixin private Listing listing;
+  @Mixin private AdminConsole admin;
 
   @Override
   public Integer call() {
-    var client = listing.client();
-    if (listing.isJson()) {
+    var client = admin.client();
+    if (admin.isJson()) {
       var both = new JsonObject();
       both.add("names", client.get("/conflicts"));
       both.add("states", client.get(STATES));
-      return listing.printJson(both);
+      return admin.print(both.toString());
     }
     var names = new Table("name", "winner", "losers", "resolver", "epoch", "at");
-    client
-        .rows("/conflicts", ConflictRow.class)
-        .forEach(
-            row ->
-                names.row(
-                    row.name(),
-                    row.winner(),
-                    String.join(", ", row.losers()),
-                    row.resolver(),
-                    row.epoch(),
-                    Instant.ofEpochMilli(row.atMs())));
-    listing.print(names);
-    var states = new Table("worker", "kept state", "written on", "by a process since", "bytes");
-    client
-        .rows(STATES, KeptStateRow.class)
-        .forEach(
-            row ->
-                states.row(
-                    row.worker(),
-                    row.id(),
-                    row.node(),
-                    Instant.ofEpochMilli(row.sinceMs()),
-                    row.bytes()));
+    for (var row : client.rows("/conflicts", ConflictRow.class)) {
+      var losers = String.join(", ", row.losers());
+      var time = Instant.ofEpochMilli(row.atMs());
+      names.row(row.name(), row.winner(), losers, row.resolver(), row.epoch(), time);
+    }
+    names.print(admin.out());
+    var states = new Table("worker", "kept state", "written on", "writer started", "bytes");
+    for (var row : client.rows(STATES, KeptStateRow.class)) {
+      states.row(
+          row.worker(), row.id(), row.node(), Instant.ofEpochMilli(row.sinceMs()), row.bytes());
+    }
     if (states.size() > 0) {
-      listing.line("");
-      listing.print(states);
-      listing.line("");
-      listing.line("roster conflicts read|discard WORKER STATE shows or deletes a kept state.");
+      admin.print("");
+      states.print(admin.out());
+      admin.print("");
+      admin.print("roster conflicts read|discard WORKER STATE shows or deletes a kept state.");
     }
     return OK;
   }
 
-  /** Which state. */
-  static final class KeptState {
-
-    @Parameters(index = "0", paramLabel = "WORKER", description = "The worker's name.")
-    private String worker;
-
-    @Parameters(index = "1", paramLabel = "STATE", description = "The state, as listed.")
-    private String id;
-
-    private String path() {
-      return STATES + "/" + AdminClient.segment(worker) + "/" + AdminClient.segment(id);
-    }
+  @Command(description = "Prints a kept state as JSON.")
+  int read(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "WORKER", description = "The worker's name.") String worker,
+      @Parameters(paramLabel = "STATE", description = "The state's id.") String id) {
+    return admin.print(
+        admin.client().get(path(worker, id)).getAsJsonObject().get("state").toString());
   }
 
-  /** {@code roster conflicts read WORKER STATE}. */
-  @Command(name = "read", description = "Prints a kept state as JSON.")
-  static final class ReadState implements RosterCommand {
-
-    @Mixin private Listing listing;
-    @Mixin private KeptState state;
-
-    @Override
-    public Integer call() {
-      return listing.printJson(listing.client().get(state.path()).getAsJsonObject().get("state"));
-    }
+  @Command(description = "Deletes a kept state.")
+  int discard(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "WORKER", description = "The worker's name.") String worker,
+      @Parameters(paramLabel = "STATE", description = "The state's id.") String id) {
+    var response = admin.client().request("DELETE", path(worker, id), "", Duration.ofSeconds(20));
+    return admin.print(response, _ -> "discarded");
   }
 
-  /** {@code roster conflicts discard WORKER STATE}. */
-  @Command(name = "discard", description = "Deletes a kept state.")
-  static final class DiscardState implements RosterCommand {
-
-    private static final Duration WAIT = Duration.ofSeconds(20);
-
-    @Mixin private Listing listing;
-    @Mixin private KeptState state;
-
-    @Override
-    public Integer call() {
-      var answer = listing.client().ask("DELETE", state.path(), WAIT).orElseThrow();
-      if (listing.isJson()) {
-        return listing.printJson(answer);
-      }
-      listing.line("discarded");
-      return OK;
-    }
+  private static String path(String worker, String id) {
+    return STATES + "/" + AdminClient.segment(worker) + "/" + AdminClient.segment(id);
   }
 }

@@ -13,19 +13,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code roster doctor}: whether what nodes say of the cluster is whole; fails if it is not. */
+/** {@code roster doctor}. */
 @Command(
     name = "doctor",
     description = {
-      "Checks that no name is a ghost, no worker an orphan, all views agree, "
-          + "all members speak a common version of the link protocol, and the node's "
-          + "certificate does not expire soon; exit code 1 if not.",
-      "With --with it also compares the replicas of several nodes."
+      "Checks names, workers, membership, protocol versions and the certificate.",
+      "Exits with 1 if a check fails. --with also compares the names of several nodes."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class DoctorCommand implements RosterCommand {
+final class DoctorCommand implements RosterCommand {
 
-  @Mixin private Listing listing;
+  @Mixin private AdminConsole admin;
 
   @Option(
       names = "--with",
@@ -34,14 +32,13 @@ public final class DoctorCommand implements RosterCommand {
       description = "Admin ports of further nodes, separated by commas.")
   private List<String> others = new ArrayList<>();
 
-  /** A check of one node. */
   private record Finding(String node, String check, boolean ok, String detail) {}
 
   @Override
   public Integer call() {
     var clients = new ArrayList<AdminClient>();
-    clients.add(listing.client());
-    others.forEach(other -> clients.add(listing.client(other)));
+    clients.add(admin.client());
+    others.forEach(other -> clients.add(admin.client(other)));
     var findings = new ArrayList<Finding>();
     Map<String, List<NameRow>> replicas = new LinkedHashMap<>();
     for (var client : clients) {
@@ -57,8 +54,8 @@ public final class DoctorCommand implements RosterCommand {
   }
 
   private void print(List<Finding> findings) {
-    if (listing.isJson()) {
-      listing.line(Json.line(findings));
+    if (admin.isJson()) {
+      admin.print(Json.line(findings));
       return;
     }
     var table = new Table("node", "check", "result", "detail");
@@ -69,7 +66,7 @@ public final class DoctorCommand implements RosterCommand {
         table.wrong(f.node(), f.check(), "WRONG", f.detail());
       }
     }
-    listing.print(table);
+    table.print(admin.out());
   }
 
   private static Finding finding(String node, Check check) {

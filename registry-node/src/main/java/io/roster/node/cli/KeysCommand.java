@@ -17,122 +17,67 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code roster keys}: the keys of the gossip, changed on every node while the cluster runs. */
+/** {@code roster keys}. */
 @Command(
     name = "keys",
     description = {
-      "Shows which gossip keys every node has, or changes them while the cluster runs.",
-      "To rotate: install, then use, then remove the old one. Keys are named by ids; no secret is"
-          + " shown.",
-      "Exit code 0 only if every node that is up agrees."
-    },
-    subcommands = {
-      KeysCommand.ListKeys.class,
-      KeysCommand.InstallKey.class,
-      KeysCommand.UseKey.class,
-      KeysCommand.RemoveKey.class
+      "Shows or rotates the gossip keys of all nodes.",
+      "To rotate: install, use, then remove the old key. Only key ids are shown.",
+      "Exits with 1 unless all nodes that are up agree."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class KeysCommand implements RosterCommand {
+final class KeysCommand implements RosterCommand {
 
-  private static final Duration WAIT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final String EVEN_IF_AWAY =
+      "Continue even if nodes are down. They may be unable to rejoin.";
+  private static final String EVEN_IF_NOT_KEPT =
+      "Continue even if nodes would restart with the old keys. They cannot rejoin then.";
 
-  @Mixin private Listing listing;
+  @Mixin private AdminConsole admin;
 
   @Override
   public Integer call() {
-    return show(listing, listing.client().get("/keys"), "");
+    return list(admin);
   }
 
-  /** {@code roster keys list}. */
-  @Command(name = "list", description = "Shows which keys every node has; the first one seals.")
-  static final class ListKeys implements RosterCommand {
-
-    @Mixin private Listing listing;
-
-    @Override
-    public Integer call() {
-      return show(listing, listing.client().get("/keys"), "");
-    }
+  @Command(description = "Shows the keys of every node.")
+  int list(@Mixin AdminConsole admin) {
+    return show(admin, admin.client().get("/keys"), "");
   }
 
-  /** {@code roster keys install}. */
   @Command(
-      name = "install",
-      description = {
-        "Gives every node a key that opens from now on.",
-        "The node that is asked draws a new one, unless --key-file has 32 bytes in Base64."
-      })
-  static final class InstallKey implements RosterCommand {
-
-    @Mixin private Listing listing;
-
-    @Option(
-        names = "--key-file",
-        paramLabel = "FILE",
-        description =
-            "A file whose first line is the key; the node must be on this machine or asked by https.")
-    private @Nullable Path file;
-
-    @Override
-    public Integer call() {
-      var key = file == null ? "" : read(listing, file);
-      return show(listing, listing.client().post("/keys", key, WAIT), "installed");
-    }
+      description = "Adds a decryption key on all nodes. Generates it unless --key-file is set.")
+  int install(
+      @Mixin AdminConsole admin,
+      @Option(
+              names = "--key-file",
+              paramLabel = "FILE",
+              description = "File with 32 bytes in Base64. Needs a local node or HTTPS.")
+          @Nullable Path file) {
+    return change(admin, "/keys", file == null ? "" : read(admin, file), "installed");
   }
 
-  /** {@code roster keys use ID}. */
-  @Command(name = "use", description = "Has every node seal with a key that all of them have.")
-  static final class UseKey implements RosterCommand {
-
-    @Mixin private Listing listing;
-
-    @Parameters(paramLabel = "ID", description = "The key.")
-    private String id;
-
-    @Option(
-        names = "--even-if-away",
-        description =
-            "Though nodes are down that may come back without it; they stay outside then.")
-    private boolean evenIfAway;
-
-    @Option(
-        names = "--even-if-not-kept",
-        description = "Though nodes lack it after a restart; they stay outside then.")
-    private boolean evenIfNotKept;
-
-    @Override
-    public Integer call() {
-      var path = path(id, "use", evenIfAway, evenIfNotKept);
-      return show(listing, listing.client().post(path, "", WAIT), "in use:");
-    }
+  @Command(description = "Makes all nodes encrypt with an installed key.")
+  int use(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "ID", description = "The key's id.") String id,
+      @Option(names = "--even-if-away", description = EVEN_IF_AWAY) boolean evenIfAway,
+      @Option(names = "--even-if-not-kept", description = EVEN_IF_NOT_KEPT) boolean evenIfNotKept) {
+    return change(admin, path(id, "use", evenIfAway, evenIfNotKept), "", "in use:");
   }
 
-  /** {@code roster keys remove ID}. */
-  @Command(name = "remove", description = "Has every node drop a key that nobody seals with.")
-  static final class RemoveKey implements RosterCommand {
+  @Command(description = "Removes a key that no node encrypts with.")
+  int remove(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "ID", description = "The key's id.") String id,
+      @Option(names = "--even-if-away", description = EVEN_IF_AWAY) boolean evenIfAway,
+      @Option(names = "--even-if-not-kept", description = EVEN_IF_NOT_KEPT) boolean evenIfNotKept) {
+    return change(admin, path(id, "remove", evenIfAway, evenIfNotKept), "", "removed");
+  }
 
-    @Mixin private Listing listing;
-
-    @Parameters(paramLabel = "ID", description = "The key.")
-    private String id;
-
-    @Option(
-        names = "--even-if-away",
-        description =
-            "Though nodes are down that may come back with it alone; they stay outside then.")
-    private boolean evenIfAway;
-
-    @Option(
-        names = "--even-if-not-kept",
-        description = "Though nodes seal with it after a restart; they stay outside then.")
-    private boolean evenIfNotKept;
-
-    @Override
-    public Integer call() {
-      var path = path(id, "remove", evenIfAway, evenIfNotKept);
-      return show(listing, listing.client().post(path, "", WAIT), "removed");
-    }
+  private static int change(AdminConsole admin, String path, String body, String done) {
+    return show(admin, admin.client().request("POST", path, body, TIMEOUT), done);
   }
 
   private static String path(String id, String what, boolean evenIfAway, boolean evenIfNotKept) {
@@ -140,9 +85,11 @@ public final class KeysCommand implements RosterCommand {
         .formatted(GossipKey.text(GossipKey.parseId(id)), what, evenIfAway, evenIfNotKept);
   }
 
-  /* A key leaves this machine encrypted or not at all. */
-  private static String read(Listing where, Path file) {
-    var node = where.client().address();
+  /*
+   * Refuses to send a key to another machine without encryption.
+   */
+  private static String read(AdminConsole admin, Path file) {
+    var node = admin.client().address();
     try (var lines = Files.lines(file)) {
       if (!node.isPrivate()) {
         throw CommandFailure.usage(
@@ -162,20 +109,20 @@ public final class KeysCommand implements RosterCommand {
     }
   }
 
-  private static int show(Listing where, JsonElement answer, String done) {
-    var keys = Json.read(answer, KeyListing.class);
-    if (where.isJson()) {
-      where.printJson(answer);
+  private static int show(AdminConsole admin, JsonElement response, String done) {
+    var keys = Json.read(response, KeyListing.class);
+    if (admin.isJson()) {
+      admin.print(response.toString());
     } else {
       if (!done.isEmpty()) {
-        where.line(done + " " + keys.key());
+        admin.print(done + " " + keys.key());
       }
-      print(where, keys);
+      print(admin, keys);
     }
     return keys.agreed() ? OK : FAILED;
   }
 
-  private static void print(Listing where, KeyListing keys) {
+  private static void print(AdminConsole admin, KeyListing keys) {
     var all = keys.ids();
     var header = new ArrayList<>(List.of("node"));
     header.addAll(all);
@@ -183,27 +130,26 @@ public final class KeysCommand implements RosterCommand {
     var table = new Table(header.toArray(String[]::new));
     for (var node : keys.nodes()) {
       var cells = new ArrayList<Object>(List.of(node.node()));
-      all.forEach(key -> cells.add(place(node.keys(), key)));
+      all.forEach(key -> cells.add(usage(node.keys(), key)));
       cells.add(node.kept() ? "yes" : "no");
       cells.add(node.problem());
       table.row(cells.toArray());
     }
-    where.print(table);
-    where.line(
+    table.print(admin.out());
+    admin.print(
         keys.agreed() ? "all " + keys.nodes().size() + " nodes agree" : "the nodes do not agree");
-    KeyAdvice.of(keys).forEach(where::line);
+    KeyAdvice.of(keys).forEach(admin::print);
     if (keys.nodes().stream().anyMatch(node -> node.answered() && !node.kept())) {
-      where.line(
-          "where kept is no, a restart begins with other keys: see --data-dir and"
-              + " --gossip-key-file");
+      admin.print(
+          "nodes with kept = no would restart with other keys: see --data-dir and --gossip-key-file");
     }
     if (!keys.away().isEmpty()) {
-      where.line("down, and perhaps back with other keys: " + String.join(", ", keys.away()));
+      admin.print("down, and may return with other keys: " + String.join(", ", keys.away()));
     }
   }
 
-  private static String place(List<String> keys, String key) {
+  private static String usage(List<String> keys, String key) {
     int at = keys.indexOf(key);
-    return at < 0 ? "-" : at == 0 ? "seals" : "opens";
+    return at < 0 ? "-" : at == 0 ? "encrypts" : "decrypts";
   }
 }

@@ -2,9 +2,13 @@ package io.roster.node.cli;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -18,33 +22,26 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/**
- * {@code roster …}: finds the commands and runs one.
- *
- * <p>Exit codes: 0 it worked, 1 it failed, 2 what was asked makes no sense.
- */
+/** The entry point of {@code roster}. */
 @Command(
     name = "roster",
     description = "Supervised processes with cluster-wide names.",
     mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
     synopsisSubcommandLabel = "COMMAND",
     commandListHeading = "%nCommands:%n",
-    footer = {"", "'roster COMMAND --help' tells more of one."})
+    footer = {"", "Run 'roster COMMAND --help' for details."})
 public final class Main implements Runnable {
 
-  /** With this variable set, failures that are nobody's fault but ours show their stack. */
+  /** If this environment variable is set, unexpected errors print a stack trace. */
   private static final String TRACE = "ROSTER_TRACE";
 
   private static final String LOGGING = "logback.configurationFile";
 
   @Spec private CommandSpec spec;
 
-  /** Made by {@link #commandLine} alone; picocli sets the rest. */
   @SuppressWarnings("NullAway.Init") // picocli injects spec before run
   private Main() {}
 
-  /** Runs and ends the JVM. */
   public static void main(String[] args) {
     if (System.getProperty(LOGGING) == null) {
       System.setProperty(LOGGING, "io/roster/node/cli/logback.xml");
@@ -54,11 +51,7 @@ public final class Main implements Runnable {
     System.exit(run(out, err, args));
   }
 
-  /**
-   * Runs one command.
-   *
-   * @return the exit code
-   */
+  /** Runs one command and returns its exit code. */
   public static int run(PrintWriter out, PrintWriter err, String... args) {
     int code = commandLine().setOut(out).setErr(err).execute(args);
     out.flush();
@@ -66,11 +59,14 @@ public final class Main implements Runnable {
     return code;
   }
 
-  /** The command line with every command found on the class path. */
   public static CommandLine commandLine() {
     var line = new CommandLine(new Main());
-    ServiceLoader.load(RosterCommand.class).stream()
-        .map(ServiceLoader.Provider::get)
+    var version =
+        Objects.requireNonNullElse(
+            Main.class.getPackage().getImplementationVersion(), "development");
+    line.getCommandSpec()
+        .version("roster " + version + " (Java " + Runtime.version().feature() + ")");
+    commands().stream()
         .map(CommandLine::new)
         .sorted(Comparator.comparing(CommandLine::getCommandName))
         .forEach(command -> line.addSubcommand(withHelp(command)));
@@ -82,6 +78,23 @@ public final class Main implements Runnable {
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(Main::onBadArguments)
         .setExecutionExceptionHandler(Main::onFailure);
+  }
+
+  private static List<Object> commands() {
+    var commands = new ArrayList<Object>(CommandLine.getCommandMethods(AdminCommands.class, null));
+    Collections.addAll(
+        commands,
+        NodeFlags.addTo(CommandSpec.forAnnotatedObject(new NodeCommand())),
+        new CertsCommand(),
+        new ConflictsCommand(),
+        new DoctorCommand(),
+        new KeysCommand(),
+        new MembersCommand(),
+        new NodesCommand(),
+        new RpcCommand(),
+        new TopicsCommand());
+    ServiceLoader.load(RosterCommand.class).forEach(commands::add);
+    return commands;
   }
 
   @Override
@@ -174,7 +187,7 @@ public final class Main implements Runnable {
     if (System.getenv(TRACE) != null) {
       problem.printStackTrace(err);
     } else {
-      err.println("Set " + TRACE + "=1 to see where.");
+      err.println("Set " + TRACE + "=1 for a stack trace.");
     }
   }
 }

@@ -12,34 +12,27 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code roster members}: who is in the cluster, as gossip, links and Hazelcast see it. */
+/** {@code roster members}. */
 @Command(
     name = "members",
-    description =
-        "Shows the members of the cluster as one node sees them: by gossip with the "
-            + "round trip of its probes, by the links, and by Hazelcast; and how healthy "
-            + "that node takes itself to be. Exit code 1 if Hazelcast has a member that belongs "
-            + "to no node, or that gossip has not known for ten seconds.")
+    description = {
+      "Shows the members according to one node's gossip, links and Hazelcast.",
+      "Exits with 1 if a Hazelcast member is no node, or unknown to gossip for ten seconds."
+    })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class MembersCommand implements RosterCommand {
+final class MembersCommand implements RosterCommand {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  @Spec private CommandSpec spec;
-  @Mixin private AdminOption admin;
-  @Mixin private JsonOption json;
+  @Mixin private AdminConsole admin;
 
-  @Option(
-      names = "--watch",
-      description = "Show again every second until interrupted, also while the node is away.")
+  @Option(names = "--watch", description = "Refresh every second until interrupted.")
   private boolean watch;
 
-  /** Whether the latest answer had a member that Hazelcast should not have. */
-  private boolean intruded;
+  /** Whether the latest response listed a member that Hazelcast should not have. */
+  private boolean hasIntruder;
 
   @Override
   public Integer call() {
@@ -47,23 +40,23 @@ public final class MembersCommand implements RosterCommand {
     Supplier<String> text =
         () -> {
           var members = client.value("/members", NodeView.Members.class);
-          intruded = members.members().stream().anyMatch(members::isIntruder);
-          return json.isOn() ? Json.line(members) + System.lineSeparator() : text(members);
+          hasIntruder = members.members().stream().anyMatch(members::isIntruder);
+          return admin.isJson() ? Json.line(members) + System.lineSeparator() : text(members);
         };
-    // What cannot be answered once is a usage error or a wrong address, with --watch too.
+    // The first request must succeed even with --watch, because the address may be wrong.
     var first = text.get();
-    var out = spec.commandLine().getOut();
+    var out = admin.out();
     if (watch) {
       new Watch(out, form(), () -> LockSupport.parkNanos(INTERVAL.toNanos())).run(first, text);
     } else {
       out.print(first);
       out.flush();
     }
-    return intruded ? FAILED : OK;
+    return hasIntruder ? FAILED : OK;
   }
 
   private Watch.Form form() {
-    if (json.isOn()) {
+    if (admin.isJson()) {
       return Watch.Form.JSON;
     }
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()
@@ -103,7 +96,7 @@ public final class MembersCommand implements RosterCommand {
         members.node(),
         members.localHealth() == 0
             ? "healthy"
-            : "doubtful of itself (local health " + members.localHealth() + ")",
+            : "degraded (local health " + members.localHealth() + ")",
         members.views());
     out.flush();
     return text.toString();
@@ -143,7 +136,7 @@ public final class MembersCommand implements RosterCommand {
     if (member.inArbiter()) {
       return member.arbiterReady() ? "member" : "joining";
     }
-    // Whose Hazelcast has not joined yet is counted neither way by those who compare the views.
+    // A member whose Hazelcast has not joined yet does not count as a disagreement.
     return member.isUp() && !member.arbiterReady() ? "starting" : "-";
   }
 

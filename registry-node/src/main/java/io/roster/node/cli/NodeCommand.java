@@ -3,14 +3,16 @@ package io.roster.node.cli;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.admin.Json;
+import io.roster.node.config.HostPort;
 import io.roster.node.config.OptionsReader;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -20,27 +22,34 @@ import picocli.CommandLine.Spec;
     name = "node",
     description = {
       "Runs one node until Ctrl-C or SIGTERM, then leaves: its workers move to other nodes.",
-      "A second Ctrl-C ends it at once."
+      "A second Ctrl-C stops it at once."
     },
     footer = {
       "",
-      "Every flag is also a key of a file and of the environment: reference.conf lists them all.",
+      "Options can also be set in a file or the environment: see reference.conf.",
       "Three nodes on this machine:",
       "  roster node --name a --port 7001",
       "  roster node --name b --port 7002 --seeds 127.0.0.1:7001",
       "  roster node --name c --port 7003 --seeds 127.0.0.1:7001,127.0.0.1:7002"
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class NodeCommand implements RosterCommand {
+final class NodeCommand implements RosterCommand {
 
   @Spec private CommandSpec spec;
-  @Mixin private NodeFlags flags;
+
+  @Option(names = "--config", paramLabel = "FILE", description = "HOCON file. Flags override it.")
+  private Path config = Path.of("");
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description =
+          "Gossip at N, links at N+100, admin at N+200, Hazelcast at N+300. 0: any. Default: 7001.")
+  private @Nullable Integer port;
 
   @Option(
       names = "--json",
-      description =
-          "Print one line of JSON with the addresses when the node is ready, and one when it has"
-              + " left.")
+      description = "Print a line of JSON when the node is ready and when it has left.")
   private boolean json;
 
   @Option(
@@ -48,61 +57,55 @@ public final class NodeCommand implements RosterCommand {
       paramLabel = "SECONDS",
       defaultValue = "60",
       description =
-          "How long the node may take until it is ready; then it ends with exit code 1. 0: for"
-              + " ever. Default: ${DEFAULT-VALUE}.")
+          "Exit with 1 if the node is not ready in time. 0: no limit. Default: ${DEFAULT-VALUE}.")
   private long readyWithinSeconds;
 
   @Override
   public Integer call() throws InterruptedException {
-    var options = OptionsReader.layered(flags.config(), System.getenv(), flags.values()).node();
+    var options =
+        OptionsReader.layered(config, System.getenv(), NodeFlags.values(spec, port)).node();
     if (options.security().secret().isDevelopment()) {
       spec.commandLine()
           .getErr()
           .println(
-              "roster: no secret is set, so this node talks to this machine alone and trusts every"
-                  + " program on it (set ROSTER_CLUSTER_SECRET or --secret-file)");
+              "roster: no secret is set, so this node listens only on loopback and trusts every"
+                  + " local program (set ROSTER_CLUSTER_SECRET or --secret-file)");
     }
-    var stopAsked = new CountDownLatch(1);
+    var stopRequested = new CountDownLatch(1);
     StopSignals.onStop(
-        stopAsked::countDown, () -> spec.commandLine().getErr().println("roster: stopped at once"));
+        stopRequested::countDown,
+        () -> spec.commandLine().getErr().println("roster: stopped at once"));
     RosterNode node;
     try {
       node = RosterNode.builder(options).withModulesFound().withoutShutdownHook().start();
     } catch (NodeStartException e) {
       throw CommandFailure.failed(e.getMessage());
     }
-    return run(node, stopAsked);
+    return run(node, stopRequested);
   }
 
-  private int run(RosterNode node, CountDownLatch stopAsked) throws InterruptedException {
+  private int run(RosterNode node, CountDownLatch stopRequested) throws InterruptedException {
     var replaced = node.replaced();
-    var _ = replaced.thenRun(stopAsked::countDown);
+    var _ = replaced.thenRun(stopRequested::countDown);
     var refused = node.refused();
-    var _ = refused.thenRun(stopAsked::countDown);
+    var _ = refused.thenRun(stopRequested::countDown);
     var failed = node.failed();
-    var _ = failed.thenRun(stopAsked::countDown);
-    if (!awaitReady(node, stopAsked)) {
+    var _ = failed.thenRun(stopRequested::countDown);
+    if (!awaitReady(node, stopRequested)) {
       var readiness = node.view().readiness();
       node.leave();
       throw CommandFailure.failed(
-          "expected the node to be ready within "
-              + readyWithinSeconds
-              + " s (--ready-within), got: "
-              + readiness.failing());
+          "expected the node to be ready within %s s (--ready-within), got: %s"
+              .formatted(readyWithinSeconds, readiness.failing()));
     }
-    if (stopAsked.getCount() > 0) {
-      sayReady(node);
+    if (stopRequested.getCount() > 0) {
+      printReady(node);
     }
-    stopAsked.await();
+    stopRequested.await();
     if (replaced.isDone()) {
       throw CommandFailure.failed(
-          "expected one node named "
-              + node.id().name()
-              + " in the cluster, got: "
-              + replaced.join()
-              + ", which has replaced "
-              + node.id()
-              + "; give one of them another --name, or end the other");
+          "expected one node named %s in the cluster, got: %s, which has replaced %s; give one of them another --name"
+              .formatted(node.id().name(), replaced.join(), node.id()));
     }
     if (refused.isDone()) {
       throw CommandFailure.failed(
@@ -111,7 +114,9 @@ public final class NodeCommand implements RosterCommand {
     if (failed.isDone()) {
       throw CommandFailure.failed("the supervisor of the node's parts exited: " + failed.join());
     }
-    say("node " + node.id().name() + " is leaving (Ctrl-C again to end it at once)");
+    if (!json) {
+      println("node " + node.id().name() + " is leaving (Ctrl-C again to stop it at once)");
+    }
     var report = node.leave();
     if (json) {
       var line = new LinkedHashMap<String, Object>();
@@ -127,11 +132,11 @@ public final class NodeCommand implements RosterCommand {
     return OK;
   }
 
-  private boolean awaitReady(RosterNode node, CountDownLatch stopAsked)
+  private boolean awaitReady(RosterNode node, CountDownLatch stopRequested)
       throws InterruptedException {
     long deadline = System.nanoTime() + Duration.ofSeconds(readyWithinSeconds).toNanos();
     while (!node.view().readiness().ready()) {
-      if (stopAsked.await(20, TimeUnit.MILLISECONDS)) {
+      if (stopRequested.await(20, TimeUnit.MILLISECONDS)) {
         return true;
       }
       if (readyWithinSeconds > 0 && System.nanoTime() - deadline > 0) {
@@ -141,7 +146,7 @@ public final class NodeCommand implements RosterCommand {
     return true;
   }
 
-  private void sayReady(RosterNode node) {
+  private void printReady(RosterNode node) {
     if (json) {
       var line = new LinkedHashMap<String, Object>();
       line.put("event", "ready");
@@ -155,20 +160,9 @@ public final class NodeCommand implements RosterCommand {
       println(Json.line(line));
     } else {
       println(
-          "node "
-              + node.id()
-              + " is ready: gossip "
-              + text(node.gossipAddress())
-              + ", links "
-              + text(node.linkAddress())
-              + ", admin "
-              + page(node));
-    }
-  }
-
-  private void say(String text) {
-    if (!json) {
-      println(text);
+          "node %s is ready: gossip %s, links %s, admin %s"
+              .formatted(
+                  node.id(), text(node.gossipAddress()), text(node.linkAddress()), page(node)));
     }
   }
 
@@ -186,7 +180,6 @@ public final class NodeCommand implements RosterCommand {
   }
 
   private static String text(InetSocketAddress address) {
-    var host = address.getAddress().getHostAddress();
-    return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + address.getPort();
+    return HostPort.of(address).toString();
   }
 }

@@ -1,229 +1,123 @@
 package io.roster.node.cli;
 
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
-/** The flags of {@code roster node}, each a key of {@code reference.conf}; a picocli mixin. */
-@SuppressWarnings("UnusedVariable") // picocli sets the fields
+/** The flags of {@code roster node} that set a key of {@code reference.conf}. */
 final class NodeFlags {
+  private static final int PORT_STEP = 100;
+  private static final int BASE_PORT_MAX = 65_535 - 3 * PORT_STEP;
+  private static final List<String> PORT_KEYS =
+      List.of("listen.gossip-port", "listen.link-port", "admin.port", "listen.arbiter-port");
 
-  private static final int LINK_OFFSET = 100;
-  private static final int ADMIN_OFFSET = 200;
-  private static final int ARBITER_OFFSET = 300;
-  private static final int BASE_MAX = 65_535 - ARBITER_OFFSET;
+  private NodeFlags() {}
 
-  @Option(
-      names = "--config",
-      paramLabel = "FILE",
-      description = "A HOCON file with options; flags win over it.")
-  private @Nullable Path config;
-
-  @Option(
-      names = "--name",
-      paramLabel = "NAME",
-      description = "The node's name, unique in the cluster. Required, here or in the file.")
-  private @Nullable String name;
-
-  @Option(
-      names = "--cluster",
-      paramLabel = "NAME",
-      description = "The cluster's name; others are refused. Default: roster.")
-  private @Nullable String cluster;
-
-  @Option(
-      names = "--seeds",
-      paramLabel = "HOST:PORT",
-      split = ",",
-      description = "Gossip addresses of some nodes, separated by commas. None: begin a cluster.")
-  private @Nullable List<String> seeds;
-
-  @Option(
-      names = "--discover-srv",
-      paramLabel = "NAME",
-      split = ",",
-      description = "Names with SRV records of gossip addresses, such as _gossip._udp.example.org.")
-  private @Nullable List<String> discoverSrv;
-
-  @Option(
-      names = "--dns-server",
-      paramLabel = "HOST:PORT",
-      description = "Whom to ask about names of seeds. Default: as this machine does.")
-  private @Nullable String dnsServer;
-
-  @Option(
-      names = "--secret-file",
-      paramLabel = "FILE",
-      description = "A file whose first line is the cluster's secret; else ROSTER_CLUSTER_SECRET.")
-  private @Nullable String secretFile;
-
-  @Option(
-      names = "--certs",
-      paramLabel = "DIR",
-      description =
-          "A folder with this node's tls.crt, tls.key and ca.crt, for TLS. 'roster certs' creates them.")
-  private @Nullable String certs;
-
-  @Option(
-      names = "--unencrypted",
-      description = "Allow a node outside loopback to run without certificates.")
-  private boolean unencrypted;
-
-  @Option(
-      names = "--client-secret-file",
-      paramLabel = "FILE",
-      description =
-          "A file whose first line is the secret of clients without a certificate; else"
-              + " ROSTER_CLUSTER_CLIENT_SECRET. Default: such clients are refused.")
-  private @Nullable String clientSecretFile;
-
-  @Option(
-      names = "--gossip-key-file",
-      paramLabel = "FILE",
-      description = "A file of gossip keys, one in each line. Default: one that the secret makes.")
-  private @Nullable String gossipKeyFile;
-
-  @Option(
-      names = "--preset",
-      paramLabel = "NAME",
-      description = "Timing of gossip: loopback, lan or wan. Default: by the address.")
-  private @Nullable String preset;
-
-  @Option(
-      names = "--bind",
-      paramLabel = "ADDRESS",
-      description = "Where to listen for the cluster. Default: 127.0.0.1.")
-  private @Nullable String bind;
-
-  @Option(
-      names = "--advertise",
-      paramLabel = "ADDRESS",
-      description = "The address the others are told. Default: the one of --bind.")
-  private @Nullable String advertise;
-
-  @Option(
-      names = "--port",
-      paramLabel = "N",
-      description =
-          "Gossip at N, links at N+100, admin at N+200, Hazelcast at N+300; 0: the system chooses"
-              + " all. Default: 7001.")
-  private @Nullable Integer port;
-
-  @Option(names = "--gossip-port", paramLabel = "N", description = "Gossip, UDP and TCP; 0: any.")
-  private @Nullable Integer gossipPort;
-
-  @Option(
-      names = "--link-port",
-      paramLabel = "N",
-      description = "Links to nodes and clients; 0: any.")
-  private @Nullable Integer linkPort;
-
-  @Option(names = "--arbiter-port", paramLabel = "N", description = "Hazelcast; 0: any.")
-  private @Nullable Integer arbiterPort;
-
-  @Option(
-      names = "--admin-bind",
-      paramLabel = "ADDRESS",
-      description = "Where operators ask. Default: 127.0.0.1.")
-  private @Nullable String adminBind;
-
-  @Option(names = "--admin-port", paramLabel = "N", description = "For operators; 0: any.")
-  private @Nullable Integer adminPort;
-
-  @Option(
-      names = "--token-file",
-      paramLabel = "FILE",
-      description =
-          "A file whose first line is the token for operators on other machines; else"
-              + " ROSTER_ADMIN_TOKEN.")
-  private @Nullable String tokenFile;
-
-  @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description =
-          "Where the last incarnation, known addresses and rotated keys are kept. Default:"
-              + " nowhere.")
-  private @Nullable String dataDirectory;
-
-  @Option(
-      names = "--module",
-      paramLabel = "JAR",
-      description = "A jar with a RosterModule; may be given several times.")
-  private @Nullable List<String> modules;
-
-  @Option(
-      names = "--weight",
-      paramLabel = "N",
-      description = "Share of the workers, 1 for an ordinary node, 0 for none.")
-  private @Nullable Integer weight;
-
-  @Option(
-      names = "--role",
-      paramLabel = "WORD",
-      description = "What the node is for; may be given several times.")
-  private @Nullable List<String> roles;
-
-  /** The file with options, or the empty path. */
-  Path config() {
-    return config == null ? Path.of("") : config;
+  static CommandSpec addTo(CommandSpec command) {
+    flags().forEach(flag -> command.addOption(flag.build()));
+    return command;
   }
 
-  /** What was given, by key. */
-  Map<String, Object> values() {
+  private static List<OptionSpec.Builder> flags() {
+    return List.of(
+        flag("--name", "NAME", "name", "Node name, unique in the cluster. Required."),
+        flag("--cluster", "NAME", "cluster.name", "Cluster name. Default: roster."),
+        flag("--seeds", "HOST:PORT", "cluster.seeds", "Gossip addresses of nodes to join.")
+            .type(List.class)
+            .splitRegex(","),
+        flag("--discover-srv", "NAME", "discovery.srv", "DNS names whose SRV records list seeds.")
+            .type(List.class)
+            .splitRegex(","),
+        flag("--dns-server", "HOST:PORT", "discovery.dns-server", "DNS server for seeds."),
+        flag(
+            "--secret-file",
+            "FILE",
+            "cluster.secret-file",
+            "File with the cluster secret. Default: ROSTER_CLUSTER_SECRET."),
+        flag(
+            "--certs",
+            "DIR",
+            "cluster.certs",
+            "Folder with tls.crt, tls.key and ca.crt. See 'roster certs'."),
+        flag(
+                "--unencrypted",
+                "",
+                "cluster.unencrypted",
+                "Allow a node outside loopback to run without certificates.")
+            .type(boolean.class),
+        flag(
+            "--client-secret-file",
+            "FILE",
+            "cluster.client-secret-file",
+            "File with the secret for clients without a certificate. Default: ROSTER_CLUSTER_CLIENT_SECRET, or refuse them."),
+        flag(
+            "--gossip-key-file",
+            "FILE",
+            "cluster.gossip-key-file",
+            "File with one gossip key per line. Default: derived from the secret."),
+        flag(
+            "--preset",
+            "NAME",
+            "cluster.preset",
+            "Gossip timing: loopback, lan or wan. Default: depends on --bind."),
+        flag("--bind", "ADDRESS", "listen.bind", "Address to listen on. Default: 127.0.0.1."),
+        flag(
+            "--advertise",
+            "ADDRESS",
+            "listen.advertise",
+            "Address that other nodes connect to. Default: --bind."),
+        flag("--gossip-port", "N", "listen.gossip-port", "Gossip port, UDP and TCP. 0: any.")
+            .type(Integer.class),
+        flag("--link-port", "N", "listen.link-port", "Port for nodes and clients. 0: any.")
+            .type(Integer.class),
+        flag("--arbiter-port", "N", "listen.arbiter-port", "Hazelcast port. 0: any.")
+            .type(Integer.class),
+        flag("--admin-bind", "ADDRESS", "admin.bind", "Admin address. Default: 127.0.0.1."),
+        flag("--admin-port", "N", "admin.port", "Admin port. 0: any.").type(Integer.class),
+        flag(
+            "--token-file",
+            "FILE",
+            "admin.token-file",
+            "File with the admin token. Default: ROSTER_ADMIN_TOKEN."),
+        flag(
+            "--data-dir",
+            "DIR",
+            "data-dir",
+            "Directory for data that survives a restart. Default: none."),
+        flag("--module", "JAR", "modules", "Jar with a RosterModule. Repeatable.").type(List.class),
+        flag("--weight", "N", "weight", "Share of the workers. 0: none. Default: 1.")
+            .type(Integer.class),
+        flag("--role", "WORD", "roles", "Role for placing workers. Repeatable.").type(List.class));
+  }
+
+  private static OptionSpec.Builder flag(String name, String label, String key, String help) {
+    return OptionSpec.builder(name)
+        .paramLabel(label)
+        .description(help)
+        .type(String.class)
+        .userObject("roster." + key);
+  }
+
+  /** The values of the given flags, by key. A flag for one port overrides {@code basePort}. */
+  static Map<String, Object> values(CommandSpec command, @Nullable Integer basePort) {
     var values = new LinkedHashMap<String, Object>();
-    if (port != null) {
-      putPorts(values, port);
+    if (basePort != null) {
+      if (basePort < 0 || basePort > BASE_PORT_MAX) {
+        throw CommandFailure.usage(
+            "option --port: expected 0 (any) to " + BASE_PORT_MAX + ", got: " + basePort);
+      }
+      for (int i = 0; i < PORT_KEYS.size(); i++) {
+        values.put("roster." + PORT_KEYS.get(i), basePort == 0 ? 0 : basePort + i * PORT_STEP);
+      }
     }
-    put(values, "roster.name", name);
-    put(values, "roster.cluster.name", cluster);
-    put(values, "roster.cluster.seeds", copy(seeds));
-    put(values, "roster.discovery.srv", copy(discoverSrv));
-    put(values, "roster.discovery.dns-server", dnsServer);
-
-    put(values, "roster.cluster.secret-file", secretFile);
-    put(values, "roster.cluster.certs", certs);
-    put(values, "roster.cluster.unencrypted", unencrypted ? true : null);
-    put(values, "roster.cluster.client-secret-file", clientSecretFile);
-    put(values, "roster.cluster.gossip-key-file", gossipKeyFile);
-    put(values, "roster.cluster.preset", preset);
-    put(values, "roster.listen.bind", bind);
-    put(values, "roster.listen.advertise", advertise);
-    put(values, "roster.listen.gossip-port", gossipPort);
-    put(values, "roster.listen.link-port", linkPort);
-    put(values, "roster.listen.arbiter-port", arbiterPort);
-    put(values, "roster.admin.bind", adminBind);
-    put(values, "roster.admin.port", adminPort);
-    put(values, "roster.admin.token-file", tokenFile);
-    put(values, "roster.data-dir", dataDirectory);
-    put(values, "roster.modules", copy(modules));
-    put(values, "roster.weight", weight);
-    put(values, "roster.roles", copy(roles));
+    for (var option : command.commandLine().getParseResult().matchedOptions()) {
+      if (option.userObject() instanceof String key) {
+        values.put(key, option.getValue());
+      }
+    }
     return values;
-  }
-
-  private static void putPorts(Map<String, Object> values, int base) {
-    if (base < 0 || base > BASE_MAX) {
-      throw CommandFailure.usage(
-          "option --port: expected 0 (any) to " + BASE_MAX + ", got: " + base);
-    }
-    values.put("roster.listen.gossip-port", base);
-    values.put("roster.listen.link-port", base == 0 ? 0 : base + LINK_OFFSET);
-    values.put("roster.admin.port", base == 0 ? 0 : base + ADMIN_OFFSET);
-    values.put("roster.listen.arbiter-port", base == 0 ? 0 : base + ARBITER_OFFSET);
-  }
-
-  private static @Nullable List<String> copy(@Nullable List<String> values) {
-    return values == null ? null : new ArrayList<>(values);
-  }
-
-  private static void put(Map<String, Object> values, String key, @Nullable Object value) {
-    if (value != null) {
-      values.put(key, value);
-    }
   }
 }

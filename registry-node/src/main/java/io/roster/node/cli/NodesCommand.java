@@ -7,41 +7,35 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code roster nodes}. */
-@Command(
-    name = "nodes",
-    description = "Shows the links to other nodes, and pings, makes or ends one.")
+@Command(name = "nodes", description = "Shows, pings, opens or closes links to other nodes.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class NodesCommand implements RosterCommand {
+final class NodesCommand implements RosterCommand {
 
-  @Mixin private Listing listing;
+  @Mixin private AdminConsole admin;
 
   @Override
   public Integer call() {
-    return listing.print("/nodes", "node", "incarnation", "route", "protocol");
+    return admin.list("/nodes", "node", "incarnation", "route", "protocol");
   }
 
-  @Command(
-      mixinStandardHelpOptions = true,
-      description = "Measures a round trip over the link to a node.")
+  @Command(description = "Measures a round trip over the link to a node.")
   int ping(
-      @Mixin Listing admin,
+      @Mixin AdminConsole admin,
       @Parameters(paramLabel = "NODE", description = "The node's name.") String node) {
     return admin.post("/nodes/" + AdminClient.segment(node) + "/ping", "", NodesCommand::pong);
   }
 
-  @Command(mixinStandardHelpOptions = true, description = "Joins the cluster of another node.")
+  @Command(description = "Joins the cluster of another node.")
   int connect(
-      @Mixin Listing admin,
+      @Mixin AdminConsole admin,
       @Parameters(paramLabel = "HOST:PORT", description = "Its gossip address.") String address) {
     return admin.post(
         "/nodes/connect?address=" + AdminClient.segment(address), "", NodesCommand::pong);
   }
 
-  @Command(
-      mixinStandardHelpOptions = true,
-      description = "Ends the link to a node. It stays a member, so a new link follows.")
+  @Command(description = "Closes the link to a node. It stays a member and reconnects.")
   int disconnect(
-      @Mixin Listing admin,
+      @Mixin AdminConsole admin,
       @Parameters(paramLabel = "NODE", description = "The node's name.") String node) {
     return admin.post(
         "/nodes/" + AdminClient.segment(node) + "/disconnect", "", _ -> "disconnected " + node);

@@ -3,22 +3,19 @@ package io.roster.node.cli;
 import java.util.concurrent.Callable;
 
 /**
- * A subcommand of {@code roster}: a class with picocli's {@code @Command(name = …)} and a public
- * constructor without parameters, named in {@code META-INF/services}.
+ * A subcommand of {@code roster}. Other modules list theirs in {@code META-INF/services}, with
+ * picocli's {@code @Command} and a public no-argument constructor. The constructor must be cheap,
+ * because every run creates all commands.
  *
- * <p>Constructing it must be cheap, since every run of {@code roster} constructs all of them.
- * {@link #call} returns the exit code: {@link #OK}, {@link #FAILED} or {@link #USAGE}. What the
- * user can put right is thrown as {@link CommandFailure} and shown without a stack trace. Text goes
- * to {@code spec.commandLine().getOut()}.
+ * <p>{@link #call} returns the exit code or throws {@link CommandFailure}.
  */
 public interface RosterCommand extends Callable<Integer> {
 
-  /** It did what was asked. */
   int OK = 0;
 
-  /** It could not do what was asked, or what it checked does not hold. */
+  /** The operation or check failed. */
   int FAILED = 1;
 
-  /** What was asked makes no sense; nothing was tried. */
+  /** The arguments are invalid; nothing was attempted. */
   int USAGE = 2;
 }

@@ -10,29 +10,25 @@ import picocli.CommandLine.Parameters;
     name = "rpc",
     description = "Shows the functions that the node's modules registered, or calls one.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class RpcCommand implements RosterCommand {
+final class RpcCommand implements RosterCommand {
 
-  @Mixin private Listing listing;
+  @Mixin private AdminConsole admin;
 
   @Override
   public Integer call() {
-    return listing.print("/functions", "function", "argument", "result");
+    return admin.list("/functions", "function", "argument", "result");
   }
 
   @Command(
-      mixinStandardHelpOptions = true,
       name = "types",
       description = "Shows the process types that other nodes can start on this one.")
-  int types(@Mixin Listing admin) {
-    return admin.print("/process-types", "type", "argument");
+  int types(@Mixin AdminConsole admin) {
+    return admin.list("/process-types", "type", "argument");
   }
 
-  @Command(
-      mixinStandardHelpOptions = true,
-      name = "call",
-      description = "Runs a function on a node and prints its result as JSON.")
+  @Command(name = "call", description = "Runs a function on a node and prints its result as JSON.")
   int run(
-      @Mixin Listing admin,
+      @Mixin AdminConsole admin,
       @Parameters(paramLabel = "NODE", description = "The node's name.") String node,
       @Parameters(paramLabel = "FUNCTION", description = "The function's name.") String function,
       @Parameters(

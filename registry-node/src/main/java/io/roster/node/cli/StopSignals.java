@@ -1,15 +1,16 @@
 package io.roster.node.cli;
 
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ctrl-C and SIGTERM: the first asks for a graceful stop, the second ends the JVM at once. A
- * shutdown hook cannot tell the two apart, since the JVM ignores signals once it is going down.
+ * Handles Ctrl-C and SIGTERM: the first signal stops gracefully, the second halts the JVM. A
+ * shutdown hook cannot do this, because the JVM ignores signals during shutdown.
  *
- * <p>The JDK has no supported class for signals; {@code sun.misc.Signal} is reached by reflection,
- * because javac's warning about it cannot be suppressed where it is used.
+ * <p>Uses {@code sun.misc.Signal} by reflection, because javac's warning cannot be suppressed.
  */
 final class StopSignals {
 
@@ -17,10 +18,7 @@ final class StopSignals {
 
   private StopSignals() {}
 
-  /**
-   * Runs {@code stop} on a thread of its own at the first signal, and tells {@code again} before
-   * the JVM ends at the second.
-   */
+  /** Runs {@code stop} on a new thread at the first signal, and {@code again} at the second. */
   static void onStop(Runnable stop, Runnable again) {
     var count = new AtomicInteger();
     Runnable onSignal =
@@ -40,28 +38,20 @@ final class StopSignals {
     try {
       var signal = Class.forName("sun.misc.Signal");
       var handler = Class.forName("sun.misc.SignalHandler");
+      var run =
+          MethodHandles.publicLookup()
+              .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
+              .bindTo(action);
       var proxy =
-          Proxy.newProxyInstance(
-              StopSignals.class.getClassLoader(),
-              new Class<?>[] {handler},
-              (self, method, args) ->
-                  switch (method.getName()) {
-                    case "equals" ->
-                        System.identityHashCode(self) == System.identityHashCode(args[0]);
-                    case "hashCode" -> System.identityHashCode(self);
-                    case "toString" -> "handler of " + name;
-                    default -> {
-                      action.run();
-                      yield null;
-                    }
-                  });
+          MethodHandleProxies.asInterfaceInstance(
+              handler, MethodHandles.dropArguments(run, 0, signal));
       signal
           .getMethod("handle", signal, handler)
           .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
     } catch (ReflectiveOperationException e) {
       if (e instanceof InvocationTargetException broken
           && broken.getCause() instanceof IllegalArgumentException) {
-        return; // The JVM was started with -Xrs: signals are not ours to take.
+        return; // The JVM was started with -Xrs, which disables signal handlers.
       }
       throw new IllegalStateException("invariant: the JDK has sun.misc.Signal", e);
     }

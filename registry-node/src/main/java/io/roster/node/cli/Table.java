@@ -1,5 +1,6 @@
 package io.roster.node.cli;
 
+import com.google.common.base.CharMatcher;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -8,9 +9,8 @@ import java.util.Set;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * Rows under a header, columns as wide as their widest cell; columns of numbers are flush right.
- * Control characters show as {@code ?}, so that no name can disturb a terminal. Confined to one
- * thread.
+ * A text table with right-aligned numbers. Control characters are printed as {@code ?}, so that
+ * data cannot control the terminal. Not thread-safe.
  */
 public final class Table {
 
@@ -21,15 +21,13 @@ public final class Table {
   private final List<String> header;
   private final List<List<String>> rows = new ArrayList<>();
 
-  /** The places of the rows that are red on a terminal. */
+  /** Indexes of the red rows. */
   private final Set<Integer> wrong = new HashSet<>();
 
-  /** A table with these columns. */
   public Table(String... header) {
     this.header = List.of(header);
   }
 
-  /** Adds a row. */
   public Table row(Object... cells) {
     if (cells.length != header.size()) {
       throw new IllegalArgumentException(
@@ -37,7 +35,7 @@ public final class Table {
     }
     var row = new ArrayList<String>();
     for (var cell : cells) {
-      row.add(printable(String.valueOf(cell)));
+      row.add(CharMatcher.javaIsoControl().replaceFrom(String.valueOf(cell), '?'));
     }
     rows.add(row);
     return this;
@@ -49,12 +47,10 @@ public final class Table {
     return row(cells);
   }
 
-  /** How many rows it has. */
   public int size() {
     return rows.size();
   }
 
-  /** Prints header and rows, one line each. */
   public void print(PrintWriter out) {
     var widths = new int[header.size()];
     var right = new boolean[header.size()];
@@ -92,12 +88,5 @@ public final class Table {
 
   private static int width(String text) {
     return text.codePointCount(0, text.length());
-  }
-
-  private static String printable(String text) {
-    return text.codePoints()
-        .map(c -> Character.isISOControl(c) ? '?' : c)
-        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-        .toString();
   }
 }

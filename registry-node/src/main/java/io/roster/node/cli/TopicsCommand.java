@@ -9,20 +9,18 @@ import picocli.CommandLine.Parameters;
     name = "topics",
     description = "Shows the topics with subscribers on the node, or publishes to one.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
-public final class TopicsCommand implements RosterCommand {
+final class TopicsCommand implements RosterCommand {
 
-  @Mixin private Listing listing;
+  @Mixin private AdminConsole admin;
 
   @Override
   public Integer call() {
-    return listing.print("/topics", "topic", "subscribers");
+    return admin.list("/topics", "topic", "subscribers");
   }
 
-  @Command(
-      mixinStandardHelpOptions = true,
-      description = "Sends a message to the subscribers on all nodes.")
+  @Command(description = "Sends a message to the subscribers on all nodes.")
   int publish(
-      @Mixin Listing admin,
+      @Mixin AdminConsole admin,
       @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic,
       @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
       @Parameters(

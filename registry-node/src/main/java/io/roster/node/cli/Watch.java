@@ -4,42 +4,27 @@ import java.io.PrintWriter;
 import java.util.function.Supplier;
 
 /**
- * Shows something again and again, until its thread is interrupted or nobody reads any more.
- * Confined to one thread.
+ * Prints a text repeatedly, until the thread is interrupted or the output is closed.
+ *
+ * @param pause waits between two frames, or until the thread is interrupted
  */
-final class Watch {
+record Watch(PrintWriter out, Form form, Runnable pause) {
 
-  /** For whom it is shown. */
   enum Form {
-    /** A terminal, on which each frame takes the place of the one before. */
+    /** A terminal: each frame replaces the previous one. */
     SCREEN,
     /** A file or a pipe. */
     TEXT,
-    /** A program: what is no answer is not shown. */
+    /** A program: errors are not printed. */
     JSON
   }
 
-  private final PrintWriter out;
-  private final Form form;
-  private final Runnable pause;
-
-  /**
-   * A watch.
-   *
-   * @param pause waits from one frame to the next, or until the thread is interrupted
-   */
-  Watch(PrintWriter out, Form form, Runnable pause) {
-    this.out = out;
-    this.form = form;
-    this.pause = pause;
-  }
-
-  /** Shows {@code first}, then what {@code source} says; a failure of it is shown, and no end. */
+  /** Prints {@code first}, then the results of {@code source}. Continues after a failure. */
   void run(String first, Supplier<String> source) {
     var next = first;
     while (true) {
       out.print(form == Form.SCREEN ? redrawn(next) : next);
-      // Flushes; without it the reader that is gone would be written to for ever.
+      // Flushes, and detects a closed pipe.
       if (out.checkError()) {
         return;
       }
@@ -59,7 +44,9 @@ final class Watch {
     }
   }
 
-  /* From the top, each line cleared behind its text and all below the last one: nothing flickers. */
+  /*
+   * Overwrites the screen from the top instead of clearing it, to avoid flicker.
+   */
   static String redrawn(String text) {
     return "\u001b[H" + text.replace("\n", "\u001b[K\n") + "\u001b[J";
   }

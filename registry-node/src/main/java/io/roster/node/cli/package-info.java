@@ -1,9 +1,4 @@
-/**
- * The command line: {@code roster node}, {@code roster members} and whatever other modules add.
- *
- * <p>Begin with {@link io.roster.node.cli.Main}. A command is a class that implements {@link
- * io.roster.node.cli.RosterCommand} and is named to {@link java.util.ServiceLoader}.
- */
+/** The {@code roster} command line, starting at {@link io.roster.node.cli.Main}. */
 @NullMarked
 package io.roster.node.cli;
 

@@ -17,14 +17,14 @@ class DoctorTest {
 
   @Test
   void a_healthy_node_passes_every_check() {
-    assertThat(Doctor.examine(answers(List.of(OF_A, OF_B), List.of()))).allMatch(Check::ok);
+    assertThat(Doctor.examine(snapshot(List.of(OF_A, OF_B), List.of()))).allMatch(Check::ok);
   }
 
   @Test
   void a_name_of_an_earlier_start_of_a_node_is_a_ghost() {
     var ghost = new NameRow("z", "a", "<a#6.1>", 1);
 
-    var checks = Doctor.examine(answers(List.of(OF_A, ghost), List.of()));
+    var checks = Doctor.examine(snapshot(List.of(OF_A, ghost), List.of()));
 
     assertThat(failing(checks)).containsExactly("no ghosts");
     assertThat(checks.getFirst().detail()).contains("1 names", "z").doesNotContain("x,");
@@ -34,7 +34,7 @@ class DoctorTest {
   void a_name_of_a_node_whose_incarnation_begins_alike_is_no_ghost_by_chance() {
     var ghost = new NameRow("z", "a", "<a#70.1>", 1);
 
-    assertThat(failing(Doctor.examine(answers(List.of(ghost), List.of()))))
+    assertThat(failing(Doctor.examine(snapshot(List.of(ghost), List.of()))))
         .containsExactly("no ghosts");
   }
 
@@ -42,7 +42,7 @@ class DoctorTest {
   void a_worker_that_runs_nowhere_is_an_orphan() {
     var orphan = new WorkerRow("w", "room", "a", "", "", "starting");
 
-    assertThat(failing(Doctor.examine(answers(List.of(), List.of(orphan)))))
+    assertThat(failing(Doctor.examine(snapshot(List.of(), List.of(orphan)))))
         .containsExactly("no orphans");
   }
 
@@ -95,21 +95,21 @@ class DoctorTest {
   }
 
   private static Check protocols(MemberRow... members) {
-    return Doctor.examine(answers(List.of(members), List.of(), List.of())).stream()
+    return Doctor.examine(snapshot(List.of(members), List.of(), List.of())).stream()
         .filter(check -> check.name().equals("protocols meet"))
         .findFirst()
         .orElseThrow();
   }
 
-  private static Doctor.Answers answers(List<NameRow> names, List<WorkerRow> workers) {
+  private static Doctor.Snapshot snapshot(List<NameRow> names, List<WorkerRow> workers) {
     var members =
         List.of(member("a", 7, "alive"), member("b", 9, "suspect"), member("c", 5, "dead"));
-    return answers(members, names, workers);
+    return snapshot(members, names, workers);
   }
 
-  private static Doctor.Answers answers(
+  private static Doctor.Snapshot snapshot(
       List<MemberRow> members, List<NameRow> names, List<WorkerRow> workers) {
-    return new Doctor.Answers(
+    return new Doctor.Snapshot(
         new NodeView.Members("a", 7, members, true, 0, 0, 0),
         names,
         workers,

@@ -28,7 +28,7 @@ class KeyAdviceTest {
 
     assertThat(KeyAdvice.of(keys))
         .containsExactly(
-            "k2 is lacking at b#1, c#1: remove it, and install another key while all are up");
+            "k2 is missing on b#1, c#1: remove it, and install another key while all are up");
   }
 
   @Test
@@ -36,8 +36,7 @@ class KeyAdviceTest {
     var keys = listing(false, node("a#1", "k2", "k1"), node("b#1", "k1"));
 
     assertThat(KeyAdvice.of(keys))
-        .containsExactly(
-            "k2 is lacking at b#1: give it another node's file of keys and start it again");
+        .containsExactly("k2 is missing on b#1: copy another node's key file there and restart");
   }
 
   @Test
@@ -45,7 +44,7 @@ class KeyAdviceTest {
     var keys = listing(false, node("a#1", "k1", "k2"), node("b#1", "k2", "k1"));
 
     assertThat(KeyAdvice.of(keys))
-        .containsExactly("they seal with different keys: use one of them");
+        .containsExactly("the nodes encrypt with different keys: use one of them");
   }
 
   @Test
@@ -53,6 +52,6 @@ class KeyAdviceTest {
     var silent = new NodeKeys("b#1", List.of(), false, "no answer");
 
     assertThat(KeyAdvice.of(listing(false, node("a#1", "k1", "k2"), silent)))
-        .containsExactly("give the order again when every node answers");
+        .containsExactly("repeat the command when all nodes are reachable");
   }
 }

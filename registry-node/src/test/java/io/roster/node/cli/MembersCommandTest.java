@@ -65,7 +65,7 @@ class MembersCommandTest {
             line ->
                 assertThat(line)
                     .isEqualTo(
-                        "2 of 3 up; a is doubtful of itself (local health 3); "
+                        "2 of 3 up; a is degraded (local health 3); "
                             + "gossip and Hazelcast have disagreed for 4.2 s"));
   }
 

@@ -1,0 +1,148 @@
+package io.roster.node.cli;
+
+import static io.roster.node.cli.AdminClient.segment;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.admin.Json;
+import io.roster.node.admin.NodeView;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Commands that send one request to an admin port. Each method is the command of that name. */
+final class AdminCommands {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final String FIELDS = "The fields of the message, without the reply handle.";
+
+  private AdminCommands() {}
+
+  @Command(description = "Shows the global names and their owners.")
+  static int names(@Mixin AdminConsole admin) {
+    return admin.list("/names", "name", "node", "pid", "epoch");
+  }
+
+  @Command(description = "Shows the owner of a global name. Exits with 1 if there is none.")
+  static int whereis(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NAME", description = "The global name.") String name) {
+    var path = "/names/" + segment(new ProcessName(name).value());
+    return admin.print(
+        admin.client().get(path),
+        json -> {
+          var row = Json.read(json, NodeView.NameRow.class);
+          return row.pid() + " on " + row.node() + " (epoch " + row.epoch() + ")";
+        });
+  }
+
+  @Command(description = "Shows the workers that should run and where they run.")
+  static int workers(@Mixin AdminConsole admin) {
+    return admin.list("/workers", "name", "type", "home", "node:runs on", "pid", "status");
+  }
+
+  @Command(description = "Shows recent moves of workers between nodes.")
+  static int moves(@Mixin AdminConsole admin) {
+    return admin.list("/moves", "name", "from", "to", "phase", "tookMs:took ms");
+  }
+
+  @Command(description = "Shows the processes of one node.")
+  static int ps(@Mixin AdminConsole admin) {
+    return admin.list("/processes", "pid", "name", "kind", "status", "mailbox", "handled");
+  }
+
+  @Command(description = "Shows the locks that are held, with their fencing tokens.")
+  static int locks(@Mixin AdminConsole admin) {
+    return admin.list("/locks", "lock", "node", "owner", "token");
+  }
+
+  @Command(description = "Shows the process groups, or the members of one.")
+  static int groups(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "GROUP", arity = "0..1", description = "Show its members.")
+          @Nullable String group,
+      @Option(
+              names = "--scope",
+              paramLabel = "SCOPE",
+              defaultValue = "default",
+              description = "The scope of GROUP. Default: ${DEFAULT-VALUE}.")
+          String scope) {
+    return group == null
+        ? admin.list("/groups", "scope", "group", "members", "local")
+        : admin.list("/groups/" + segment(scope) + "/" + segment(group), "node", "pid");
+  }
+
+  @Command(description = "Shows the message types that 'call' and 'send' accept.")
+  static int types(@Mixin AdminConsole admin) {
+    var types = admin.client().rows("/types", String.class);
+    if (admin.isJson()) {
+      return admin.print(Json.line(types));
+    }
+    types.forEach(admin::print);
+    return RosterCommand.OK;
+  }
+
+  @Command(description = "Calls the process with a global name and prints its reply as JSON.")
+  static int call(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NAME", description = "The global name.") String name,
+      @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
+      @Parameters(paramLabel = "JSON", arity = "0..1", defaultValue = "{}", description = FIELDS)
+          String json,
+      @Option(
+              names = "--timeout",
+              paramLabel = "MS",
+              defaultValue = "5000",
+              description = "Timeout. Default: ${DEFAULT-VALUE}.")
+          long timeoutMs) {
+    var path =
+        "/names/%s/call?type=%s&timeout=%s".formatted(segment(name), segment(type), timeoutMs);
+    var response =
+        admin.client().request("POST", path, json, Duration.ofMillis(timeoutMs).plusSeconds(5));
+    return admin.print(response, result -> result.get("reply").toString());
+  }
+
+  @Command(description = "Sends a message to the process with a global name. Expects no reply.")
+  static int send(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NAME", description = "The global name.") String name,
+      @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
+      @Parameters(paramLabel = "JSON", arity = "0..1", defaultValue = "{}", description = FIELDS)
+          String json) {
+    var path = "/names/" + segment(name) + "/send?type=" + segment(type);
+    return admin.print(admin.client().request("POST", path, json, TIMEOUT), _ -> "sent to " + name);
+  }
+
+  @Command(description = "Kills the process with a global name. A worker is then restarted.")
+  static int kill(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NAME", description = "The global name.") String name) {
+    var response = admin.client().request("POST", "/names/" + segment(name) + "/kill", "", TIMEOUT);
+    return admin.print(response, result -> "killed " + result.get("killed").getAsString());
+  }
+
+  @Command(
+      description = {
+        "Moves all workers of a node to other nodes.",
+        "The node stays a member, but accepts no workers until it restarts.",
+        "Workers that do not move in time are stopped and restarted elsewhere."
+      })
+  static int drain(@Mixin AdminConsole admin) {
+    return admin.print(
+        admin.client().request("POST", "/drain", "", Duration.ofMinutes(3)),
+        report -> report.get("moved") + " workers moved, " + report.get("ended") + " ended");
+  }
+
+  @Command(
+      description = {
+        "Prints the URL of the node's status page.",
+        "Do not share it: it contains the node's token."
+      })
+  static int page(@Mixin AdminConsole admin) {
+    var client = admin.client();
+    client.get("/members"); // fails if the address or token is wrong
+    return admin.print(admin.isJson() ? Json.line(Map.of("page", client.page())) : client.page());
+  }
+}

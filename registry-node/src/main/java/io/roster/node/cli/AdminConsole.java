@@ -1,0 +1,140 @@
+package io.roster.node.cli;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.roster.net.tls.Certificates;
+import io.roster.node.admin.TokenFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The picocli mixin of commands that query an admin port: connection options and output. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before use
+final class AdminConsole {
+
+  private static final String DEFAULT = "127.0.0.1:7201";
+
+  /** Longer than any timeout that a node accepts for a call. */
+  private static final Duration POST_TIMEOUT = Duration.ofSeconds(65);
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Mixin private JsonOption json;
+
+  @Option(
+      names = "--admin",
+      paramLabel = "HOST:PORT",
+      description = {
+        "Admin port of the node. Default: ROSTER_ADMIN, or " + DEFAULT + ".",
+        "https://HOST:PORT or http://HOST:PORT chooses the protocol. Default: http on this machine,"
+            + " https elsewhere."
+      })
+  private @Nullable String address;
+
+  @Option(
+      names = "--certs",
+      paramLabel = "DIR",
+      description =
+          "Folder with tls.crt, tls.key and ca.crt, for HTTPS. Default: ROSTER_CLUSTER_CERTS.")
+  private @Nullable Path certificates;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description =
+          "File with the admin token. Default: ROSTER_ADMIN_TOKEN, or the token of your local node.")
+  private @Nullable Path tokenFile;
+
+  AdminClient client() {
+    return client(
+        Optional.ofNullable(address)
+            .or(() -> Optional.ofNullable(System.getenv("ROSTER_ADMIN")))
+            .orElse(DEFAULT));
+  }
+
+  AdminClient client(String other) {
+    var folder =
+        Optional.ofNullable(certificates)
+            .or(() -> Optional.ofNullable(System.getenv("ROSTER_CLUSTER_CERTS")).map(Path::of));
+    try {
+      var node = AdminAddress.parse(other);
+      return new AdminClient(
+          node, token(node), node.tls() ? folder.map(Certificates::in) : Optional.empty());
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("option --admin: " + e.getMessage());
+    }
+  }
+
+  private String token(AdminAddress node) {
+    if (tokenFile == null) {
+      return Optional.ofNullable(System.getenv("ROSTER_ADMIN_TOKEN"))
+          .or(() -> node.resolved().flatMap(TokenFile::find))
+          .orElse("");
+    }
+    try (var lines = Files.lines(tokenFile)) {
+      return lines.findFirst().orElse("").trim();
+    } catch (IOException | UncheckedIOException e) {
+      throw CommandFailure.usage(
+          "option --token-file: expected a file that can be read, got: " + tokenFile);
+    }
+  }
+
+  boolean isJson() {
+    return json.isOn();
+  }
+
+  /** Gets a JSON array and prints it. A column is a JSON key, or {@code key:heading}. */
+  int list(String path, String... columns) {
+    var rows = client().get(path);
+    if (isJson()) {
+      return print(rows.toString());
+    }
+    var table =
+        new Table(
+            Stream.of(columns)
+                .map(column -> column.replaceFirst(".*:", ""))
+                .toArray(String[]::new));
+    var keys = Stream.of(columns).map(column -> column.replaceFirst(":.*", "")).toList();
+    for (var row : rows.getAsJsonArray()) {
+      table.row(
+          keys.stream()
+              .map(key -> row.getAsJsonObject().get(key).getAsString())
+              .map(cell -> cell.isEmpty() ? "-" : cell)
+              .toArray());
+    }
+    table.print(out());
+    return RosterCommand.OK;
+  }
+
+  int post(String path, String body, Function<JsonObject, String> text) {
+    return print(client().request("POST", path, body, POST_TIMEOUT), text);
+  }
+
+  /** Prints a response as JSON, or as formatted by {@code text}. */
+  int print(JsonElement response, Function<JsonObject, String> text) {
+    return print(isJson() ? response.toString() : text.apply(response.getAsJsonObject()));
+  }
+
+  /** Prints a line and returns the exit code for success. */
+  int print(String line) {
+    out().println(line);
+    out().flush();
+    return RosterCommand.OK;
+  }
+
+  PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+}
