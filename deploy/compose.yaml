@@ -5,8 +5,7 @@
 #   docker compose -f deploy/compose.yaml run --rm client members
 #   docker compose -f deploy/compose.yaml down -v
 #
-# The first start creates the secret, the admin token and certificates in a volume. `down -v` deletes them, and what the nodes
-# remember.
+# The first start creates the secret, the admin token and certificates in a volume. `down -v` deletes them and the nodes' data.
 
 x-node: &node
   image: roster
@@ -25,7 +24,7 @@ x-node: &node
       condition: service_completed_successfully
   # The heap of a node is half of it.
   mem_limit: 1g
-  # Longer than roster.stop.drain and roster.stop.rest together: workers move before the node goes.
+  # Longer than roster.stop.drain and roster.stop.rest together: workers move before the node exits.
   stop_grace_period: 40s
   restart: unless-stopped
 
@@ -88,7 +87,7 @@ services:
       ROSTER_NAME: c
       ROSTER_CLUSTER_CERTS: /etc/roster/certs/c
 
-  # Any command of the command line, asked of node a: `run --rm client names`, `run --rm client whereis orders`.
+  # Runs any command against node a: `run --rm client names`, `run --rm client whereis orders`.
   client:
     image: roster
     profiles: [client]

@@ -1,5 +1,5 @@
-# One node of a Roster cluster. The context is deploy/target/image, which `./mvnw package` fills; building asks no network
-# for anything but BASE.
+# One node of a Roster cluster. The context is deploy/target/image, which `./mvnw package` fills; the build
+# downloads only BASE.
 #
 #   docker build -t roster deploy/target/image
 #   docker build -t roster --build-arg BASE=my-jre-25 deploy/target/image
@@ -8,13 +8,13 @@
 ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 
-# Others' jars first: they change seldom, so that a new build of Roster adds a small layer.
+# Dependencies first: they rarely change, so a new build of Roster adds a small layer.
 COPY lib/dependencies /opt/roster/lib/dependencies
 COPY lib/roster /opt/roster/lib/roster
 COPY bin /opt/roster/bin
 COPY jvm.args node.args /opt/roster/
 
-# A number, not a name: orchestrators can see that it is not root, and any base will do.
+# A numeric user works with any base, and orchestrators can verify that it is not root.
 COPY --chown=10001:10001 empty /var/lib/roster
 COPY --chown=10001:10001 empty /etc/roster
 COPY --chown=10001:10001 empty /etc/roster-client

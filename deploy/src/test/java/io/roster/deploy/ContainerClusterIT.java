@@ -24,15 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The image as it is shipped, with a module of the user's: three containers on one Docker network,
- * asked by a client outside, and one of them taken off the network and brought back.
+/** Runs the shipped image with a user module in three containers, calls them from a client, and disconnects and reconnects one.
  */
 @Requires(Requirement.DOCKER)
 class ContainerClusterIT {
 
   private static final int NODES = 3;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration START_WITHIN = Duration.ofMinutes(3);
   private static final MessageTypes TYPES =
       MessageTypes.builder()
@@ -62,21 +60,19 @@ class ContainerClusterIT {
     }
   }
 
-  /**
-   * From node 1, to which the client is connected, to a process of its own and across to the
-   * others.
-   */
+  /** The client is connected to node 1, so the other calls cross a link.
+ */
   private static void everyNodeAnswersByName(RosterClient client) {
     for (int number = 1; number <= NODES; number++) {
       var name = "echo-n" + number;
       Awaitility.await(name)
-          .atMost(PATIENCE)
-          .until(() -> client.whereis(new ProcessName(name), PATIENCE).orElseThrow().isPresent());
+          .atMost(TIMEOUT)
+          .until(() -> client.whereis(new ProcessName(name), TIMEOUT).orElseThrow().isPresent());
 
       var heard =
           client
               .<Heard>call(
-                  ClientTarget.global(name), replyTo -> new Say("hello", replyTo), PATIENCE)
+                  ClientTarget.global(name), replyTo -> new Say("hello", replyTo), TIMEOUT)
               .orElseThrow();
 
       assertThat(heard.node()).isEqualTo("n" + number);

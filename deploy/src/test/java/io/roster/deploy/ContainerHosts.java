@@ -24,9 +24,7 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Network;
 import org.testcontainers.utility.MountableFile;
 
-/**
- * Containers on one Docker network. A cut takes the containers of all sides but the first off the
- * network, so those sides have one node each.
+/** Containers on one Docker network. A split disconnects all sides but the first, so those sides must have one node each.
  */
 final class ContainerHosts implements DrillHosts {
 
@@ -51,13 +49,8 @@ final class ContainerHosts implements DrillHosts {
   private final Path module;
   private final Path folder;
 
-  /**
-   * Hosts without nodes.
-   *
-   * @param size how many nodes there will be; every one is a seed
-   * @param module a jar that every node loads
-   * @param folder where certificates are created
-   */
+  /** Each of the {@code size} nodes is a seed and loads {@code module}. Certificates go to {@code folder}.
+ */
   ContainerHosts(int size, Path module, Path folder) {
     this.size = size;
     this.module = module;
@@ -104,7 +97,6 @@ final class ContainerHosts implements DrillHosts {
     network.close();
   }
 
-  /** A client that begins at the nodes with these numbers. */
   RosterClient client(MessageTypes types, int... numbers) {
     var builder =
         RosterClient.builder(
@@ -141,7 +133,8 @@ final class ContainerHosts implements DrillHosts {
     away.add(number);
   }
 
-  /** With the address it had: that is the one the others know. */
+  /** Keeps the address, because the other nodes know it.
+ */
   private void connect(int number) {
     DockerClientFactory.lazyClient()
         .connectToNetworkCmd()

@@ -23,9 +23,7 @@ import org.testcontainers.containers.wait.strategy.WaitStrategy;
 import org.testcontainers.containers.wait.strategy.WaitStrategyTarget;
 import org.testcontainers.utility.MountableFile;
 
-/**
- * A node in a container, with the drill's agent, to which lines are written through the engine:
- * whatever becomes of the container's network, they arrive.
+/** A node in a container. The drill agent gets its commands through Docker, so they arrive even without a network.
  */
 final class ContainerNode implements NodeHandle {
 
@@ -40,11 +38,6 @@ final class ContainerNode implements NodeHandle {
   private final GenericContainer<?> container;
   private final PipedOutputStream input = new PipedOutputStream();
 
-  /**
-   * A node that has not started.
-   *
-   * @param module a jar of the user's, which the node loads
-   */
   ContainerNode(String image, String name, Path module, Consumer<String> lines) {
     this.name = name;
     this.container =
@@ -60,7 +53,8 @@ final class ContainerNode implements NodeHandle {
             .waitingFor(new Unawaited());
   }
 
-  /** Brings the drill's agent. */
+  /** The jar with the drill agent.
+ */
   private static Path testkit() {
     try {
       return Path.of(DrillModule.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -96,7 +90,8 @@ final class ContainerNode implements NodeHandle {
     return container.isRunning();
   }
 
-  /** By the image's own health check. */
+  /** Uses the image's health check.
+ */
   @Override
   public String awaitReady(Duration within) {
     try {
@@ -118,7 +113,7 @@ final class ContainerNode implements NodeHandle {
       input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
       input.flush();
     } catch (IOException e) {
-      // The pipe is broken because the container has ended; whoever needs to know asks isAlive().
+      // The container has exited; isAlive() reports that.
     }
   }
 
@@ -138,7 +133,8 @@ final class ContainerNode implements NodeHandle {
     }
   }
 
-  /** Containers start side by side; {@link #awaitReady} waits for each. */
+  /** Containers start in parallel; {@link #awaitReady} waits for each.
+ */
   private static final class Unawaited implements WaitStrategy {
 
     @Override

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/**
- * Packs a module as its author would: its package, and the line that names it to the service
- * loader.
+/** Packs a module's package and its service file into a jar.
  */
 final class ModuleJar {
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class ClusterIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final List<RosterNode> nodes = new ArrayList<>();
 
@@ -59,13 +59,13 @@ class ClusterIT {
     var all = startThree();
 
     for (var node : all) {
-      assertThat(node.awaitReady(PATIENCE)).as(node.view().readiness().failing()).isTrue();
-      await().atMost(PATIENCE).until(() -> up(node) == 3);
+      assertThat(node.awaitReady(TIMEOUT)).as(node.view().readiness().failing()).isTrue();
+      await().atMost(TIMEOUT).until(() -> up(node) == 3);
     }
   }
 
   @Test
-  void operators_see_what_gossip_does() throws Exception {
+  void a_node_reports_protocol_versions_metrics_and_checks() throws Exception {
     var node = RosterNode.builder(NodeOptions.loopback("observed")).start();
     nodes.add(node);
 
@@ -105,13 +105,13 @@ class ClusterIT {
 
     owner.system().exit(pid, ExitReason.killed());
 
-    all.forEach(node -> await().atMost(PATIENCE).until(() -> node.names().whereis(name).isEmpty()));
+    all.forEach(node -> await().atMost(TIMEOUT).until(() -> node.names().whereis(name).isEmpty()));
     assertThat(all.get(1).names().register(name, other))
         .isEqualTo(new Registration.Registered(name, other));
   }
 
   @Test
-  void a_node_that_leaves_or_crashes_gives_its_names_up() throws Exception {
+  void a_node_that_leaves_or_crashes_releases_its_names() throws Exception {
     var all = startThree();
     var left = all.get(1);
     var crashed = all.get(2);
@@ -125,8 +125,8 @@ class ClusterIT {
     left.close();
     crashed.crash();
 
-    await().atMost(PATIENCE).until(() -> all.getFirst().names().names().isEmpty());
-    await().atMost(PATIENCE).until(() -> up(all.getFirst()) == 1);
+    await().atMost(TIMEOUT).until(() -> all.getFirst().names().names().isEmpty());
+    await().atMost(TIMEOUT).until(() -> up(all.getFirst()) == 1);
   }
 
   @Test
@@ -153,7 +153,7 @@ class ClusterIT {
     assertThat(all.get(1).fleet().start(name, CounterModule.WORKER, new CounterModule.Count(1)))
         .isInstanceOf(WorkerStart.Started.class);
     for (var node : all) {
-      await().atMost(PATIENCE).until(() -> node.names().whereis(name).isPresent());
+      await().atMost(TIMEOUT).until(() -> node.names().whereis(name).isPresent());
     }
     var entry =
         all.stream()
@@ -165,10 +165,10 @@ class ClusterIT {
             .address(entry.linkAddress())
             .types(MessageTypes.builder().register("counter", CounterModule.Message.class).build())
             .open()) {
-      assertThat(client.awaitConnected(PATIENCE)).isTrue();
+      assertThat(client.awaitConnected(TIMEOUT)).isTrue();
       assertThat(clientAdds(client, 1)).isEqualTo(new CallResult.Replied<>(2L));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(client.addresses())
@@ -179,7 +179,7 @@ class ClusterIT {
       entry.close();
 
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> clientAdds(client, 0) instanceof CallResult.Replied<Long>);
       assertThat(clientAdds(client, 1)).isEqualTo(new CallResult.Replied<>(3L));
     }
@@ -189,41 +189,42 @@ class ClusterIT {
   void workers_spread_move_with_their_state_and_survive_a_graceful_leave() throws Exception {
     var a = start("a");
     var b = start("b", seed(a));
-    assertThat(a.awaitReady(PATIENCE) && b.awaitReady(PATIENCE)).isTrue();
+    assertThat(a.awaitReady(TIMEOUT) && b.awaitReady(TIMEOUT)).isTrue();
     var names = IntStream.range(0, 20).mapToObj(i -> new ProcessName("worker-" + i)).toList();
     for (var name : names) {
       assertThat(a.fleet().start(name, CounterModule.WORKER, new CounterModule.Count(7)))
           .isInstanceOf(WorkerStart.Started.class);
-      // Who it is may reach this node a moment after the news that it runs.
-      assertThat(a.names().await(name, PATIENCE)).isPresent();
+      // The name may reach this node shortly after the start result.
+      assertThat(a.names().await(name, TIMEOUT)).isPresent();
       assertThat(add(a, name, 1)).isEqualTo(new CallResult.Replied<>(8L));
     }
 
     var c = start("c", seed(a));
 
-    await().atMost(PATIENCE).until(() -> ownedBy(a, c) > 0 && isSpread(a));
+    await().atMost(TIMEOUT).until(() -> ownedBy(a, c) > 0 && isSpread(a));
     names.forEach(name -> assertThat(add(a, name, 1)).isEqualTo(new CallResult.Replied<>(9L)));
 
     c.close();
 
-    await().atMost(PATIENCE).until(() -> ownedBy(a, c) == 0 && isSpread(a));
+    await().atMost(TIMEOUT).until(() -> ownedBy(a, c) == 0 && isSpread(a));
     names.forEach(name -> assertThat(add(b, name, 1)).isEqualTo(new CallResult.Replied<>(10L)));
   }
 
   @Test
-  void a_leaving_node_lets_its_servers_put_their_things_in_order() throws Exception {
+  void a_leaving_node_terminates_its_servers_in_reverse_order() throws Exception {
     var node = start("a");
     var ended = new ConcurrentLinkedQueue<String>();
-    node.system().start(new Tidy("first", ended));
-    node.system().start(new Tidy("second", ended));
+    node.system().start(new ExitRecorder("first", ended));
+    node.system().start(new ExitRecorder("second", ended));
 
     node.close();
 
     assertThat(ended).containsExactly("second: NodeLeaving", "first: NodeLeaving");
   }
 
-  /** Says why it ends. */
-  private record Tidy(String name, Queue<String> ended) implements GenServer<String, String> {
+  /** Records its exit reason.
+ */
+  private record ExitRecorder(String name, Queue<String> ended) implements GenServer<String, String> {
 
     @Override
     public Init<String> init(ProcessContext self) {
@@ -242,7 +243,7 @@ class ClusterIT {
   }
 
   @Test
-  void a_port_in_use_ends_the_start_and_is_named() throws Exception {
+  void a_port_in_use_fails_the_start() throws Exception {
     var first = start("a");
     var options =
         NodeOptions.loopback("b")
@@ -254,11 +255,10 @@ class ClusterIT {
         .hasMessageContaining(":" + first.linkAddress().getPort());
   }
 
-  // Bad input: neither gets in, and the cluster does not notice.
   @Test
   void a_wrong_secret_or_cluster_name_keeps_a_node_out() throws Exception {
     var inside = start("a");
-    assertThat(inside.awaitReady(PATIENCE)).isTrue();
+    assertThat(inside.awaitReady(TIMEOUT)).isTrue();
     var seed = seed(inside);
 
     var wrongSecret =
@@ -282,8 +282,8 @@ class ClusterIT {
     var b = start("b", seed(a));
     var c = start("c", seed(a), seed(b));
     for (var node : List.of(a, b, c)) {
-      assertThat(node.awaitReady(PATIENCE)).as(node.view().readiness().failing()).isTrue();
-      await().atMost(PATIENCE).until(() -> up(node) == 3);
+      assertThat(node.awaitReady(TIMEOUT)).as(node.view().readiness().failing()).isTrue();
+      await().atMost(TIMEOUT).until(() -> up(node) == 3);
     }
     return List.of(a, b, c);
   }
@@ -297,14 +297,14 @@ class ClusterIT {
 
   private static CallResult<Long> add(RosterNode node, ProcessName name, long amount) {
     return ServerRef.<CounterModule.Message>of(node.system(), new Via(node.names(), name))
-        .call(replyTo -> new CounterModule.Add(amount, replyTo), PATIENCE);
+        .call(replyTo -> new CounterModule.Add(amount, replyTo), TIMEOUT);
   }
 
   private static CallResult<Long> clientAdds(RosterClient client, long amount) {
     return client.call(
         ClientTarget.global("counter"),
         (ReplyTo<Long> replyTo) -> new CounterModule.Add(amount, replyTo),
-        PATIENCE);
+        TIMEOUT);
   }
 
   private static long ownedBy(RosterNode asked, RosterNode owner) {
@@ -329,7 +329,7 @@ class ClusterIT {
 
   private static void awaitOwner(RosterNode node, ProcessName name, Pid pid) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> node.names().whereis(name).filter(pid::equals).isPresent());
   }
 }

@@ -8,7 +8,8 @@ import io.roster.core.server.ReplyTo;
 import io.roster.node.fleet.WorkerType;
 import java.util.concurrent.Semaphore;
 
-/** Counters, as a user's module would bring them. */
+/** A user module with a counter worker.
+ */
 final class CounterModule implements RosterModule {
 
   static final String WORKER = "counter";
@@ -21,7 +22,6 @@ final class CounterModule implements RosterModule {
 
   record Count(long value) {}
 
-  /** Counts from where it is told to begin. */
   record Counter(long begin) implements GenServer<Count, Message> {
 
     @Override

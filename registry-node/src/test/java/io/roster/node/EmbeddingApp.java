@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 
-/** An application that embeds nodes and leaves its end to the JVM. */
+/** An application that embeds nodes and relies on their shutdown hooks.
+ */
 final class EmbeddingApp {
 
   private EmbeddingApp() {}

@@ -20,11 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator rotates the keys of nodes in JVMs of their own. */
+/** Rotates the keys of nodes in separate JVMs.
+ */
 @Timeout(240)
 class KeysCommandIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path folder;
 
@@ -36,11 +37,11 @@ class KeysCommandIT {
   }
 
   @Test
-  void keys_are_listed_installed_used_and_removed_without_a_restart_or_a_word_of_the_secret()
+  void keys_rotate_without_a_restart_and_are_never_printed()
       throws Exception {
     var a = node("a");
     var b = node("b", "--seeds", text(a, "gossip"));
-    await().atMost(PATIENCE).until(() -> keys(b).text().contains("all 2 nodes agree"));
+    await().atMost(TIMEOUT).until(() -> keys(b).text().contains("all 2 nodes agree"));
     var secret = GossipKey.generate();
     var file = Files.writeString(folder.resolve("key"), secret.encoded() + "\n");
     var next = GossipKey.text(secret.id());
@@ -65,13 +66,13 @@ class KeysCommandIT {
       assertThat(step.text()).contains(next, "all 2 nodes agree");
     }
     assertThat(listed.text()).contains("\"agreed\":true", next).doesNotContain(old);
-    // A key of the node's own drawing goes nowhere but to the other node.
+    // Without --key-file, the node generates the key.
     assertThat(keys(a, "install").text()).contains("installed", "all 2 nodes agree");
 
     b.terminate();
     assertThat(b.exitCode()).isZero();
     var again = node("b", "--seeds", text(a, "gossip"));
-    await().atMost(PATIENCE).until(() -> keys(again).text().contains("all 2 nodes agree"));
+    await().atMost(TIMEOUT).until(() -> keys(again).text().contains("all 2 nodes agree"));
     for (var jvm : jvms) {
       assertThat(jvm.out() + jvm.err()).doesNotContain(secret.encoded(), "Exception");
     }
@@ -89,7 +90,7 @@ class KeysCommandIT {
     String[] flag = {"--gossip-key-file", file.toString()};
     var a = start("a", flag);
     var b = start("b", flag[0], flag[1], "--seeds", text(a, "gossip"));
-    await().atMost(PATIENCE).until(() -> keys(b).text().contains("all 2 nodes agree"));
+    await().atMost(TIMEOUT).until(() -> keys(b).text().contains("all 2 nodes agree"));
     var old = onlyKey(a);
     var id = GossipKey.text(next.id());
 
@@ -101,7 +102,7 @@ class KeysCommandIT {
     b.terminate();
     assertThat(b.exitCode()).isZero();
     start("b", flag[0], flag[1], "--seeds", text(a, "gossip"));
-    await().atMost(PATIENCE).until(() -> nodes(a).size() == 2);
+    await().atMost(TIMEOUT).until(() -> nodes(a).size() == 2);
     var usedAgain = keys(a, "use", id);
     Files.writeString(file, next.encoded() + "\n");
     var removed = keys(a, "remove", old);
@@ -118,7 +119,7 @@ class KeysCommandIT {
   }
 
   @Test
-  void keys_that_are_not_kept_are_used_if_the_operator_says_so() throws Exception {
+  void even_if_not_kept_overrides_the_restart_check() throws Exception {
     var a = start("a");
     var file = Files.writeString(folder.resolve("key"), GossipKey.generate().encoded() + "\n");
     var id = GossipKey.text(GossipKey.parse(Files.readString(file)).id());

@@ -6,13 +6,13 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What one class logs until this is closed. */
+/** Captures the log of one class until closed.
+ */
 public final class LogLines implements AutoCloseable {
 
   private final Logger logger;
   private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
 
-  /** Listens to {@code source}. */
   public LogLines(Class<?> source) {
     logger = (Logger) LoggerFactory.getLogger(source);
     appender.start();

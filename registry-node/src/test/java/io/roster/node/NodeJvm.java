@@ -15,10 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A JVM of its own that runs a {@code roster} command or another program, its output in files. */
+/** Runs {@code roster} or another program in a separate JVM and writes its output to files.
+ */
 final class NodeJvm implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Process process;
   private final Path out;
@@ -52,17 +53,19 @@ final class NodeJvm implements AutoCloseable {
     return new NodeJvm(builder.start(), out, err);
   }
 
-  /** A node with ports of the system's choice. */
+  /** A node on free ports.
+ */
   static NodeJvm node(Path folder, String name, String... more) throws IOException {
     var arguments = new ArrayList<>(List.of("node", "--name", name, "--port", "0", "--json"));
     arguments.addAll(List.of(more));
     return start(folder, arguments.toArray(String[]::new));
   }
 
-  /** The line that says that the node is ready. */
+  /** Waits for the node's ready line.
+ */
   JsonObject ready() {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(50))
         .until(() -> out().contains("\n") || !process.isAlive());
     if (!out().contains("{")) {
@@ -71,12 +74,14 @@ final class NodeJvm implements AutoCloseable {
     return JsonParser.parseString(out().lines().findFirst().orElseThrow()).getAsJsonObject();
   }
 
-  /** Asks it to end, as Ctrl-C does. */
+  /** Sends SIGTERM.
+ */
   void terminate() {
     process.destroy();
   }
 
-  /** Sends a signal, such as {@code STOP}, which holds it still, and {@code CONT}. */
+  /** Sends a signal such as {@code STOP} or {@code CONT}.
+ */
   void signal(String name) throws IOException, InterruptedException {
     int failed =
         new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
@@ -86,7 +91,7 @@ final class NodeJvm implements AutoCloseable {
   }
 
   int exitCode() throws InterruptedException {
-    if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+    if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw new AssertionError("still running: " + out() + err());
     }
     return process.exitValue();

@@ -25,11 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes in JVMs of their own, as people start them. */
+/** Runs {@code roster node} in separate JVMs.
+ */
 @Timeout(240)
 class NodeProcessIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path folder;
 
@@ -61,7 +62,7 @@ class NodeProcessIT {
   }
 
   @Test
-  void the_commands_ask_a_running_node() throws Exception {
+  void commands_query_a_running_node() throws Exception {
     var admin = text(node("a").ready(), "admin");
 
     assertThat(roster("members", "--admin", admin).text()).contains("a *", "alive");
@@ -90,7 +91,7 @@ class NodeProcessIT {
   }
 
   @Test
-  void a_port_in_use_is_a_failure_that_names_it_and_leaves_its_user_alone() throws Exception {
+  void a_port_in_use_is_reported_and_its_owner_keeps_running() throws Exception {
     var first = node("a");
     for (var port : List.of("gossip", "link", "admin")) {
       var taken = text(first.ready(), port).split(":", 2)[1];
@@ -104,7 +105,7 @@ class NodeProcessIT {
   }
 
   @Test
-  void a_wrong_secret_or_cluster_name_is_a_failure_that_says_so() throws Exception {
+  void a_wrong_secret_or_cluster_name_exits_with_the_reason() throws Exception {
     var inside = node("a");
     var seed = text(inside.ready(), "gossip");
     var secret = Files.writeString(folder.resolve("secret"), "quite another secret\n");
@@ -122,7 +123,7 @@ class NodeProcessIT {
   }
 
   @Test
-  void a_replaced_node_ends_as_a_failure_that_says_who_replaced_it() throws Exception {
+  void a_replaced_node_exits_and_reports_its_replacement() throws Exception {
     var first = node("a");
     var seed = text(first.ready(), "gossip");
 
@@ -136,7 +137,7 @@ class NodeProcessIT {
   }
 
   @Test
-  void a_node_that_the_others_refuse_ends_as_a_failure_that_says_why() throws Exception {
+  void a_refused_node_exits_with_the_reason() throws Exception {
     CertificateAuthority.in(folder.resolve("authority")).issue("a", Role.NODE, folder.resolve("a"));
     var first = node("a", "--certs", folder.resolve("a").toString());
 
@@ -177,14 +178,14 @@ class NodeProcessIT {
     try (var socket = new Socket(loopback, port)) {
       socket.getOutputStream().write(bytes);
     } catch (IOException e) {
-      // It may be closed before all is written, which is an answer too.
+      // The node may close the connection early.
     }
   }
 
   private void awaitMembersUp(NodeJvm node, int count) {
     var admin = text(node.ready(), "admin");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(200))
         .until(
             () ->

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class RefusedNodeIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ClusterSecurity SECRET =
       ClusterSecurity.of(new Secret("a secret for the tests of refusals"));
 
@@ -41,7 +41,7 @@ class RefusedNodeIT {
     a = start("a", SECRET.withCertificates(issue("ours", "a", Role.NODE)));
     var b = start("b", SECRET.withCertificates(issue("ours", "b", Role.NODE)), seed());
     for (var node : List.of(a, b)) {
-      assertThat(node.awaitReady(PATIENCE)).as(node.view().readiness().failing()).isTrue();
+      assertThat(node.awaitReady(TIMEOUT)).as(node.view().readiness().failing()).isTrue();
     }
   }
 
@@ -73,10 +73,10 @@ class RefusedNodeIT {
   }
 
   private void assertLeaves(RosterNode refused, String reason) throws Exception {
-    assertThat(refused.refused().get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains(reason);
-    assertThat(refused.awaitReady(PATIENCE)).isFalse();
+    assertThat(refused.refused().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).contains(reason);
+    assertThat(refused.awaitReady(TIMEOUT)).isFalse();
     for (var node : nodes.subList(0, 2)) {
-      await().atMost(PATIENCE).until(() -> node.view().readiness().ready());
+      await().atMost(TIMEOUT).until(() -> node.view().readiness().ready());
       assertThat(node.refused()).isNotDone();
     }
   }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class ReplacedNodeIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final List<RosterNode> nodes = new ArrayList<>();
 
@@ -37,17 +37,17 @@ class ReplacedNodeIT {
   }
 
   @Test
-  void a_node_whose_name_starts_elsewhere_ends_itself_and_tells_its_owner() throws Exception {
+  void a_replaced_node_stops_and_notifies_the_application() throws Exception {
     var other = start("b");
     var first = start("a", seed(other));
-    assertThat(first.awaitReady(PATIENCE)).as(first.view().readiness().failing()).isTrue();
-    var server = new LastWords(new CompletableFuture<>(), first);
+    assertThat(first.awaitReady(TIMEOUT)).as(first.view().readiness().failing()).isTrue();
+    var server = new ExitRecorder(new CompletableFuture<>(), first);
     first.system().start(server);
     var ports = List.of(first.adminAddress(), first.linkAddress());
 
     var second = start("a", seed(other));
 
-    assertThat(first.replaced().get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(second.id());
+    assertThat(first.replaced().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(second.id());
     assertThat(server.said().join())
         .isEqualTo(
             "NodeLeaving[node=a], replaced: by " + second.id() + ", a newer node with this name");
@@ -57,13 +57,14 @@ class ReplacedNodeIT {
           .as("%s", address)
           .isInstanceOf(ConnectException.class);
     }
-    assertThat(second.awaitReady(PATIENCE)).as(second.view().readiness().failing()).isTrue();
-    await().atMost(PATIENCE).until(() -> up(other) == 2 && up(second) == 2);
+    assertThat(second.awaitReady(TIMEOUT)).as(second.view().readiness().failing()).isTrue();
+    await().atMost(TIMEOUT).until(() -> up(other) == 2 && up(second) == 2);
     assertThat(second.replaced()).isNotDone();
   }
 
-  /** Says why it ends, and what its node says of itself then. */
-  private record LastWords(CompletableFuture<String> said, RosterNode node)
+  /** Records its exit reason and the node's readiness at that time.
+ */
+  private record ExitRecorder(CompletableFuture<String> said, RosterNode node)
       implements GenServer<String, String> {
 
     @Override

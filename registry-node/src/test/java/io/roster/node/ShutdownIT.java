@@ -101,7 +101,7 @@ class ShutdownIT {
     assertThat(first).isCompletedWithValue(node.leave());
   }
 
-  /** Does not end before it may. */
+  /** Blocks in terminate until released. */
   private record SlowToEnd(CountDownLatch ends, CountDownLatch mayEnd)
       implements GenServer<String, String> {
 
@@ -199,7 +199,7 @@ class ShutdownIT {
     return NodeJvm.start(folder, EmbeddingApp.class, arguments.toArray(String[]::new));
   }
 
-  /** Begins them at seven and adds one, so that a worker without its state shows. */
+  /** Starts counters at 7 and adds 1, so that a lost state is detected. */
   private static List<ProcessName> startWorkers(RosterNode node) throws InterruptedException {
     var names = IntStream.range(0, WORKERS).mapToObj(i -> new ProcessName("worker-" + i)).toList();
     for (var name : names) {

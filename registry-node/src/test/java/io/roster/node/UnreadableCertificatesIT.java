@@ -11,7 +11,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Here and not beside the class, because here a log can be read. */
+/** In this module because it needs a logging backend.
+ */
 class UnreadableCertificatesIT {
 
   @TempDir private Path folder;
@@ -24,7 +25,7 @@ class UnreadableCertificatesIT {
     var certificates = Certificates.in(folder.resolve("a"));
     var previous = certificates.context();
     try (var log = new LogLines(Certificates.class)) {
-      // Root may read every file, so a directory stands for one that the node may not read.
+      // Root can read every file, so a directory simulates an unreadable one.
       var key = folder.resolve("a/tls.key");
       var content = Files.readString(key);
       Files.delete(key);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class WorkerPlacementIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final List<RosterNode> nodes = new ArrayList<>();
 
@@ -43,7 +43,8 @@ class WorkerPlacementIT {
     nodes.reversed().forEach(RosterNode::close);
   }
 
-  /** The types of both modules, limited to nodes with a role. */
+  /** Worker types that require a role.
+ */
   private static final class RoleModule implements RosterModule {
     @Override
     public String name() {
@@ -65,7 +66,8 @@ class WorkerPlacementIT {
     }
   }
 
-  /** Its state has no form on the wire. */
+  /** Its state cannot be encoded.
+ */
   private static final class Page implements GenServer<URI, String> {
     @Override
     public Init<URI> init(ProcessContext self) {
@@ -103,7 +105,7 @@ class WorkerPlacementIT {
   void a_worker_runs_on_a_node_with_its_role_and_waits_if_there_is_none() throws Exception {
     var a = start("a", Set.of(), new RoleModule());
     var b = start("b", Set.of("ledger"), new RoleModule(), HostPort.of(a.gossipAddress()));
-    assertThat(a.awaitReady(PATIENCE) && b.awaitReady(PATIENCE)).isTrue();
+    assertThat(a.awaitReady(TIMEOUT) && b.awaitReady(TIMEOUT)).isTrue();
 
     var waiting = a.fleet().startAsync(new ProcessName("x"), "gpu", new CounterModule.Count(1));
     for (int i = 0; i < 5; i++) {
@@ -132,13 +134,13 @@ class WorkerPlacementIT {
     }
     var stopped = names.getLast();
     first.fleet().stop(stopped);
-    await().atMost(PATIENCE).until(() -> first.names().whereis(stopped).isEmpty());
+    await().atMost(TIMEOUT).until(() -> first.names().whereis(stopped).isEmpty());
     nodes.forEach(RosterNode::close);
 
     var second = startTwo();
 
     for (var name : names.subList(0, 2)) {
-      assertThat(second.names().await(name, PATIENCE)).isPresent();
+      assertThat(second.names().await(name, TIMEOUT)).isPresent();
       assertThat(add(second, name)).isEqualTo(8);
     }
     assertThat(second.fleet().workers()).hasSize(2);
@@ -148,13 +150,13 @@ class WorkerPlacementIT {
   private RosterNode startTwo() throws Exception {
     var a = start("a", Set.of(), new CounterModule());
     var b = start("b", Set.of(), new CounterModule(), HostPort.of(a.gossipAddress()));
-    assertThat(a.awaitReady(PATIENCE) && b.awaitReady(PATIENCE)).isTrue();
+    assertThat(a.awaitReady(TIMEOUT) && b.awaitReady(TIMEOUT)).isTrue();
     return a;
   }
 
   private static long add(RosterNode node, ProcessName name) {
     return ServerRef.<CounterModule.Message>of(node.system(), new Via(node.names(), name))
-        .call((ReplyTo<Long> replyTo) -> new CounterModule.Add(1, replyTo), PATIENCE)
+        .call((ReplyTo<Long> replyTo) -> new CounterModule.Add(1, replyTo), TIMEOUT)
         .orElseThrow();
   }
 

@@ -19,16 +19,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What callers can rely on when the node of a worker, a JVM of its own, fails or stands still. */
+/** Kills or pauses the JVM that runs a worker.
+ */
 @Timeout(180)
 class WorkerSurvivalIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path folder;
 
   @Test
-  void what_was_answered_survives_the_kill_of_the_node() throws Exception {
+  void acknowledged_state_survives_a_killed_node() throws Exception {
     try (var a = start("a");
         var b = start("b", a);
         var failing = app(a)) {
@@ -42,7 +43,7 @@ class WorkerSurvivalIT {
   }
 
   @Test
-  void a_node_that_stood_still_takes_no_worker_back_from_the_process_that_replaced_its_own()
+  void a_paused_node_does_not_override_replacement_workers()
       throws Exception {
     try (var a = start("a");
         var b = start("b", a);
@@ -54,7 +55,7 @@ class WorkerSurvivalIT {
       assertThat(workers).allSatisfy(name -> assertThat(add(b, name, 1)).isEqualTo(replied(9)));
       failing.signal("CONT");
 
-      await().atMost(PATIENCE).until(() -> up(a) == 3 && up(b) == 3);
+      await().atMost(TIMEOUT).until(() -> up(a) == 3 && up(b) == 3);
       for (int i = 0; i < 20; i++) {
         for (ProcessName name : workers) {
           assertThat(add(a, name, 1)).isEqualTo(replied(10 + i));
@@ -67,7 +68,7 @@ class WorkerSurvivalIT {
   void a_worker_that_is_stopped_and_started_again_has_its_new_arguments() throws Exception {
     try (var a = start("a");
         var b = start("b", a)) {
-      assertThat(a.awaitReady(PATIENCE) && b.awaitReady(PATIENCE)).isTrue();
+      assertThat(a.awaitReady(TIMEOUT) && b.awaitReady(TIMEOUT)).isTrue();
       var names = IntStream.range(0, 12).mapToObj(i -> new ProcessName("worker-" + i)).toList();
       for (ProcessName name : names) {
         a.fleet().start(name, CounterModule.WORKER, new CounterModule.Count(1)).orElseThrow();
@@ -97,7 +98,8 @@ class WorkerSurvivalIT {
     return NodeJvm.start(folder, EmbeddingApp.class, address, "failing");
   }
 
-  /** Begins them at seven and adds one; returns those that run on the node that is to fail. */
+  /** Starts counters at 7 and adds 1. Returns those on the node that will fail.
+ */
   private static List<ProcessName> startWorkers(RosterNode node, NodeJvm failing)
       throws InterruptedException {
     failing.ready();
@@ -113,7 +115,7 @@ class WorkerSurvivalIT {
 
   private static void awaitOwners(RosterNode asked, List<ProcessName> workers, String... nodes) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 workers.stream()
@@ -131,7 +133,7 @@ class WorkerSurvivalIT {
 
   private static CallResult<Long> add(RosterNode node, ProcessName name, long amount) {
     return ServerRef.<CounterModule.Message>of(node.system(), new Via(node.names(), name))
-        .call(replyTo -> new CounterModule.Add(amount, replyTo), PATIENCE);
+        .call(replyTo -> new CounterModule.Add(amount, replyTo), TIMEOUT);
   }
 
   private static CallResult<Long> replied(long value) {

@@ -33,7 +33,8 @@ public final class EchoModule implements RosterModule {
     node.system().spawn(claimer -> claim(claimer, node, new ProcessName("echo-" + self), echo));
   }
 
-  /** A node that has just started may have to wait for the others before a name can be claimed. */
+  /** Retries, because registration may fail until the node has joined.
+ */
   private static void claim(ProcessContext self, RosterNode node, ProcessName name, Pid echo) {
     while (!(node.names().register(name, echo) instanceof Registration.Registered)) {
       self.receive(Object.class, AGAIN);

@@ -5,7 +5,8 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 
-/** Says back what it is told, where it is, and how often it was asked. */
+/** Replies with the text, its node and the number of calls.
+ */
 record EchoServer(String node) implements GenServer<Long, EchoMessage> {
 
   @Override

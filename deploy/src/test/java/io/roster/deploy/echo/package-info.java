@@ -1,4 +1,5 @@
-/** User code that enters the nodes of the container test as a jar: a named process that echoes. */
+/** The user module of the container test.
+ */
 @NullMarked
 package io.roster.deploy.echo;
 

@@ -24,13 +24,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The admin port as strangers on the network meet it: with a token and certificates. */
+/** Attacks an admin port that has a token and certificates.
+ */
 @Timeout(60)
 class AdminAttackIT {
 
   private static final int IDLE = 1_000;
 
-  /** Of nothing, of a request and of a TLS handshake. */
+  /** No bytes, a partial request and a partial TLS handshake.
+ */
   private static final byte[][] BEGINNINGS = {{}, {'G', 'E'}, {22, 3, 1}};
 
   @TempDir private static Path folder;
@@ -83,7 +85,7 @@ class AdminAttackIT {
   }
 
   @Test
-  void nothing_but_health_and_the_empty_page_is_answered_without_the_token() throws IOException {
+  void only_health_and_the_empty_page_need_no_token() throws IOException {
     for (var header :
         new String[] {"X: y", "Authorization: Bearer wrong", "Authorization: right"}) {
       assertThat(ask(get("/members", header))).contains("401").doesNotContain("right\"");
@@ -110,7 +112,7 @@ class AdminAttackIT {
   }
 
   @Test
-  void a_promised_body_of_two_gigabytes_is_refused_unread() throws IOException {
+  void a_content_length_of_two_gigabytes_is_refused_without_reading() throws IOException {
     var length = "\r\nContent-Length: 2147483648\r\n\r\n";
 
     assertThat(ask("POST /echo HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer right" + length))
@@ -133,7 +135,7 @@ class AdminAttackIT {
   }
 
   @Test
-  void a_thousand_idle_connections_block_nobody_and_lose_their_places() throws IOException {
+  void idle_connections_are_evicted_and_do_not_block_new_ones() throws IOException {
     var idle = new ArrayDeque<Socket>();
     try {
       for (int i = 0; i < IDLE; i++) {

@@ -113,7 +113,7 @@ class AdminServerIT {
   }
 
   @Test
-  void a_failing_answer_is_500_without_its_stack() throws IOException {
+  void a_failing_handler_returns_500_without_a_stack_trace() throws IOException {
     assertThat(get("/workers")).contains("500").doesNotContain("broken on purpose", "\tat ");
   }
 
@@ -128,7 +128,7 @@ class AdminServerIT {
         socket.shutdownOutput();
         socket.getInputStream().readAllBytes();
       } catch (IOException e) {
-        // Jetty may close before all was written; that is an answer too.
+        // Jetty may close the connection early.
       }
     }
 
@@ -165,7 +165,7 @@ class AdminServerIT {
   }
 
   @Test
-  void with_a_secret_the_node_draws_a_token_that_its_user_finds() throws IOException {
+  void with_a_secret_the_node_writes_a_generated_token_to_a_file() throws IOException {
     server.close();
     var options = OPTIONS.withSecurity(ClusterSecurity.of(new Secret("a secret")));
     server = AdminServer.start(options, routes());

@@ -21,7 +21,7 @@ class DoctorTest {
   }
 
   @Test
-  void a_name_of_an_earlier_start_of_a_node_is_a_ghost() {
+  void a_name_of_an_earlier_incarnation_is_a_ghost() {
     var ghost = new NameRow("z", "a", "<a#6.1>", 1);
 
     var checks = Doctor.examine(snapshot(List.of(OF_A, ghost), List.of()));
@@ -31,7 +31,7 @@ class DoctorTest {
   }
 
   @Test
-  void a_name_of_a_node_whose_incarnation_begins_alike_is_no_ghost_by_chance() {
+  void incarnations_are_not_compared_by_prefix() {
     var ghost = new NameRow("z", "a", "<a#70.1>", 1);
 
     assertThat(failing(Doctor.examine(snapshot(List.of(ghost), List.of()))))
@@ -61,7 +61,7 @@ class DoctorTest {
   }
 
   @Test
-  void members_of_several_protocol_versions_are_told_of_while_all_meet() {
+  void compatible_protocol_versions_pass_and_are_listed() {
     var check =
         protocols(
             member("a", 7, "alive", 1, 1),
@@ -89,7 +89,7 @@ class DoctorTest {
   }
 
   @Test
-  void a_member_that_is_down_need_not_be_spoken_with() {
+  void the_protocol_of_a_dead_member_is_ignored() {
     assertThat(protocols(member("a", 7, "alive", 1, 1), member("b", 9, "dead", 3, 4)).ok())
         .isTrue();
   }

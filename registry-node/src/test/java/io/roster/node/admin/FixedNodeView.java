@@ -3,7 +3,8 @@ package io.roster.node.admin;
 import java.util.List;
 import java.util.Optional;
 
-/** A node that says the same until it is told otherwise. */
+/** A view with fixed data.
+ */
 final class FixedNodeView implements NodeView {
 
   volatile boolean ready = true;

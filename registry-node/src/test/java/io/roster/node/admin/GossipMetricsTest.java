@@ -48,7 +48,7 @@ class GossipMetricsTest {
   }
 
   @Test
-  void every_number_of_the_gossip_has_a_name() {
+  void every_gossip_statistic_is_exported() {
     assertThat(registry.scrape().lines())
         .contains(
             "roster_gossip_datagrams_total{direction=\"sent\"} 1.0",
@@ -70,7 +70,7 @@ class GossipMetricsTest {
   }
 
   @Test
-  void one_scrape_asks_once_and_a_later_one_anew() {
+  void each_scrape_reads_the_statistics_once() {
     registry.scrape();
     assertThat(asked).hasValue(1);
 

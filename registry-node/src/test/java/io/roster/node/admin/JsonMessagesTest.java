@@ -51,7 +51,7 @@ class JsonMessagesTest {
   }
 
   @Test
-  void a_send_of_a_message_that_wants_an_answer_is_refused() {
+  void sending_a_message_with_a_reply_handle_is_refused() {
     assertThatThrownBy(() -> messages.read("counter.Get", "{}", Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("use call");
@@ -73,7 +73,7 @@ class JsonMessagesTest {
   }
 
   @Test
-  void what_a_constructor_refuses_is_refused_with_its_reason() {
+  void a_constructor_exception_is_reported_with_its_message() {
     var json = "{\"node\":{\"name\":{\"value\":\"a\"},\"incarnation\":0}}";
 
     assertThatThrownBy(() -> messages.read("own", json, Optional.empty()))

@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Text that operators, browsers and other programs send, damaged in every way. */
+/** Fuzzes the text parsers of the admin port.
+ */
 class TextFuzzTest {
 
   enum Colour {

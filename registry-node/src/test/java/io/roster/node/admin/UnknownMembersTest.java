@@ -18,12 +18,12 @@ class UnknownMembersTest {
       List.of(member("a", 1, MemberState.ALIVE), member("b", 2, MemberState.DEAD));
 
   @Test
-  void whom_gossip_knows_in_whatever_state_is_no_stranger() {
+  void dead_members_count_as_known() {
     assertThat(UnknownMembers.of(KNOWN, List.of("a#1", "b#2"))).isEmpty();
   }
 
   @Test
-  void another_name_and_another_start_of_a_known_one_are_strangers() {
+  void other_names_and_other_incarnations_are_unknown() {
     assertThat(UnknownMembers.of(KNOWN, List.of("c#9", "a#1", "b#1")))
         .containsExactly(id("b", 1), id("c", 9));
   }

@@ -52,13 +52,13 @@ class AdminClientIT {
   }
 
   @Test
-  void a_node_of_another_authority_is_not_told_the_token() {
+  void the_token_is_not_sent_to_a_node_of_another_authority() {
     assertThat(names("https://", encrypted, "stranger"))
         .contains("expected a certificate of the cluster's authority from https://127.0.0.1:");
   }
 
   @Test
-  void a_node_without_tls_is_named() {
+  void https_to_a_plain_port_suggests_http() {
     assertThat(names("https://", plain, "operator"))
         .contains("expected TLS at https://127.0.0.1:", "(try http://127.0.0.1:");
   }

@@ -18,12 +18,12 @@ class KeyAdviceTest {
   }
 
   @Test
-  void nodes_that_agree_need_none() {
+  void equal_keys_need_no_advice() {
     assertThat(KeyAdvice.of(listing(true, node("a#1", "k1"), node("b#1", "k1")))).isEmpty();
   }
 
   @Test
-  void a_key_that_somebody_lacks_and_nobody_seals_with_is_removed_and_another_installed() {
+  void a_missing_unused_key_should_be_replaced() {
     var keys = listing(false, node("a#1", "k1", "k2"), node("b#1", "k1"), node("c#1", "k1"));
 
     assertThat(KeyAdvice.of(keys))
@@ -32,7 +32,7 @@ class KeyAdviceTest {
   }
 
   @Test
-  void who_lacks_a_key_that_others_seal_with_is_given_a_file() {
+  void a_missing_encryption_key_should_be_copied() {
     var keys = listing(false, node("a#1", "k2", "k1"), node("b#1", "k1"));
 
     assertThat(KeyAdvice.of(keys))
@@ -40,7 +40,7 @@ class KeyAdviceTest {
   }
 
   @Test
-  void nodes_that_seal_with_different_keys_are_told_one() {
+  void nodes_with_different_encryption_keys_should_use_one() {
     var keys = listing(false, node("a#1", "k1", "k2"), node("b#1", "k2", "k1"));
 
     assertThat(KeyAdvice.of(keys))
@@ -48,7 +48,7 @@ class KeyAdviceTest {
   }
 
   @Test
-  void who_does_not_answer_comes_first() {
+  void an_unreachable_node_overrides_other_advice() {
     var silent = new NodeKeys("b#1", List.of(), false, "no answer");
 
     assertThat(KeyAdvice.of(listing(false, node("a#1", "k1", "k2"), silent)))

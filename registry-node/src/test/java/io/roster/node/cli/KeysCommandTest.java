@@ -11,7 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is refused before any node is asked. */
+/** Validation before a request is sent.
+ */
 class KeysCommandTest {
 
   @TempDir private Path folder;
@@ -30,7 +31,7 @@ class KeysCommandTest {
     var said = new StringWriter();
     var writer = new PrintWriter(said);
 
-    // Nobody listens there: whoever asks first would complain of that.
+    // Nothing listens on this port, so a request would cause a different error.
     int code =
         Main.run(
             writer,

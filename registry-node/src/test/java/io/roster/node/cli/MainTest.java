@@ -22,7 +22,7 @@ class MainTest {
   }
 
   @Test
-  void version_names_the_build_and_the_java() {
+  void version_prints_the_roster_and_java_versions() {
     int code = run("--version");
 
     assertThat(code).isZero();
@@ -36,13 +36,13 @@ class MainTest {
   }
 
   @Test
-  void an_unknown_command_is_answered_with_those_there_are() {
+  void an_unknown_command_lists_the_valid_ones() {
     assertThat(run("membres")).isEqualTo(2);
     assertThat(err.toString()).contains("expected one of", "members", "got: membres");
   }
 
   @Test
-  void an_unknown_option_is_answered_with_those_there_are() {
+  void an_unknown_option_lists_the_valid_ones() {
     assertThat(run("members", "--jsn")).isEqualTo(2);
     assertThat(err.toString())
         .contains("expected one of", "--json", "got: --jsn", "roster members --help")
@@ -56,13 +56,13 @@ class MainTest {
   }
 
   @Test
-  void a_name_that_is_not_allowed_is_refused_before_anybody_is_asked() {
+  void an_invalid_name_is_refused_without_a_request() {
     assertThat(run("whereis", "a\u0007b", "--admin", "127.0.0.1:1")).isEqualTo(2);
     assertThat(err.toString()).contains("expected a name without control characters");
   }
 
   @Test
-  void nobody_at_the_admin_port_is_a_failure_that_says_where_it_looked() {
+  void an_unreachable_admin_port_is_reported_with_its_address() {
     assertThat(run("members", "--admin", "127.0.0.1:1")).isEqualTo(1);
     assertThat(err.toString())
         .contains("expected a node's admin port at http://127.0.0.1:1")
@@ -70,14 +70,14 @@ class MainTest {
   }
 
   @Test
-  void a_port_that_is_no_number_is_refused_in_plain_words() {
+  void a_non_numeric_port_is_refused() {
     assertThat(run("node", "--port", "abc")).isEqualTo(2);
     assertThat(err.toString())
         .contains("Invalid value for option '--port'", "expected a whole number, got: abc");
   }
 
   @Test
-  void a_key_that_has_no_id_is_bad_usage() {
+  void a_malformed_key_id_is_a_usage_error() {
     assertThat(run("keys", "use", "zzz", "--admin", "127.0.0.1:1")).isEqualTo(2);
     assertThat(err.toString())
         .contains(

@@ -70,7 +70,7 @@ class MembersCommandTest {
   }
 
   @Test
-  void who_is_leaving_is_marked_until_it_has_left() {
+  void a_leaving_member_is_marked_until_it_has_left() {
     var members =
         new Members(
             "a",
@@ -85,7 +85,7 @@ class MembersCommandTest {
   }
 
   @Test
-  void whose_hazelcast_has_not_joined_yet_is_starting() {
+  void a_member_is_starting_until_its_hazelcast_joins() {
     var members =
         new Members("a", 7, List.of(member("b", "alive", 5, 1_234, false, false)), true, 0, 0, 0);
 
@@ -93,7 +93,7 @@ class MembersCommandTest {
   }
 
   @Test
-  void who_is_gone_has_no_round_trip() {
+  void a_dead_member_has_no_round_trip() {
     var members = new Members("a", 7, List.of(member("b", "dead", 5, 1_234)), true, 0, 0, 0);
 
     assertThat(MembersCommand.text(members)).doesNotContain("1.2 ms");
@@ -145,7 +145,7 @@ class MembersCommandTest {
   }
 
   @Test
-  void whom_hazelcast_alone_counts_has_a_row_and_is_not_up() {
+  void a_member_known_only_to_hazelcast_is_listed_but_not_up() {
     var members =
         new Members(
             "a",

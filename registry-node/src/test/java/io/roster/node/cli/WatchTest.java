@@ -36,28 +36,28 @@ class WatchTest {
   }
 
   @Test
-  void a_node_that_is_away_is_told_of_and_waited_for() {
+  void a_failure_is_printed_and_the_watch_continues() {
     watch(Watch.Form.TEXT, "one\n", List.of(WatchTest::away, () -> "three\n"));
 
     assertThat(shown.toString().lines()).containsExactly("one", "nobody there", "three");
   }
 
   @Test
-  void a_program_gets_answers_alone() {
+  void json_output_omits_failures() {
     watch(Watch.Form.JSON, "{}\n", List.of(WatchTest::away, () -> "[]\n"));
 
     assertThat(shown.toString()).isEqualTo("{}\n[]\n");
   }
 
   @Test
-  void a_frame_begins_at_the_top_and_leaves_nothing_of_the_one_before() {
+  void a_frame_overwrites_the_previous_one() {
     watch(Watch.Form.SCREEN, "one\ntwo\n", List.of());
 
     assertThat(shown.toString()).isEqualTo("\u001b[Hone\u001b[K\ntwo\u001b[K\n\u001b[J");
   }
 
   @Test
-  void it_ends_when_nobody_reads_any_more() {
+  void it_stops_when_the_output_is_closed() {
     var reader =
         new FilterWriter(shown) {
           @Override
@@ -95,7 +95,8 @@ class WatchTest {
     throw CommandFailure.failed("nobody there");
   }
 
-  /** Interrupted in the pause in which nothing further is left. */
+  /** Interrupts the watch after the last frame.
+ */
   private void watch(Watch.Form form, String first, List<Supplier<String>> further) {
     Queue<Supplier<String>> left = new ArrayDeque<>(further);
     new Watch(

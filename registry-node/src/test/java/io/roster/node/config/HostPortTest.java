@@ -10,7 +10,7 @@ class HostPortTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"10.0.0.7:7001", "db-1:7001", "[::1]:7001"})
-  void an_address_reads_as_it_was_written(String text) {
+  void parsing_and_printing_round_trip(String text) {
     assertThat(HostPort.parse(text)).hasToString(text);
   }
 

@@ -48,7 +48,7 @@ class OptionsReaderTest {
     }
 
     @Test
-    void a_file_beats_the_defaults_the_environment_the_file_and_a_flag_all() throws IOException {
+    void precedence_is_flags_then_environment_then_file_then_defaults() throws IOException {
       var file = file("roster { name = file, weight = 2, stop.drain = 3s, cluster.name = file }");
       var environment = Map.of("ROSTER_NAME", "environment", "ROSTER_CLUSTER_NAME", "environment");
 
@@ -96,7 +96,7 @@ class OptionsReaderTest {
     }
 
     @Test
-    void come_from_a_file_with_one_in_each_line_of_which_the_first_seals() throws IOException {
+    void are_read_from_a_file_in_order() throws IOException {
       var file = with(two + "\n\n" + one + "\n").security().gossipKeyFile().orElseThrow();
 
       assertThat(GossipKeyFile.read(file).keys())
@@ -104,7 +104,7 @@ class OptionsReaderTest {
     }
 
     @Test
-    void are_made_of_the_secret_without_a_file() {
+    void have_no_file_by_default() {
       assertThat(read(Map.of(), Map.of("roster.name", "a")).security().gossipKeyFile()).isEmpty();
     }
 
@@ -120,7 +120,7 @@ class OptionsReaderTest {
               + " Base64, in ",
           "KEY\\nKEY|expected at most 8 different gossip keys, got: ",
         })
-    void of_a_file_that_is_wrong_are_refused_and_not_shown(String text, String refusal) {
+    void an_invalid_file_is_refused_without_printing_keys(String text, String refusal) {
       var lines = text.replace("\\n", "\n").replace("KEY", one);
 
       assertThatThrownBy(() -> with(lines))
@@ -131,7 +131,7 @@ class OptionsReaderTest {
     }
 
     @Test
-    void of_a_file_that_cannot_be_read_are_refused() {
+    void an_unreadable_file_is_refused() {
       for (var file : List.of(directory.resolve("none"), directory)) {
         assertThatThrownBy(() -> with(file))
             .isInstanceOf(BadOption.class)
@@ -171,7 +171,7 @@ class OptionsReaderTest {
           "roster.cluster.forget-after|400d|expected to forget failed members after 1m to 365d",
           "roster.modules|/no/such.jar|expected jars that can be read",
         })
-    void name_the_key_what_fits_and_what_came(String key, String value, String message) {
+    void report_the_key_and_the_expected_and_actual_values(String key, String value, String message) {
       var environment = new HashMap<>(Map.of("ROSTER_NAME", "a"));
       environment.put(OptionsReader.variable(key), value);
 
@@ -213,7 +213,7 @@ class OptionsReaderTest {
     }
 
     @Test
-    void a_secret_for_clients_that_is_the_clusters_is_refused() {
+    void the_client_secret_must_differ_from_the_cluster_secret() {
       var environment =
           Map.of("ROSTER_CLUSTER_SECRET", "the same", "ROSTER_CLUSTER_CLIENT_SECRET", "the same");
 
@@ -242,7 +242,7 @@ class OptionsReaderTest {
     }
 
     @Test
-    void a_key_that_does_not_exist_is_refused_with_those_that_do() throws IOException {
+    void an_unknown_key_lists_the_valid_ones() throws IOException {
       var file = file("roster { name = a, cluster.seedz = [] }");
 
       assertThatThrownBy(() -> OptionsReader.layered(file, Map.of(), Map.of()))
@@ -265,7 +265,7 @@ class OptionsReaderTest {
   }
 
   @Test
-  void a_secret_never_shows() {
+  void to_string_hides_a_secret() {
     assertThat(new Secret("hunter2").toString()).doesNotContain("hunter2");
   }
 

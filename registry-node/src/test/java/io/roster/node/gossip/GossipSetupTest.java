@@ -15,7 +15,7 @@ class GossipSetupTest {
 
   @ParameterizedTest
   @CsvSource({"loopback", "lan", "wan"})
-  void gossip_forgets_failed_members_when_the_option_says_so(String preset) {
+  void forget_after_applies_to_every_preset(String preset) {
     var options =
         read(
             Map.of(

@@ -13,20 +13,20 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class OrderlyStopTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Test
-  void a_server_that_stops_the_others_is_left_out() {
+  void the_calling_process_is_not_stopped() {
     try (var system = ProcessSystem.local("a")) {
       Agent.Handle<Integer> caller = system.start(Agent.of(() -> 1));
       Pid other = system.start(Agent.of(() -> 2)).ref().pid().orElseThrow();
 
       caller.update(
           value -> {
-            OrderlyStop.stopRoots(system, PATIENCE, Set.of());
+            OrderlyStop.stopRoots(system, TIMEOUT, Set.of());
             return value;
           },
-          PATIENCE);
+          TIMEOUT);
 
       assertThat(system.processes()).containsExactly(caller.ref().pid().orElseThrow());
       assertThat(system.isAlive(other)).isFalse();

@@ -27,7 +27,7 @@ class AdmissionTest {
   }
 
   @Test
-  void a_node_that_nobody_answers_is_not_refused() {
+  void a_node_with_unreachable_peers_is_not_refused() {
     assertThat(Admission.refusal(List.of(B), Map.of(B, UNREACHABLE))).isEmpty();
     assertThat(Admission.refusal(List.of(), Map.of())).isEmpty();
   }
