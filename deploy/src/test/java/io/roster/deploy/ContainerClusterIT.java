@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the shipped image with a user module in three containers, calls them from a client, and disconnects and reconnects one.
+/**
+ * Runs the shipped image with a user module in three containers, calls them from a client, and
+ * disconnects and reconnects one.
  */
 @Requires(Requirement.DOCKER)
 class ContainerClusterIT {
@@ -60,8 +62,7 @@ class ContainerClusterIT {
     }
   }
 
-  /** The client is connected to node 1, so the other calls cross a link.
- */
+  /** The client is connected to node 1, so the other calls cross a link. */
   private static void everyNodeAnswersByName(RosterClient client) {
     for (int number = 1; number <= NODES; number++) {
       var name = "echo-n" + number;
@@ -71,8 +72,7 @@ class ContainerClusterIT {
 
       var heard =
           client
-              .<Heard>call(
-                  ClientTarget.global(name), replyTo -> new Say("hello", replyTo), TIMEOUT)
+              .<Heard>call(ClientTarget.global(name), replyTo -> new Say("hello", replyTo), TIMEOUT)
               .orElseThrow();
 
       assertThat(heard.node()).isEqualTo("n" + number);

@@ -24,7 +24,9 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Network;
 import org.testcontainers.utility.MountableFile;
 
-/** Containers on one Docker network. A split disconnects all sides but the first, so those sides must have one node each.
+/**
+ * Containers on one Docker network. A split disconnects all sides but the first, so those sides
+ * must have one node each.
  */
 final class ContainerHosts implements DrillHosts {
 
@@ -49,8 +51,10 @@ final class ContainerHosts implements DrillHosts {
   private final Path module;
   private final Path folder;
 
-  /** Each of the {@code size} nodes is a seed and loads {@code module}. Certificates go to {@code folder}.
- */
+  /**
+   * Each of the {@code size} nodes is a seed and loads {@code module}. Certificates go to {@code
+   * folder}.
+   */
   ContainerHosts(int size, Path module, Path folder) {
     this.size = size;
     this.module = module;
@@ -133,8 +137,7 @@ final class ContainerHosts implements DrillHosts {
     away.add(number);
   }
 
-  /** Keeps the address, because the other nodes know it.
- */
+  /** Keeps the address, because the other nodes know it. */
   private void connect(int number) {
     DockerClientFactory.lazyClient()
         .connectToNetworkCmd()

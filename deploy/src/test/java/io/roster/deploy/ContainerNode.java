@@ -23,7 +23,9 @@ import org.testcontainers.containers.wait.strategy.WaitStrategy;
 import org.testcontainers.containers.wait.strategy.WaitStrategyTarget;
 import org.testcontainers.utility.MountableFile;
 
-/** A node in a container. The drill agent gets its commands through Docker, so they arrive even without a network.
+/**
+ * A node in a container. The drill agent gets its commands through Docker, so they arrive even
+ * without a network.
  */
 final class ContainerNode implements NodeHandle {
 
@@ -53,8 +55,7 @@ final class ContainerNode implements NodeHandle {
             .waitingFor(new Unawaited());
   }
 
-  /** The jar with the drill agent.
- */
+  /** The jar with the drill agent. */
   private static Path testkit() {
     try {
       return Path.of(DrillModule.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -90,8 +91,7 @@ final class ContainerNode implements NodeHandle {
     return container.isRunning();
   }
 
-  /** Uses the image's health check.
- */
+  /** Uses the image's health check. */
   @Override
   public String awaitReady(Duration within) {
     try {
@@ -133,8 +133,7 @@ final class ContainerNode implements NodeHandle {
     }
   }
 
-  /** Containers start in parallel; {@link #awaitReady} waits for each.
- */
+  /** Containers start in parallel; {@link #awaitReady} waits for each. */
   private static final class Unawaited implements WaitStrategy {
 
     @Override

@@ -9,8 +9,7 @@ import java.nio.file.Path;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/** Packs a module's package and its service file into a jar.
- */
+/** Packs a module's package and its service file into a jar. */
 final class ModuleJar {
 
   private ModuleJar() {}

@@ -7,8 +7,7 @@ import org.testcontainers.images.builder.ImageFromDockerfile;
 /** The image of {@code deploy/src/image}, built once for all containers of a test. */
 final class NodeImage {
 
-  /** Overrides the base image, for machines without a registry.
- */
+  /** Overrides the base image, for machines without a registry. */
   private static final String BASE_VARIABLE = "ROSTER_BASE_IMAGE";
 
   private static final String BASE_DEFAULT = "eclipse-temurin:25-jre";

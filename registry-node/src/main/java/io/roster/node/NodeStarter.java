@@ -63,8 +63,10 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, StopStack stops) {
     var arbiter = stops.push("arbiter", arbiter(gossip));
     arbiter.relayed(peer -> transport.relays().containsKey(peer));
     var store = ForwardingNameStore.start(arbiter.store(), transport);
+    // A failed node's names must be free by the time its failure fires monitors.
+    var members = links.beforeMonitors();
     var names =
-        stops.push("names", GlobalNames.start(system, transport, gossip, store, options.names()));
+        stops.push("names", GlobalNames.start(system, transport, members, store, options.names()));
 
     // groups, with the other tools
     var toolbox =

@@ -222,9 +222,9 @@ class ClusterIT {
     assertThat(ended).containsExactly("second: NodeLeaving", "first: NodeLeaving");
   }
 
-  /** Records its exit reason.
- */
-  private record ExitRecorder(String name, Queue<String> ended) implements GenServer<String, String> {
+  /** Records its exit reason. */
+  private record ExitRecorder(String name, Queue<String> ended)
+      implements GenServer<String, String> {
 
     @Override
     public Init<String> init(ProcessContext self) {
@@ -328,8 +328,6 @@ class ClusterIT {
   }
 
   private static void awaitOwner(RosterNode node, ProcessName name, Pid pid) {
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> node.names().whereis(name).filter(pid::equals).isPresent());
+    await().atMost(TIMEOUT).until(() -> node.names().whereis(name).filter(pid::equals).isPresent());
   }
 }

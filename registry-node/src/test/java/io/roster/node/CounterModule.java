@@ -8,8 +8,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.node.fleet.WorkerType;
 import java.util.concurrent.Semaphore;
 
-/** A user module with a counter worker.
- */
+/** A user module with a counter worker. */
 final class CounterModule implements RosterModule {
 
   static final String WORKER = "counter";

@@ -6,8 +6,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 
-/** An application that embeds nodes and relies on their shutdown hooks.
- */
+/** An application that embeds nodes and relies on their shutdown hooks. */
 final class EmbeddingApp {
 
   private EmbeddingApp() {}

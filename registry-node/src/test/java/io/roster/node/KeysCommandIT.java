@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rotates the keys of nodes in separate JVMs.
- */
+/** Rotates the keys of nodes in separate JVMs. */
 @Timeout(240)
 class KeysCommandIT {
 
@@ -37,8 +36,7 @@ class KeysCommandIT {
   }
 
   @Test
-  void keys_rotate_without_a_restart_and_are_never_printed()
-      throws Exception {
+  void keys_rotate_without_a_restart_and_are_never_printed() throws Exception {
     var a = node("a");
     var b = node("b", "--seeds", text(a, "gossip"));
     await().atMost(TIMEOUT).until(() -> keys(b).text().contains("all 2 nodes agree"));

@@ -6,8 +6,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** Captures the log of one class until closed.
- */
+/** Captures the log of one class until closed. */
 public final class LogLines implements AutoCloseable {
 
   private final Logger logger;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.node.cli.Main;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -15,8 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs {@code roster} or another program in a separate JVM and writes its output to files.
- */
+/** Runs {@code roster} or another program in a separate JVM and writes its output to files. */
 final class NodeJvm implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -42,7 +42,8 @@ final class NodeJvm implements AutoCloseable {
         .filter(argument -> argument.startsWith("--"))
         .forEach(command::add);
     command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
-    command.add(System.getProperty("java.class.path"));
+    // A test can put service files into the folder.
+    command.add(System.getProperty("java.class.path") + File.pathSeparator + folder);
     command.add(main.getName());
     command.addAll(List.of(arguments));
     var out = Files.createTempFile(folder, "jvm", ".out");
@@ -53,16 +54,14 @@ final class NodeJvm implements AutoCloseable {
     return new NodeJvm(builder.start(), out, err);
   }
 
-  /** A node on free ports.
- */
+  /** A node on free ports. */
   static NodeJvm node(Path folder, String name, String... more) throws IOException {
     var arguments = new ArrayList<>(List.of("node", "--name", name, "--port", "0", "--json"));
     arguments.addAll(List.of(more));
     return start(folder, arguments.toArray(String[]::new));
   }
 
-  /** Waits for the node's ready line.
- */
+  /** Waits for the node's ready line. */
   JsonObject ready() {
     await()
         .atMost(TIMEOUT)
@@ -74,14 +73,12 @@ final class NodeJvm implements AutoCloseable {
     return JsonParser.parseString(out().lines().findFirst().orElseThrow()).getAsJsonObject();
   }
 
-  /** Sends SIGTERM.
- */
+  /** Sends SIGTERM. */
   void terminate() {
     process.destroy();
   }
 
-  /** Sends a signal such as {@code STOP} or {@code CONT}.
- */
+  /** Sends a signal such as {@code STOP} or {@code CONT}. */
   void signal(String name) throws IOException, InterruptedException {
     int failed =
         new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();

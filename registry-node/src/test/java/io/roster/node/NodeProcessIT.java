@@ -25,8 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code roster node} in separate JVMs.
- */
+/** Runs {@code roster node} in separate JVMs. */
 @Timeout(240)
 class NodeProcessIT {
 

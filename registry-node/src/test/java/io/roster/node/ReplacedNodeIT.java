@@ -62,8 +62,7 @@ class ReplacedNodeIT {
     assertThat(second.replaced()).isNotDone();
   }
 
-  /** Records its exit reason and the node's readiness at that time.
- */
+  /** Records its exit reason and the node's readiness at that time. */
   private record ExitRecorder(CompletableFuture<String> said, RosterNode node)
       implements GenServer<String, String> {
 

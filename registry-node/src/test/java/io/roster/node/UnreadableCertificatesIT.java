@@ -11,8 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** In this module because it needs a logging backend.
- */
+/** In this module because it needs a logging backend. */
 class UnreadableCertificatesIT {
 
   @TempDir private Path folder;

@@ -43,8 +43,7 @@ class WorkerPlacementIT {
     nodes.reversed().forEach(RosterNode::close);
   }
 
-  /** Worker types that require a role.
- */
+  /** Worker types that require a role. */
   private static final class RoleModule implements RosterModule {
     @Override
     public String name() {
@@ -66,8 +65,7 @@ class WorkerPlacementIT {
     }
   }
 
-  /** Its state cannot be encoded.
- */
+  /** Its state cannot be encoded. */
   private static final class Page implements GenServer<URI, String> {
     @Override
     public Init<URI> init(ProcessContext self) {

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills or pauses the JVM that runs a worker.
- */
+/** Kills or pauses the JVM that runs a worker. */
 @Timeout(180)
 class WorkerSurvivalIT {
 
@@ -43,8 +42,7 @@ class WorkerSurvivalIT {
   }
 
   @Test
-  void a_paused_node_does_not_override_replacement_workers()
-      throws Exception {
+  void a_paused_node_does_not_override_replacement_workers() throws Exception {
     try (var a = start("a");
         var b = start("b", a);
         var failing = app(a)) {
@@ -98,8 +96,7 @@ class WorkerSurvivalIT {
     return NodeJvm.start(folder, EmbeddingApp.class, address, "failing");
   }
 
-  /** Starts counters at 7 and adds 1. Returns those on the node that will fail.
- */
+  /** Starts counters at 7 and adds 1. Returns those on the node that will fail. */
   private static List<ProcessName> startWorkers(RosterNode node, NodeJvm failing)
       throws InterruptedException {
     failing.ready();

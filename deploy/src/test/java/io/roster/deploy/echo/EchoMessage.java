@@ -6,7 +6,6 @@ public sealed interface EchoMessage {
 
   record Say(String text, ReplyTo<Heard> replyTo) implements EchoMessage {}
 
-  /** The reply. {@code count} includes this call.
- */
+  /** The reply. {@code count} includes this call. */
   record Heard(String node, String text, long count) {}
 }

@@ -33,8 +33,7 @@ public final class EchoModule implements RosterModule {
     node.system().spawn(claimer -> claim(claimer, node, new ProcessName("echo-" + self), echo));
   }
 
-  /** Retries, because registration may fail until the node has joined.
- */
+  /** Retries, because registration may fail until the node has joined. */
   private static void claim(ProcessContext self, RosterNode node, ProcessName name, Pid echo) {
     while (!(node.names().register(name, echo) instanceof Registration.Registered)) {
       self.receive(Object.class, AGAIN);

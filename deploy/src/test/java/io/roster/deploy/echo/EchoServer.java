@@ -5,8 +5,7 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 
-/** Replies with the text, its node and the number of calls.
- */
+/** Replies with the text, its node and the number of calls. */
 record EchoServer(String node) implements GenServer<Long, EchoMessage> {
 
   @Override

@@ -1,5 +1,4 @@
-/** The user module of the container test.
- */
+/** The user module of the container test. */
 @NullMarked
 package io.roster.deploy.echo;
 

@@ -114,7 +114,8 @@ public final class Main implements Runnable {
 
   private static CommandLine withHelp(CommandLine command) {
     if (!command.getCommandSpec().optionsMap().containsKey("--help")) {
-      command.getCommandSpec().mixinStandardHelpOptions(true);
+      // Not added directly: picocli would then pass the wrong arguments to command methods.
+      command.addMixin("help", CommandSpec.create().mixinStandardHelpOptions(true));
     }
     command.getSubcommands().values().forEach(Main::withHelp);
     return command;

@@ -8,6 +8,8 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.Membership;
+import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.udp.GossipMembership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.transport.Transport;
@@ -19,7 +21,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The links part of a node: keeps a link to every member that is up. It keeps dialing a failed
@@ -30,6 +34,7 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
   private final NettyTransport transport;
   private final GossipMembership membership;
   private final Part part;
+  private final List<Membership.Listener> earlyListeners = new CopyOnWriteArrayList<>();
 
   private MemberLinks(ProcessSystem system, NettyTransport transport, GossipMembership membership) {
     this.system = system;
@@ -58,8 +63,16 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
   }
 
   /**
-   * Starts to accept and dial links. Call it after the other parts have started: they must handle
-   * the first frame, and must receive a member's failure before monitors of its processes fire.
+   * A view whose listeners receive a member's failure before this part fires the monitors of its
+   * processes. Listeners must subscribe before {@link #open} and must not block.
+   */
+  public Membership beforeMonitors() {
+    return new EarlyMembership();
+  }
+
+  /**
+   * Starts to accept and dial links. Call it after the other parts have registered their frame
+   * handlers.
    *
    * @param onAddresses receives the link addresses that clients can use, after each change
    */
@@ -71,12 +84,12 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
                 .filter(Member::isUp)
                 .forEach(member -> follow(new MemberEvent.Updated(member))));
     membership.subscribe(
-        event ->
-            part.execute(
-                () -> {
-                  onAddresses.accept(addressesForClients());
-                  follow(event);
-                }));
+        event -> {
+          // Separate tasks, so that one failure does not skip the others.
+          earlyListeners.forEach(listener -> part.execute(() -> listener.on(event)));
+          part.execute(() -> onAddresses.accept(addressesForClients()));
+          part.execute(() -> follow(event));
+        });
   }
 
   private List<InetSocketAddress> addressesForClients() {
@@ -137,5 +150,37 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
   @Override
   public void close() {
     part.close();
+  }
+
+  private final class EarlyMembership implements Membership {
+    @Override
+    public void subscribe(Listener listener) {
+      earlyListeners.add(listener);
+    }
+
+    @Override
+    public Member self() {
+      return membership.self();
+    }
+
+    @Override
+    public List<Member> members() {
+      return membership.members();
+    }
+
+    @Override
+    public Optional<Member> member(NodeName name) {
+      return membership.member(name);
+    }
+
+    @Override
+    public boolean isInContact() {
+      return membership.isInContact();
+    }
+
+    @Override
+    public void updateMetadata(UnaryOperator<NodeMetadata> change) {
+      membership.updateMetadata(change);
+    }
   }
 }

@@ -24,15 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Attacks an admin port that has a token and certificates.
- */
+/** Attacks an admin port that has a token and certificates. */
 @Timeout(60)
 class AdminAttackIT {
 
   private static final int IDLE = 1_000;
 
-  /** No bytes, a partial request and a partial TLS handshake.
- */
+  /** No bytes, a partial request and a partial TLS handshake. */
   private static final byte[][] BEGINNINGS = {{}, {'G', 'E'}, {22, 3, 1}};
 
   @TempDir private static Path folder;

@@ -3,8 +3,7 @@ package io.roster.node.admin;
 import java.util.List;
 import java.util.Optional;
 
-/** A view with fixed data.
- */
+/** A view with fixed data. */
 final class FixedNodeView implements NodeView {
 
   volatile boolean ready = true;

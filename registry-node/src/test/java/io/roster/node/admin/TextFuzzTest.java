@@ -18,8 +18,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Fuzzes the text parsers of the admin port.
- */
+/** Fuzzes the text parsers of the admin port. */
 class TextFuzzTest {
 
   enum Colour {

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Validation before a request is sent.
- */
+/** Validation before a request is sent. */
 class KeysCommandTest {
 
   @TempDir private Path folder;

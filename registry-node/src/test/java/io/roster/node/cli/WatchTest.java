@@ -95,8 +95,7 @@ class WatchTest {
     throw CommandFailure.failed("nobody there");
   }
 
-  /** Interrupts the watch after the last frame.
- */
+  /** Interrupts the watch after the last frame. */
   private void watch(Watch.Form form, String first, List<Supplier<String>> further) {
     Queue<Supplier<String>> left = new ArrayDeque<>(further);
     new Watch(

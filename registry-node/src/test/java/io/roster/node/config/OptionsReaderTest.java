@@ -171,7 +171,8 @@ class OptionsReaderTest {
           "roster.cluster.forget-after|400d|expected to forget failed members after 1m to 365d",
           "roster.modules|/no/such.jar|expected jars that can be read",
         })
-    void report_the_key_and_the_expected_and_actual_values(String key, String value, String message) {
+    void report_the_key_and_the_expected_and_actual_values(
+        String key, String value, String message) {
       var environment = new HashMap<>(Map.of("ROSTER_NAME", "a"));
       environment.put(OptionsReader.variable(key), value);
 
