@@ -4,6 +4,7 @@ import io.roster.core.time.Ticker;
 import io.roster.net.membership.GossipOptions;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
+import io.roster.testkit.gossip.Lifeguard;
 import io.roster.testkit.gossip.Scenario;
 import io.roster.testkit.gossip.TrialOptions;
 import io.roster.testkit.gossip.report.Cell;
@@ -19,8 +20,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -215,7 +218,7 @@ public final class GossipSimCommand implements RosterCommand {
     int few = what == Scenario.SLOW ? 4 : Math.max(1, count * 2 / 5);
     var gossip = GossipOptions.preset(preset);
     for (String part : without) {
-      gossip = Parts.without(gossip, part);
+      gossip = without(gossip, part);
     }
     return new TrialOptions(
         count,
@@ -253,5 +256,20 @@ public final class GossipSimCommand implements RosterCommand {
 
   private static List<String> failures(List<CellResult> rows) {
     return rows.stream().flatMap(row -> row.failures().stream()).toList();
+  }
+
+  static GossipOptions without(GossipOptions options, String part) {
+    if (part.equals("lifeguard")) {
+      return Lifeguard.SWIM.of(options);
+    }
+    var names = new ArrayList<String>();
+    for (var extension : GossipOptions.Extension.values()) {
+      names.add(extension.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+      if (names.getLast().equals(part)) {
+        return options.without(extension);
+      }
+    }
+    throw new IllegalArgumentException(
+        "expected parts of " + String.join(", ", names) + " or lifeguard, got: " + part);
   }
 }

@@ -3,20 +3,16 @@ package io.roster.testkit.gossip;
 import java.time.Duration;
 
 /**
- * What ails a slow node: for a while nothing passes to it or from it though its clock runs, for a
- * while it is well, and so on, as in the evaluation of Lifeguard. Immutable.
- *
- * @param blocked for how long nothing passes each time
- * @param runs for how long it is well in between
+ * The cycle of a slow node, as in the Lifeguard paper: its traffic is {@code blocked} while its
+ * clock advances, and then it {@code runs} normally.
  */
 public record Anomaly(Duration blocked, Duration runs) {
 
-  /** Blocked for longer than any suspicion lasts, and well for moments. */
+  /** Blocked for longer than any suspicion timeout. */
   public static final Anomaly LONG = new Anomaly(Duration.ofMillis(16_384), Duration.ofMillis(64));
 
-  /** Checks the times. */
   public Anomaly {
-    if (blocked.isNegative() || blocked.isZero() || runs.isNegative() || runs.isZero()) {
+    if (!blocked.isPositive() || !runs.isPositive()) {
       throw new IllegalArgumentException(
           "expected positive times, got: blocked %s, runs %s".formatted(blocked, runs));
     }

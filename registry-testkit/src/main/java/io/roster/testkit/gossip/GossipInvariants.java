@@ -15,31 +15,28 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What must hold of every step of every node; throws {@link AssertionError} when it does not, with
- * the seed and what happened last.
+ * Checks the invariants after every step of every node. A violation throws {@link AssertionError}.
  */
-public final class GossipInvariants implements GossipSim.Observer {
+final class GossipInvariants implements GossipSim.Observer {
 
   private final GossipSim cluster;
-  private final Map<SimNode, Watch> watches = new HashMap<>();
+  private final Map<SimNode, NodeChecks> checks = new HashMap<>();
 
-  /** The highest version that each start has given out; of twins, either. */
+  /** The highest version that each incarnation has issued. */
   private final Map<NodeId, Long> versions = new HashMap<>();
 
-  /** What each observer was last told of each name. */
+  /** The member of each observer's last event, by name. */
   private final Map<SimNode, Map<String, Member>> views = new HashMap<>();
 
-  /** What is watched of one node. */
-  private record Watch(
+  private record NodeChecks(
       ClockCheck clock,
       NameCheck name,
-      ChargeCheck charge,
-      StrangerCheck stranger,
-      SpreadCheck spread,
-      JoinCheck join) {}
+      SuspicionCheck suspicion,
+      UnknownAddressCheck unknown,
+      RetransmitCheck spread,
+      MergeCheck merge) {}
 
-  /** Checks the nodes of {@code cluster}, once it observes them. */
-  public GossipInvariants(GossipSim cluster) {
+  GossipInvariants(GossipSim cluster) {
     this.cluster = cluster;
   }
 
@@ -54,52 +51,43 @@ public final class GossipInvariants implements GossipSim.Observer {
 
   private void check(SimNode node, GossipInput input, List<GossipEffect> effects) {
     versions.merge(node.id(), node.swim().self().version(), Math::max);
-    var heard = Heard.by(node, input);
+    var heard = ReceivedRumors.by(node, input);
     long now = cluster.simulation().nowNanos();
-    var watch = watches.computeIfAbsent(node, this::watch);
+    var watch = checks.computeIfAbsent(node, this::watch);
     watch.clock().stepped(now, effects);
     watch.name().stepped(heard, effects);
-    watch.charge().stepped(effects);
-    watch.stranger().stepped(input, effects);
+    watch.suspicion().stepped(effects);
+    watch.unknown().stepped(input, effects);
     watch.spread().stepped(input, heard, effects);
-    watch.join().stepped(heard.news(), effects);
+    watch.merge().stepped(heard.news(), effects);
     bounded(node);
     for (GossipEffect effect : effects) {
-      switch (effect) {
-        case GossipEffect.Send(var to, Packet packet) -> sent(node, packet);
-        case GossipEffect.Announce(MemberEvent event) -> announced(node, event);
-        case GossipEffect.Echo _,
-            GossipEffect.Open _,
-            GossipEffect.Say _,
-            GossipEffect.Close _,
-            GossipEffect.Paused _,
-            GossipEffect.DeclaredDead _,
-            GossipEffect.Left _,
-            GossipEffect.Superseded _ -> {
-          // Nothing to hold against these.
-        }
+      if (effect instanceof GossipEffect.Send(_, Packet packet)) {
+        sent(node, packet);
+      } else if (effect instanceof GossipEffect.Announce(MemberEvent event)) {
+        announced(node, event);
       }
     }
   }
 
-  private Watch watch(SimNode node) {
-    var join = new JoinCheck(node, cluster.options().membersMax());
-    return new Watch(
+  private NodeChecks watch(SimNode node) {
+    var merge = new MergeCheck(node, cluster.options().membersMax());
+    return new NodeChecks(
         new ClockCheck(node, cluster.simulation().nowNanos()),
         new NameCheck(node),
-        new ChargeCheck(cluster, node, join),
-        new StrangerCheck(cluster, node, join),
-        new SpreadCheck(cluster, node),
-        join);
+        new SuspicionCheck(cluster, node, merge),
+        new UnknownAddressCheck(cluster, node, merge),
+        new RetransmitCheck(cluster, node),
+        merge);
   }
 
-  /** I7: what is kept of members is bounded by their number. */
+  /** I7: the number of members bounds the state. */
   private static void bounded(SimNode node) {
     var swim = node.swim();
-    Law.I7.require(
+    Invariant.I7.require(
         swim.suspicions() < swim.upCount() && swim.pendingRumors() <= swim.digest().members(),
         () ->
-            "%s: %d suspicions of %d, %d news of %d"
+            "%s: %d suspicions of %d, %d rumors of %d"
                 .formatted(
                     node.id(),
                     swim.suspicions(),
@@ -111,16 +99,16 @@ public final class GossipInvariants implements GossipSim.Observer {
   /** I8: every accuser counts once, and nobody accuses itself. */
   private static void accused(SimNode node, Rumor.Accused news) {
     var accusers = news.accusers();
-    Law.I8.require(
+    Invariant.I8.require(
         Set.copyOf(accusers).size() == accusers.size()
             && (news.state() == MemberState.LEFT || !accusers.contains(news.about().name())),
-        () -> "%s tells of accusers %s of %s".formatted(node.id(), accusers, news.about()));
+        () -> "%s reports the accusers %s of %s".formatted(node.id(), accusers, news.about()));
   }
 
-  /** I7: packets fit. I1: nobody gives out a version that its owner has not. */
+  /** I7: packets fit the size limit. I1: only a member itself raises its version. */
   private void sent(SimNode node, Packet packet) {
     int bytes = cluster.bytesOf(packet);
-    Law.I7.require(
+    Invariant.I7.require(
         bytes <= GossipOptions.PACKET_BYTES_MAX,
         () -> "%s sends %d bytes".formatted(node.id(), bytes));
     for (Rumor rumor : packet.rumors()) {
@@ -129,16 +117,18 @@ public final class GossipInvariants implements GossipSim.Observer {
       }
       var given = versions.get(rumor.about());
       if (given != null) {
-        Law.I1.require(
+        Invariant.I1.require(
             rumor.version() <= given,
             () ->
-                "%s tells version %d of %s, which has given out %d"
+                "%s sends version %d of %s, which has issued %d"
                     .formatted(node.id(), rumor.version(), rumor.about(), given));
       }
     }
   }
 
-  /** I12: up and down alternate, the old start goes before the new. I1, I4: nothing goes back. */
+  /**
+   * I12: up and down alternate, with the old incarnation first. I1, I4: versions never decrease.
+   */
   private void announced(SimNode node, MemberEvent event) {
     var view = views.computeIfAbsent(node, _ -> new HashMap<>());
     Member member = event.member();
@@ -146,36 +136,38 @@ public final class GossipInvariants implements GossipSim.Observer {
     var before = view.get(name);
     switch (event) {
       case MemberEvent.Up _ -> {
-        Law.I12.require(member.isUp(), () -> "%s: up in state %s".formatted(node.id(), member));
+        Invariant.I12.require(
+            member.isUp(), () -> "%s: up in state %s".formatted(node.id(), member));
         if (before != null) {
-          Law.I12.require(
+          Invariant.I12.require(
               !before.isUp(), () -> "%s: %s is up twice".formatted(node.id(), member.id()));
-          Law.I4.require(
+          Invariant.I4.require(
               isLater(member, before),
               () ->
-                  "%s: %s came back with nothing new after %s"
+                  "%s: %s returned without a newer version after %s"
                       .formatted(node.id(), member, before));
         }
       }
       case MemberEvent.Down _ -> {
-        Law.I12.require(!member.isUp(), () -> "%s: down in state %s".formatted(node.id(), member));
-        Law.I12.require(
+        Invariant.I12.require(
+            !member.isUp(), () -> "%s: down in state %s".formatted(node.id(), member));
+        Invariant.I12.require(
             before == null || (before.isUp() && before.id().equals(member.id())),
             () -> "%s: %s goes down, but was %s".formatted(node.id(), member.id(), before));
       }
       case MemberEvent.Suspected _, MemberEvent.Refuted _, MemberEvent.Updated _ -> {
-        Law.I12.require(
+        Invariant.I12.require(
             before == null || (before.isUp() && before.id().equals(member.id())),
             () -> "%s: %s, but %s".formatted(node.id(), event, before));
-        Law.I1.require(
+        Invariant.I1.require(
             before == null || member.version() >= before.version(),
-            () -> "%s: %s goes back before %s".formatted(node.id(), event, before));
+            () -> "%s: %s is older than %s".formatted(node.id(), event, before));
       }
     }
     view.put(name, member);
   }
 
-  /** A later start, a twin in its place, or the same start with something newer to say. */
+  /** A later incarnation, a duplicate at another address, or a newer version. */
   private static boolean isLater(Member member, Member before) {
     if (!member.id().equals(before.id())) {
       return member.id().incarnation() > before.id().incarnation();

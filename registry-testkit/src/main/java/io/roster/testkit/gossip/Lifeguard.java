@@ -4,29 +4,24 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.GossipOptions.Extension;
 
 /**
- * Which of Lifeguard's components a run has, to see what each is good for: plain SWIM, each alone,
- * all of them, and what Roster adds to them. Intervals and everything else are the preset's.
+ * Subsets of the protocol's extensions, to measure the effect of each.
  *
  * @see <a href="https://arxiv.org/abs/1707.00788">Lifeguard, section V</a>
  */
 public enum Lifeguard {
-  /** A suspicion lasts the minimum, a told death is believed, nobody doubts itself. */
+  /** Plain SWIM. */
   SWIM,
-  /** And slow members slow their own probes down. */
+  /** SWIM, and slow members probe less often. */
   LHA_PROBE,
-  /** And suspicions begin long and become short as others confirm them. */
+  /** SWIM, and the suspicion timeout shrinks with each confirmation. */
   LHA_SUSPICION,
-  /** And suspects are told with every ping. */
+  /** SWIM, and every ping to a suspect includes the suspicion. */
   BUDDY,
   /** All of Lifeguard. */
   ALL,
-  /**
-   * The preset as it is: Lifeguard, questions put again, deaths checked, suspicions verified,
-   * pauses and deafness noticed.
-   */
+  /** The unmodified preset: Lifeguard and Roster's own extensions. */
   ROSTER;
 
-  /** A preset with these components alone. */
   public GossipOptions of(GossipOptions preset) {
     return switch (this) {
       case SWIM -> preset.withOnly();

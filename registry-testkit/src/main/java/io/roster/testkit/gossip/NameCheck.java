@@ -10,10 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * I10: whoever hears of a process that goes before it under its own name falls silent at once and
- * for good, and nobody else does. The later start goes before; of two with one incarnation, the one
- * with the greater address. That order is the same for all, so exactly one stays. With a goodbye
- * the start is over for both of them.
+ * I10: a node stops if and only if it learns that another process with its name supersedes it. The
+ * later incarnation wins, then the greater address. If two processes share an incarnation and one
+ * leaves, both stop.
  */
 final class NameCheck {
 
@@ -24,28 +23,28 @@ final class NameCheck {
     this.node = node;
   }
 
-  void stepped(Heard heard, List<GossipEffect> effects) {
-    Law.I10.require(
+  void stepped(ReceivedRumors heard, List<GossipEffect> effects) {
+    Invariant.I10.require(
         effects.isEmpty() || !replaced,
-        () -> "%s was replaced, and still wants %s".formatted(node.id(), effects));
-    boolean preceded = isPreceded(heard);
+        () -> "%s was replaced, and still emits %s".formatted(node.id(), effects));
+    boolean superseded = isSuperseded(heard);
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Superseded(NodeId by)) {
-        Law.I10.require(preceded, () -> "%s gives way to %s without need".formatted(node.id(), by));
+        Invariant.I10.require(
+            superseded, () -> "%s stops for %s without being superseded".formatted(node.id(), by));
         replaced = true;
       }
     }
-    Law.I10.require(
-        replaced || !preceded,
-        () -> "%s heard of one that goes before it, and goes on".formatted(node.id()));
+    Invariant.I10.require(
+        replaced || !superseded, () -> "%s was superseded but keeps running".formatted(node.id()));
   }
 
-  private boolean isPreceded(Heard heard) {
-    boolean preceded = heard.from().isPresent() && isLater(heard.from().get());
+  private boolean isSuperseded(ReceivedRumors heard) {
+    boolean superseded = heard.from().isPresent() && isLater(heard.from().get());
     for (Rumor rumor : heard.news()) {
-      preceded |= isLater(rumor.about()) || isTwinBefore(rumor) || hasTwinLeft(rumor);
+      superseded |= isLater(rumor.about()) || isTwinBefore(rumor) || hasTwinLeft(rumor);
     }
-    return preceded;
+    return superseded;
   }
 
   private boolean isTwinBefore(Rumor rumor) {
@@ -54,7 +53,7 @@ final class NameCheck {
         && isGreater(member.gossipAddress(), node.address());
   }
 
-  /** By the numbers: what an address is called differs from node to node. */
+  /** Compares bytes, because host names can differ between nodes. */
   private static boolean isGreater(InetSocketAddress one, InetSocketAddress other) {
     int byHost =
         Arrays.compareUnsigned(one.getAddress().getAddress(), other.getAddress().getAddress());
@@ -63,11 +62,11 @@ final class NameCheck {
 
   private boolean hasTwinLeft(Rumor rumor) {
     return rumor.about().equals(node.id())
-        && isGoodbye(rumor)
+        && isLeave(rumor)
         && node.swim().self().state() != MemberState.LEFT;
   }
 
-  private static boolean isGoodbye(Rumor rumor) {
+  private static boolean isLeave(Rumor rumor) {
     return switch (rumor) {
       case Rumor.Told(Member member) -> member.state() == MemberState.LEFT;
       case Rumor.Accused(_, _, MemberState state, _) -> state == MemberState.LEFT;

@@ -4,40 +4,31 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What is done to a simulated cluster. */
+/** The fault of a trial. */
 public enum Scenario {
-  /** Nothing, for a minute: what the gossip costs. */
+  /** No fault; measures the idle load. */
   QUIET,
-  /** One node is gone with its host. */
+  /** One host fails. */
   CRASH,
-  /** One node's process is gone; its host refuses connections. */
+  /** One process exits, and its host refuses connections. */
   KILL,
-  /** One node says goodbye. */
+  /** One node leaves gracefully. */
   LEAVE,
-  /** The network is split in two, stays so, and heals. */
+  /** The network splits in two and heals later. */
   CUT,
-  /** What one node sends is lost on the way to half of the others; it hears them all. */
+  /** One node's traffic to half of the others is dropped. */
   ONE_WAY,
-  /** Two nodes do not reach each other, but all others. */
+  /** Traffic between two nodes is dropped. */
   PARTIAL,
-  /**
-   * Some nodes send and receive nothing, again and again, and are well in between ({@link
-   * Anomaly}).
-   */
+  /** Some nodes are blocked repeatedly; see {@link Anomaly}. */
   SLOW,
   /**
-   * All nodes get little of the processor: each waits for its turn again and again, mostly for
-   * moments, now and then for as long as the {@link Anomaly} says.
+   * All nodes wait for the CPU repeatedly: usually briefly, at most for {@link Anomaly#blocked}.
    */
   STARVED,
-  /** All nodes start again at once. */
+  /** All nodes restart at once. */
   RESTART;
 
-  /**
-   * The scenario called so on the command line.
-   *
-   * @throws IllegalArgumentException if there is none
-   */
   public static Scenario named(String name) {
     return Arrays.stream(values())
         .filter(scenario -> scenario.title().equals(name))
@@ -53,7 +44,7 @@ public enum Scenario {
                             name)));
   }
 
-  /** Its name on the command line. */
+  /** The name on the command line. */
   public String title() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

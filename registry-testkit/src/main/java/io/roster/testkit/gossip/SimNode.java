@@ -2,66 +2,57 @@ package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.machine.Host;
+import io.roster.core.machine.Machine;
+import io.roster.net.membership.MemberState;
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.swim.Swim;
+import io.roster.testkit.sim.SimScheduler;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** One simulated start of a node: its machine, its host, and what it has cost. */
+/**
+ * One incarnation of a simulated node: the production machine and host on a simulated scheduler.
+ */
 public final class SimNode {
-
-  /** What a host buffers for a process that does not read. */
+  /** The capacity of the socket buffers, in messages. */
   private static final int BUFFERED_MAX = 2_000;
 
   private final GossipSim cluster;
   private final Swim swim;
   private final NodeId id;
   private final InetSocketAddress address;
-  private final Queue<GossipInput> buffered = new ArrayDeque<>();
+  private final SimScheduler scheduler;
+  private final Host<GossipInput, GossipEffect> host;
+  private final Queue<GossipInput> unread = new ArrayDeque<>();
   private final Queue<GossipEffect> unsent = new ArrayDeque<>();
   private State state = State.RUNNING;
-  private long wakePlannedAt = Long.MAX_VALUE;
+  private int queued;
   private long steppedAtNanos;
   private long lastAccepted;
+  private long packets;
+  private long bytes;
 
-  long packetsSent;
-  long packetsReceived;
-  long bytesSent;
-  long bytesReceived;
-
-  /** What can be the matter with a node. */
   public enum State {
-    /** It runs. */
     RUNNING,
-    /** It stands still; what comes is buffered. */
     PAUSED,
-    /** What it sends and what comes waits; its clock and its decisions go on. */
+    /** All traffic is buffered, but timers run. */
     BLOCKED,
-    /** What comes waits; it decides and sends as ever. */
+    /** Incoming traffic is buffered. */
     DEAF,
-    /** What it sends waits; it hears and decides as ever. */
+    /** Outgoing traffic is buffered. */
     MUTE,
-    /** Its process is gone, its host answers so. */
+    /** The process has exited, and the host refuses connections. */
     KILLED,
-    /** Its host is gone with it. */
+    /** The host is down. */
     CRASHED,
-    /** It said goodbye and ended. */
     LEFT;
 
-    /** Whether the process is there, however it fares. */
-    boolean isThere() {
+    boolean isAlive() {
       return this != KILLED && this != CRASHED && this != LEFT;
-    }
-
-    private boolean wakes() {
-      return isThere() && this != PAUSED;
-    }
-
-    private boolean sends() {
-      return this != BLOCKED && this != MUTE;
     }
   }
 
@@ -70,155 +61,144 @@ public final class SimNode {
     this.swim = swim;
     this.id = swim.self().id();
     this.address = swim.self().gossipAddress();
+    // Like System.nanoTime, each clock has an arbitrary origin.
+    this.scheduler = new SimScheduler(cluster.simulation(), (long) id.hashCode() << 29);
+    this.host = new Host<>(new ObservedSwim(), scheduler, effect -> cluster.perform(this, effect));
   }
 
-  /** Which start of which node. */
   public NodeId id() {
     return id;
   }
 
-  /** Its name. */
   public NodeName name() {
     return id.name();
   }
 
-  /** Where it is. */
   public InetSocketAddress address() {
     return address;
   }
 
-  /** Its machine, to look at. */
   public Swim swim() {
     return swim;
   }
 
-  /** The moment that its machine was given with the last step, by the node's own clock. */
-  public long steppedAtNanos() {
-    return steppedAtNanos;
-  }
-
-  /** What is the matter with it. */
   public State state() {
     return state;
   }
 
-  /** Whether it runs and reacts. */
   public boolean isRunning() {
     return state == State.RUNNING;
   }
 
-  /** The digest has no addresses: of twins one may be held here, and the other one there. */
-  boolean knowsWhereIs(SimNode other) {
+  long nowNanos() {
+    return scheduler.nowNanos();
+  }
+
+  /** The time that the machine received with its last input. */
+  long steppedAtNanos() {
+    return steppedAtNanos;
+  }
+
+  /** Also compares the address, which distinguishes duplicates but is not in the digest. */
+  boolean seesAlive(SimNode other) {
     return swim.member(other.name())
-        .filter(row -> row.gossipAddress().equals(other.address()))
+        .filter(row -> row.id().equals(other.id) && row.gossipAddress().equals(other.address))
+        .filter(row -> row.state() == MemberState.ALIVE)
         .isPresent();
   }
 
-  /** Datagram and stream payload sent and received so far. */
-  public long bytes() {
-    return bytesSent + bytesReceived;
+  /** Bytes sent and received in datagrams and streams. */
+  long bytes() {
+    return bytes;
   }
 
-  /** Datagrams sent and received so far. */
-  public long packets() {
-    return packetsSent + packetsReceived;
+  long packets() {
+    return packets;
   }
 
-  /** Gives it an input now, or as soon as it goes on. */
-  public void input(GossipInput input) {
-    switch (state) {
-      case RUNNING, MUTE -> step(input);
-      case PAUSED -> buffer(input);
-      case BLOCKED, DEAF -> {
-        switch (input) {
-          case GossipInput.Received _,
-              GossipInput.StreamHeard _,
-              GossipInput.StreamAccepted _,
-              GossipInput.StreamFailed _ ->
-              buffer(input);
-          default -> step(input);
-        }
-      }
-      case KILLED, CRASHED, LEFT -> {
-        // Nobody is there.
-      }
-    }
+  void countBytes(int size) {
+    bytes += size;
   }
 
-  void become(State next) {
-    boolean resumed = state != State.RUNNING && state.isThere() && next == State.RUNNING;
-    boolean ended = state.isThere() && !next.isThere();
-    state = next;
-    if (ended) {
-      cluster.ended(this);
-    }
-    if (resumed) {
-      while (!unsent.isEmpty()) {
-        cluster.perform(this, unsent.remove());
-      }
-      while (!buffered.isEmpty() && isRunning()) {
-        step(buffered.remove());
-      }
-      if (isRunning()) {
-        step(new GossipInput.Wake());
-      }
-    }
+  void countPacket(int size) {
+    packets++;
+    bytes += size;
   }
 
-  /** Keeps what this node wants done for later; whether it had to. */
-  boolean holdBack(GossipEffect effect) {
-    if (state.sends()) {
-      return false;
-    }
-    if (unsent.size() < BUFFERED_MAX) {
-      unsent.add(effect);
-    }
-    return true;
-  }
-
-  private void buffer(GossipInput input) {
-    if (buffered.size() < BUFFERED_MAX) {
-      buffered.add(input);
-    }
-  }
-
+  /** Accepted streams have negative numbers. */
   long nextAccepted() {
     return --lastAccepted;
   }
 
-  private void step(GossipInput input) {
-    steppedAtNanos = cluster.clockNanos(this);
-    List<GossipEffect> effects = cluster.drive(this, input, steppedAtNanos);
-    cluster.perform(this, input, effects);
-    planWake();
+  /** Handles an input now, or buffers it until the node's fault ends. */
+  public void input(GossipInput input) {
+    if (queued < BUFFERED_MAX) {
+      queued++;
+      scheduler.deliver(
+          () -> {
+            queued--;
+            host.handle(input);
+          });
+    }
   }
 
-  private void planWake() {
-    long due = swim.wakeNanos();
-    if (due == Long.MAX_VALUE) {
-      return;
+  /** Handles an input from the network. */
+  void receive(GossipInput input) {
+    if (state != State.BLOCKED && state != State.DEAF) {
+      input(input);
+    } else if (unread.size() < BUFFERED_MAX) {
+      unread.add(input);
     }
-    long at = cluster.simulation().nowNanos() + due - cluster.clockNanos(this);
-    if (at >= wakePlannedAt) {
-      return;
-    }
-    wakePlannedAt = at;
-    cluster.simulation().at(at, () -> wake(at));
   }
 
-  private void wake(long at) {
-    if (at != wakePlannedAt) {
-      return;
+  boolean canSend() {
+    return state != State.BLOCKED && state != State.MUTE;
+  }
+
+  void holdBack(GossipEffect effect) {
+    if (unsent.size() < BUFFERED_MAX) {
+      unsent.add(effect);
     }
-    wakePlannedAt = Long.MAX_VALUE;
-    if (!state.wakes()) {
-      return;
+  }
+
+  void become(State next) {
+    state = next;
+    switch (next) {
+      case PAUSED -> scheduler.pause();
+      case KILLED, CRASHED, LEFT -> {
+        scheduler.crash();
+        cluster.ended(this);
+      }
+      case RUNNING -> {
+        scheduler.resume();
+        while (!unsent.isEmpty()) {
+          cluster.perform(this, unsent.remove());
+        }
+        while (!unread.isEmpty()) {
+          input(unread.remove());
+        }
+      }
+      case BLOCKED, DEAF, MUTE -> {}
     }
-    if (swim.wakeNanos() > cluster.clockNanos(this)) {
-      // The alarm was cancelled meanwhile.
-      planWake();
-    } else {
-      step(new GossipInput.Wake());
+  }
+
+  /** Routes every step through the cluster's clock, driver and observers. */
+  private final class ObservedSwim implements Machine<GossipInput, GossipEffect> {
+    @Override
+    public List<GossipEffect> handle(GossipInput input, long nowNanos) {
+      steppedAtNanos = cluster.clockNanos(SimNode.this);
+      return cluster.drive(SimNode.this, input, steppedAtNanos);
+    }
+
+    @Override
+    public List<GossipEffect> tick(long nowNanos) {
+      return handle(new GossipInput.Wake(), nowNanos);
+    }
+
+    @Override
+    public long wakeNanos() {
+      long due = swim.wakeNanos();
+      return due == NEVER ? NEVER : due + nowNanos() - cluster.clockNanos(SimNode.this);
     }
   }
 }

@@ -10,45 +10,26 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Streams between simulated nodes: in order and complete, refused, or broken by time. */
+/** Simulated TCP streams, which deliver in order, are refused or time out. */
 final class SimStreams {
 
   private final GossipSim cluster;
   private final SimNetwork<InetSocketAddress> network;
   private final Duration timeout;
-  private final Map<End, Connection> ends = new HashMap<>();
+  private final Map<End, Pipe> ends = new HashMap<>();
 
-  /** Those whose first message has not arrived. */
+  /** Streams whose first message has not arrived. */
   private final Set<End> opening = new HashSet<>();
 
   private record End(SimNode node, long stream) {}
 
-  private static final class Connection {
-    final End opener;
-    final End acceptor;
-    private long atOpenerNanos = Long.MIN_VALUE;
-    private long atAcceptorNanos = Long.MIN_VALUE;
+  /** One direction of a stream. */
+  private static final class Pipe {
+    final End to;
+    long lastArrivalNanos = Long.MIN_VALUE;
 
-    Connection(End opener, End acceptor) {
-      this.opener = opener;
-      this.acceptor = acceptor;
-    }
-
-    End other(End end) {
-      return end.equals(opener) ? acceptor : opener;
-    }
-
-    /** When what was sent to an end last arrives. */
-    long arrival(End end) {
-      return end.equals(opener) ? atOpenerNanos : atAcceptorNanos;
-    }
-
-    void arrives(End end, long atNanos) {
-      if (end.equals(opener)) {
-        atOpenerNanos = atNanos;
-      } else {
-        atAcceptorNanos = atNanos;
-      }
+    Pipe(End to) {
+      this.to = to;
     }
   }
 
@@ -61,7 +42,7 @@ final class SimStreams {
   void open(SimNode node, long stream, InetSocketAddress to, StreamMessage first) {
     var opener = new End(node, stream);
     opening.add(opener);
-    // The challenge goes before the first message.
+    // The acceptor's challenge precedes the first message.
     cluster
         .simulation()
         .after(
@@ -78,12 +59,11 @@ final class SimStreams {
 
   void say(SimNode node, long stream, StreamMessage message, boolean last) {
     var from = new End(node, stream);
-    var connection = ends.get(from);
-    if (connection == null) {
+    var pipe = ends.get(from);
+    if (pipe == null) {
       return;
     }
-    var to = connection.other(from);
-    pass(connection, from, to, message);
+    transmit(from, pipe, message);
     if (last) {
       ends.remove(from);
     }
@@ -92,14 +72,14 @@ final class SimStreams {
   void close(SimNode node, long stream) {
     var end = new End(node, stream);
     opening.remove(end);
-    var connection = ends.remove(end);
-    if (connection != null) {
-      var other = connection.other(end);
+    var pipe = ends.remove(end);
+    if (pipe != null) {
+      var other = pipe.to;
       network.connected(
           node.address(),
           other.node().address(),
           timeout,
-          connection.arrival(other),
+          pipe.lastArrivalNanos,
           () -> fail(other, false),
           () -> {});
     }
@@ -125,11 +105,10 @@ final class SimStreams {
       return;
     }
     var acceptor = new End(peer, peer.nextAccepted());
-    var connection = new Connection(opener, acceptor);
-    ends.put(opener, connection);
-    ends.put(acceptor, connection);
-    // The host does so by itself, whatever its process does.
-    opener.node().input(new GossipInput.StreamAccepted(opener.stream()));
+    ends.put(opener, new Pipe(acceptor));
+    ends.put(acceptor, new Pipe(opener));
+    // The kernel accepts a connection even if the process is paused.
+    opener.node().receive(new GossipInput.StreamAccepted(opener.stream()));
     cluster
         .simulation()
         .after(
@@ -141,35 +120,35 @@ final class SimStreams {
               }
             });
     int bytes = cluster.bytesOf(first);
-    opener.node().bytesSent += bytes;
-    peer.bytesReceived += bytes;
-    peer.input(new GossipInput.StreamHeard(acceptor.stream(), first));
+    opener.node().countBytes(bytes);
+    peer.countBytes(bytes);
+    peer.receive(new GossipInput.StreamHeard(acceptor.stream(), first));
   }
 
-  private void pass(Connection connection, End from, End to, StreamMessage message) {
+  private void transmit(End from, Pipe pipe, StreamMessage message) {
+    var to = pipe.to;
     int bytes = cluster.bytesOf(message);
-    from.node().bytesSent += bytes;
-    long arrives =
+    from.node().countBytes(bytes);
+    pipe.lastArrivalNanos =
         network.connected(
             from.node().address(),
             to.node().address(),
             timeout,
-            connection.arrival(to),
+            pipe.lastArrivalNanos,
             () -> {
               if (ends.containsKey(to)) {
-                to.node().bytesReceived += bytes;
-                to.node().input(new GossipInput.StreamHeard(to.stream(), message));
+                to.node().countBytes(bytes);
+                to.node().receive(new GossipInput.StreamHeard(to.stream(), message));
               }
             },
             () -> fail(to, false));
-    connection.arrives(to, arrives);
   }
 
   private void fail(End end, boolean refused) {
     opening.remove(end);
     ends.remove(end);
     if (end.stream() > 0) {
-      end.node().input(new GossipInput.StreamFailed(end.stream(), refused));
+      end.node().receive(new GossipInput.StreamFailed(end.stream(), refused));
     }
   }
 }

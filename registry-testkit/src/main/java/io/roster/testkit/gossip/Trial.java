@@ -10,7 +10,6 @@ import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,13 +19,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** One run of one scenario under one seed. Not thread-safe; runs once. */
+/** One run of a scenario with one seed. */
 public final class Trial {
 
   private static final Duration WARM_UP = Duration.ofSeconds(5);
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  /** Up to so many nodes, views that are equal by their digests are compared row by row as well. */
+  /** Up to this many nodes, views are compared row by row and not only by digest. */
   private static final int ROWS_COMPARED = 100;
 
   private final TrialOptions options;
@@ -34,7 +33,6 @@ public final class Trial {
   private final SimNetwork<InetSocketAddress> network;
   private final GossipSim cluster;
 
-  /** For each observer, whom it has still to see go; those with nobody left have seen it all. */
   private final Map<NodeId, Set<NodeName>> awaited = new LinkedHashMap<>();
 
   private final Map<NodeId, Long> seenMicros = new HashMap<>();
@@ -43,8 +41,10 @@ public final class Trial {
   private long falsePositives;
   private long falseAtHealthy;
   private long slowDeaths;
+  private List<Long> largerMillis = List.of();
+  private List<Long> smallerMillis = List.of();
+  private List<Long> healMillis = List.of();
 
-  /** A run that has not begun. */
   public Trial(TrialOptions options, long seed) {
     this.options = options;
     this.simulation = new Simulation(seed);
@@ -55,7 +55,6 @@ public final class Trial {
     }
   }
 
-  /** Runs it. */
   public TrialResult run() {
     if (options.bytesCounted()) {
       cluster.observe(new GossipInvariants(cluster));
@@ -63,27 +62,28 @@ public final class Trial {
     cluster.observe(this::observe);
     cluster.startJoined(options.nodes());
     simulation.runFor(WARM_UP);
-    return switch (options.scenario()) {
-      case QUIET -> quiet();
-      case CRASH -> gone(cluster::crash);
-      case KILL -> gone(cluster::kill);
-      case LEAVE -> gone(cluster::leave);
+    switch (options.scenario()) {
+      case QUIET -> {}
+      case CRASH -> removeOne(cluster::crash);
+      case KILL -> removeOne(cluster::kill);
+      case LEAVE -> removeOne(cluster::leave);
       case CUT -> cut();
       case ONE_WAY -> oneWay();
-      case PARTIAL -> partial();
+      case PARTIAL -> network.cut(GossipSim.address(0), GossipSim.address(1));
       case SLOW -> slow();
       case STARVED -> starved();
       case RESTART -> restart();
-    };
+    }
+    return measure(
+        switch (options.scenario()) {
+          case QUIET, ONE_WAY, PARTIAL, SLOW, STARVED -> options.hold();
+          case CRASH, KILL, LEAVE, CUT, RESTART -> Duration.ZERO;
+        });
   }
 
-  private TrialResult quiet() {
-    return figures(options.hold(), List.of(), List.of(), List.of());
-  }
-
-  private TrialResult gone(Consumer<SimNode> end) {
+  private void removeOne(Consumer<SimNode> end) {
     var victim = cluster.node("n" + (options.nodes() / 2));
-    // Not in step with anybody's probes.
+    // Randomizes the time of the fault relative to the probes.
     simulation.runFor(Duration.ofMillis(simulation.random().nextLong(1_000)));
     end.accept(victim);
     for (SimNode node : cluster.nodes()) {
@@ -92,10 +92,9 @@ public final class Trial {
       }
     }
     watch();
-    return figures(Duration.ZERO, List.of(), List.of(), List.of());
   }
 
-  private TrialResult cut() {
+  private void cut() {
     var smaller = nodes(0, options.affected());
     var larger = nodes(options.affected(), options.nodes());
     simulation.runFor(Duration.ofMillis(simulation.random().nextLong(1_000)));
@@ -106,32 +105,24 @@ public final class Trial {
     watch();
     long left = options.hold().toNanos() - (simulation.nowNanos() - from);
     simulation.runFor(Duration.ofNanos(Math.max(0, left)));
-    var largerMillis = List.of(last(larger));
-    var smallerMillis = List.of(last(smaller));
+    largerMillis = List.of(last(larger));
+    smallerMillis = List.of(last(smaller));
     network.heal();
-    long healMillis = converge();
-    return figures(Duration.ZERO, largerMillis, smallerMillis, List.of(healMillis));
+    healMillis = List.of(converge());
   }
 
-  private TrialResult oneWay() {
+  private void oneWay() {
     var mute = cluster.node("n0");
     nodes(1, 1 + options.nodes() / 2)
         .forEach(node -> network.cutOneWay(mute.address(), node.address()));
-    return figures(options.hold(), List.of(), List.of(), List.of());
   }
 
-  private TrialResult partial() {
-    network.cut(GossipSim.address(0), GossipSim.address(1));
-    return figures(options.hold(), List.of(), List.of(), List.of());
-  }
-
-  /** All begin at once, as in the evaluation of Lifeguard. */
-  private TrialResult slow() {
+  /** All slow nodes are blocked at the same times, as in the Lifeguard paper. */
+  private void slow() {
     for (SimNode node : nodes(0, options.affected())) {
       slow.add(node.id());
       stall(node, simulation.nowNanos() + options.hold().toNanos());
     }
-    return figures(options.hold(), List.of(), List.of(), List.of());
   }
 
   private void stall(SimNode node, long untilNanos) {
@@ -142,16 +133,15 @@ public final class Trial {
     }
   }
 
-  private TrialResult starved() {
+  private void starved() {
     long until = simulation.nowNanos() + options.hold().toNanos();
     for (SimNode node : cluster.nodes()) {
       slow.add(node.id());
       starve(node, until);
     }
-    return figures(options.hold(), List.of(), List.of(), List.of());
   }
 
-  /** Waits grow by a power law: half of them below a fiftieth of the longest. */
+  /** Pauses follow a power law with a median of one fiftieth of the maximum. */
   private void starve(SimNode node, long untilNanos) {
     if (simulation.nowNanos() < untilNanos) {
       double longest = options.anomaly().blocked().toNanos();
@@ -164,17 +154,15 @@ public final class Trial {
     }
   }
 
-  private TrialResult restart() {
+  private void restart() {
     for (SimNode node : List.copyOf(cluster.nodes())) {
       cluster.restart(node, List.of(GossipSim.address(0), GossipSim.address(1)));
     }
-    long healMillis = converge();
-    return figures(Duration.ZERO, List.of(), List.of(), List.of(healMillis));
+    healMillis = List.of(converge());
   }
 
-  /** Runs on for {@code more} and says what was seen; costs are those of that time. */
-  private TrialResult figures(
-      Duration more, List<Long> larger, List<Long> smaller, List<Long> healMillis) {
+  /** Runs for {@code more} and measures the load during that time. */
+  private TrialResult measure(Duration more) {
     long from = simulation.nowNanos();
     long bytes = cluster.nodes().stream().mapToLong(SimNode::bytes).sum();
     long packets = cluster.nodes().stream().mapToLong(SimNode::packets).sum();
@@ -184,8 +172,8 @@ public final class Trial {
         options.nodes(),
         simulation.seed(),
         seenMicros.values().stream().sorted().toList(),
-        larger,
-        smaller,
+        largerMillis,
+        smallerMillis,
         falsePositives,
         falseAtHealthy,
         slowDeaths,
@@ -197,7 +185,7 @@ public final class Trial {
   private void observe(SimNode node, GossipInput input, List<GossipEffect> effects) {
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Announce(MemberEvent.Down(var member))) {
-        judge(node, member.id(), member.state());
+        classifyDeath(node, member.id(), member.state());
         var missing = awaited.get(node.id());
         if (missing != null && missing.remove(member.id().name()) && missing.isEmpty()) {
           awaited.remove(node.id());
@@ -207,7 +195,7 @@ public final class Trial {
     }
   }
 
-  private void judge(SimNode observer, NodeId about, MemberState state) {
+  private void classifyDeath(SimNode observer, NodeId about, MemberState state) {
     var subject = cluster.node(about.name().value());
     if (state != MemberState.DEAD || !subject.id().equals(about)) {
       return;
@@ -224,32 +212,32 @@ public final class Trial {
     }
   }
 
-  /** One that only waits for the processor is as alive as one that has it. */
+  /** A node that waits for the CPU counts as alive. */
   private static boolean isAlive(SimNode subject) {
     return subject.isRunning() || subject.state() == SimNode.State.PAUSED;
   }
 
-  private void await(SimNode observer, Set<NodeName> gone) {
-    awaited.put(observer.id(), new HashSet<>(gone));
+  private void await(SimNode observer, Set<NodeName> removeOne) {
+    awaited.put(observer.id(), new HashSet<>(removeOne));
   }
 
   private void watch() {
     watchedFromNanos = simulation.nowNanos();
-    simulation.runUntil("all have seen it", PATIENCE, awaited::isEmpty);
+    simulation.runUntil("detected by all", TIMEOUT, awaited::isEmpty);
   }
 
   private long converge() {
     // Comparing all views after every event would cost more than the events.
     long from = simulation.nowNanos();
     while (!cluster.isConverged()) {
-      if (simulation.nowNanos() - from > PATIENCE.toNanos()) {
-        throw simulation.failure("still not converged after " + PATIENCE, null);
+      if (simulation.nowNanos() - from > TIMEOUT.toNanos()) {
+        throw simulation.failure("still not converged after " + TIMEOUT, null);
       }
       simulation.runFor(Duration.ofMillis(20));
     }
     long took = (simulation.nowNanos() - from) / 1_000_000;
     if (options.bytesCounted() && options.nodes() <= ROWS_COMPARED) {
-      QuietCheck.check(cluster);
+      ConvergenceCheck.check(cluster);
     }
     return took;
   }
@@ -266,7 +254,7 @@ public final class Trial {
   }
 
   private static List<InetSocketAddress> addresses(List<SimNode> nodes) {
-    return new ArrayList<>(nodes.stream().map(SimNode::address).toList());
+    return nodes.stream().map(SimNode::address).toList();
   }
 
   private static Set<NodeName> names(List<SimNode> nodes) {

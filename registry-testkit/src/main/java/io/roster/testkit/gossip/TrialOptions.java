@@ -5,16 +5,11 @@ import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 
 /**
- * What a run is made of. Immutable.
+ * The parameters of a trial.
  *
- * @param nodes how many nodes
- * @param scenario what is done to them
- * @param gossip what they run with
- * @param link how the network behaves
- * @param hold how long a split, or slowness, lasts
- * @param affected how many nodes are on the smaller side of a split, or slow
- * @param anomaly what ails the slow ones
- * @param bytesCounted whether the bytes of every message are counted, which costs time
+ * @param hold the duration of the fault
+ * @param affected the number of slow nodes, or the size of the smaller side of a split
+ * @param bytesCounted whether to count bytes and check invariants, which is slower
  */
 public record TrialOptions(
     int nodes,
@@ -26,7 +21,6 @@ public record TrialOptions(
     Anomaly anomaly,
     boolean bytesCounted) {
 
-  /** Checks the counts. */
   public TrialOptions {
     if (nodes < 2 || nodes > 100_000) {
       throw new IllegalArgumentException("expected 2 to 100000 nodes, got: " + nodes);
@@ -37,7 +31,6 @@ public record TrialOptions(
     }
   }
 
-  /** With slow nodes as {@link Anomaly#LONG} has them. */
   public TrialOptions(
       int nodes,
       Scenario scenario,
@@ -47,10 +40,5 @@ public record TrialOptions(
       int affected,
       boolean bytesCounted) {
     this(nodes, scenario, gossip, link, hold, affected, Anomaly.LONG, bytesCounted);
-  }
-
-  /** The same with other slow nodes. */
-  public TrialOptions withAnomaly(Anomaly other) {
-    return new TrialOptions(nodes, scenario, gossip, link, hold, affected, other, bytesCounted);
   }
 }

@@ -1,7 +1,4 @@
-/**
- * The gossip of many simulated nodes: the machine of {@code io.roster.net.membership.swim} as it
- * runs in production, over a made-up network.
- */
+/** Runs the production gossip protocol in the simulator, checks its invariants and measures it. */
 @NullMarked
 package io.roster.testkit.gossip;
 

@@ -50,6 +50,13 @@ public final class SimScheduler implements Scheduler {
     simulation.after(Duration.ZERO, () -> runOrQueue(tasks, task));
   }
 
+  /**
+   * Like {@link #execute}, but runs the task at once unless the node is paused or has a backlog.
+   */
+  public void deliver(Runnable task) {
+    runOrQueue(tasks, task);
+  }
+
   @Override
   public Scheduled after(Duration delay, Runnable task) {
     var timer = new Timer(task);

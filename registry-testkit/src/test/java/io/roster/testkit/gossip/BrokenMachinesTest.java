@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole clusters with one broken part each: that one invariant is named, with seed and trace. */
+/** Injects one bug per test, and expects a report of the violated invariant with seed and trace. */
 class BrokenMachinesTest {
 
   private static final Duration SOON = Duration.ofSeconds(3);
@@ -38,15 +38,15 @@ class BrokenMachinesTest {
   private static final NodeId SUBJECT = id("n3", 1);
 
   @Test
-  void a_version_that_its_owner_did_not_give_out_breaks_I1() {
+  void a_forged_version_breaks_I1() {
     breaks(
-        Law.I1,
-        "tells version 2 of n3#1, which has given out 1",
+        Invariant.I1,
+        "sends version 2 of n3#1, which has issued 1",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) ->
                     node.id().equals(FIRST)
-                        ? retold(node.swim().handle(input, now), BrokenMachinesTest::raised)
+                        ? mapRumors(node.swim().handle(input, now), BrokenMachinesTest::raised)
                         : node.swim().handle(input, now)),
         cluster -> {
           publish(cluster);
@@ -55,12 +55,12 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void news_that_a_machine_lets_pass_by_break_I2() {
+  void an_ignored_rumor_breaks_I2() {
     breaks(
-        Law.I2,
+        Invariant.I2,
         "but holds",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) -> {
                   boolean late = node.id().equals(FIRST);
                   return node.swim()
@@ -73,25 +73,25 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void a_row_that_nobody_spoke_of_breaks_I2() {
+  void an_invented_row_breaks_I2() {
     breaks(
-        Law.I2,
-        "nothing was said of",
+        Invariant.I2,
+        "no input mentions",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) -> {
-                  boolean dreams = node.id().equals(FIRST) && input instanceof GossipInput.Wake;
-                  return node.swim().handle(dreams ? dream(cluster) : input, now);
+                  boolean invents = node.id().equals(FIRST) && input instanceof GossipInput.Wake;
+                  return node.swim().handle(invents ? inventedRumor(cluster) : input, now);
                 }),
         cluster -> cluster.simulation().runFor(SOON));
   }
 
   @Test
-  void a_shell_that_answers_for_the_dead_breaks_I3() {
+  void acks_for_a_dead_node_break_I3() {
     breaks(
-        Law.I3,
-        "which is gone",
-        cluster -> cluster.driveBy((node, input, now) -> answered(cluster, node, input, now)),
+        Invariant.I3,
+        "which has exited",
+        cluster -> cluster.setDriver((node, input, now) -> answered(cluster, node, input, now)),
         cluster -> {
           cluster.crash(cluster.node("n3"));
           cluster.converge(LATE);
@@ -99,11 +99,11 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void a_member_that_never_contradicts_its_death_breaks_I3() {
+  void not_refuting_a_death_breaks_I3() {
     breaks(
-        Law.I3,
+        Invariant.I3,
         "DEAD, which runs",
-        BrokenMachinesTest::contradictNothing,
+        BrokenMachinesTest::neverRefute,
         cluster -> {
           cluster.network().split(List.of(List.of(cluster.node("n3").address()), others()));
           cluster.simulation().runFor(LATE);
@@ -113,12 +113,12 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void a_return_from_the_dead_with_nothing_new_breaks_I4() {
+  void returning_without_a_newer_version_breaks_I4() {
     breaks(
-        Law.I4,
-        "came back with nothing new",
+        Invariant.I4,
+        "returned without a newer version",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) -> {
                   var effects = new ArrayList<>(node.swim().handle(input, now));
                   if (node.id().equals(FIRST) && losesSubject(effects)) {
@@ -133,11 +133,11 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void a_member_that_never_contradicts_a_suspicion_breaks_I5() {
+  void not_refuting_a_suspicion_breaks_I5() {
     breaks(
-        Law.I5,
-        "buries n3#1, which runs",
-        BrokenMachinesTest::contradictNothing,
+        Invariant.I5,
+        "declares n3#1 dead, which runs",
+        BrokenMachinesTest::neverRefute,
         cluster -> {
           cluster.calm();
           cluster.pause(cluster.node("n3"), Duration.ofMillis(600));
@@ -146,12 +146,12 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void a_question_that_hides_the_suspicion_breaks_I5() {
+  void a_ping_without_the_suspicion_breaks_I5() {
     breaks(
-        Law.I5,
-        "asks its suspect n3 and does not say so",
+        Invariant.I5,
+        "pings n3 without its suspicion",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) ->
                     changed(
                         node.swim().handle(input, now),
@@ -166,12 +166,12 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void what_a_member_says_of_itself_and_sends_to_nobody_breaks_I6() {
+  void unpublished_metadata_breaks_I6() {
     breaks(
-        Law.I6,
+        Invariant.I6,
         "n0#1 holds [n3#1 v0 ALIVE",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) -> {
                   var effects = node.swim().handle(input, now);
                   boolean secret = node.id().equals(SUBJECT) && node.swim().self().version() > 0;
@@ -184,12 +184,12 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void news_that_are_passed_on_for_ever_break_I7() {
+  void unlimited_retransmission_breaks_I7() {
     breaks(
-        Law.I7,
-        "for the 5. time, of 4",
+        Invariant.I7,
+        "5 times, limit 4",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) ->
                     changed(
                         node.swim().handle(input, now),
@@ -206,12 +206,12 @@ class BrokenMachinesTest {
   @Test
   void an_accuser_that_counts_twice_breaks_I8() {
     breaks(
-        Law.I8,
-        "tells of accusers",
+        Invariant.I8,
+        "reports the accusers",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) ->
-                    retold(node.swim().handle(input, now), BrokenMachinesTest::doubled)),
+                    mapRumors(node.swim().handle(input, now), BrokenMachinesTest::doubled)),
         cluster -> {
           cluster.pause(cluster.node("n3"), Duration.ofMillis(600));
           cluster.simulation().runFor(LATE);
@@ -219,13 +219,13 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void news_for_a_stranger_break_I9() {
+  void rumors_for_an_unknown_address_break_I9() {
     var stranger = GossipSim.address(99);
     breaks(
-        Law.I9,
-        "where it knows nobody",
+        Invariant.I9,
+        "to the unknown address",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) ->
                     changed(
                         node.swim().handle(input, now),
@@ -244,14 +244,15 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void an_earlier_start_that_goes_on_beside_the_later_breaks_I10() {
+  void a_superseded_node_that_keeps_running_breaks_I10() {
     breaks(
-        Law.I10,
-        "n1#1 heard of one that goes before it, and goes on",
+        Invariant.I10,
+        "n1#1 was superseded but keeps running",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) -> {
-                  boolean deaf = node.id().equals(FIRST) && names(Heard.by(node, input), 7);
+                  boolean deaf =
+                      node.id().equals(FIRST) && names(ReceivedRumors.by(node, input), 7);
                   return node.swim().handle(deaf ? new GossipInput.Wake() : input, now);
                 }),
         cluster -> {
@@ -261,12 +262,12 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void a_start_that_gives_way_to_nobody_breaks_I10() {
+  void stopping_without_a_successor_breaks_I10() {
     breaks(
-        Law.I10,
-        "without need",
+        Invariant.I10,
+        "without being superseded",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) -> {
                   var effects = new ArrayList<>(node.swim().handle(input, now));
                   if (node.id().equals(FIRST) && input instanceof GossipInput.Publish) {
@@ -279,12 +280,12 @@ class BrokenMachinesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {-3_600, 3_600})
-  void alarms_by_a_clock_on_the_wall_that_is_set_break_I11(long seconds) {
+  void a_clock_that_jumps_breaks_I11(long seconds) {
     breaks(
-        Law.I11,
+        Invariant.I11,
         "the clock of n1#1 was moved by",
         cluster ->
-            cluster.clockBy(
+            cluster.setClock(
                 node -> {
                   long now = cluster.simulation().nowNanos();
                   boolean set = node.id().equals(FIRST) && now > SOON.toNanos();
@@ -294,15 +295,15 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void a_moment_that_gets_to_others_breaks_I11() {
+  void sending_a_local_timestamp_breaks_I11() {
     breaks(
-        Law.I11,
-        "tells that n3#1 is down for",
+        Invariant.I11,
+        "reports that n3#1 is down for",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) ->
                     node.swim().handle(input, now).stream()
-                        .map(effect -> momentTold(effect, node))
+                        .map(effect -> leakTimestamp(effect, node))
                         .toList()),
         cluster -> {
           cluster.leave(cluster.node("n3"));
@@ -313,12 +314,12 @@ class BrokenMachinesTest {
   }
 
   @Test
-  void a_later_start_before_the_end_of_the_earlier_breaks_I12() {
+  void a_new_incarnation_before_the_old_one_is_down_breaks_I12() {
     breaks(
-        Law.I12,
+        Invariant.I12,
         "n3#2 is up twice",
         cluster ->
-            cluster.driveBy(
+            cluster.setDriver(
                 (node, input, now) -> {
                   var effects = new ArrayList<>(node.swim().handle(input, now));
                   if (node.id().equals(FIRST)) {
@@ -332,44 +333,44 @@ class BrokenMachinesTest {
         });
   }
 
-  /** The same happens to a sound cluster and to one with the flaw, and only there is it seen. */
+  /** Runs the scenario with and without the bug. Only the run with the bug may fail. */
   private static void breaks(
-      Law law, String saying, Consumer<GossipSim> flaw, Consumer<GossipSim> what) {
-    var sound = cluster(_ -> {});
-    assertThatCode(() -> happens(sound, what)).doesNotThrowAnyException();
+      Invariant invariant, String message, Consumer<GossipSim> bug, Consumer<GossipSim> what) {
+    var correct = cluster(_ -> {});
+    assertThatCode(() -> runScenario(correct, what)).doesNotThrowAnyException();
 
-    var flawed = cluster(flaw);
+    var broken = cluster(bug);
     assertThatExceptionOfType(AssertionError.class)
-        .isThrownBy(() -> happens(flawed, what))
+        .isThrownBy(() -> runScenario(broken, what))
         .satisfies(
             error -> {
               var lines = String.valueOf(error.getMessage()).lines().toList();
               assertThat(lines.getFirst())
-                  .matches("seed 7, at \\d+\\.\\d{3} s: " + law + ": .*")
-                  .contains(saying);
+                  .matches("seed 7, at \\d+\\.\\d{3} s: " + invariant + ": .*")
+                  .contains(message);
               assertThat(lines).anyMatch(line -> line.matches(" +\\d+\\.\\d{6}  n0#1: up n3#1 v0"));
             });
   }
 
-  private static void happens(GossipSim cluster, Consumer<GossipSim> what) {
+  private static void runScenario(GossipSim cluster, Consumer<GossipSim> what) {
     cluster.startCold(4, 4);
     cluster.simulation().runFor(Duration.ofSeconds(2));
     what.accept(cluster);
     cluster.simulation().runFor(LATE);
   }
 
-  private static GossipSim cluster(Consumer<GossipSim> flaw) {
+  private static GossipSim cluster(Consumer<GossipSim> bug) {
     var simulation = new Simulation(7);
     var cluster =
         new GossipSim(
             simulation, new SimNetwork<>(simulation, LinkQuality.lan()), GossipOptions.lan());
     cluster.observe(new GossipInvariants(cluster));
-    flaw.accept(cluster);
+    bug.accept(cluster);
     return cluster;
   }
 
-  private static void contradictNothing(GossipSim cluster) {
-    cluster.driveBy(
+  private static void neverRefute(GossipSim cluster) {
+    cluster.setDriver(
         (node, input, now) ->
             node.swim()
                 .handle(
@@ -379,7 +380,7 @@ class BrokenMachinesTest {
                     now));
   }
 
-  /** Whoever is asked answers, there or not. */
+  /** Fakes an ack for every ping to n3. */
   private static List<GossipEffect> answered(
       GossipSim cluster, SimNode node, GossipInput input, long now) {
     var effects = node.swim().handle(input, now);
@@ -396,7 +397,7 @@ class BrokenMachinesTest {
     return effects;
   }
 
-  /** Nothing over streams, and in packets nothing of the subject. */
+  /** Drops all stream messages and all rumors about n3. */
   private static List<GossipEffect> kept(List<GossipEffect> effects) {
     return changed(
         effects.stream()
@@ -421,7 +422,7 @@ class BrokenMachinesTest {
         .toList();
   }
 
-  private static List<GossipEffect> retold(
+  private static List<GossipEffect> mapRumors(
       List<GossipEffect> effects, UnaryOperator<Rumor> change) {
     return changed(
         effects,
@@ -465,7 +466,7 @@ class BrokenMachinesTest {
     return cluster.simulation().nowNanos();
   }
 
-  private static GossipEffect momentTold(GossipEffect effect, SimNode node) {
+  private static GossipEffect leakTimestamp(GossipEffect effect, SimNode node) {
     if (effect instanceof GossipEffect.Say(long stream, StreamMessage.Rows rows, boolean last)) {
       var wrong =
           rows.rows().stream()
@@ -508,13 +509,13 @@ class BrokenMachinesTest {
     return news.about().equals(SUBJECT) && news.version() > 0;
   }
 
-  private static boolean names(Heard heard, long incarnation) {
+  private static boolean names(ReceivedRumors heard, long incarnation) {
     return heard.from().filter(from -> from.incarnation() == incarnation).isPresent()
         || heard.news().stream().anyMatch(news -> news.about().incarnation() == incarnation);
   }
 
-  /** A row of a member that is some versions ahead of what it ever said. */
-  private static GossipInput dream(GossipSim cluster) {
+  /** A rumor with a version that the member never issued. */
+  private static GossipInput inventedRumor(GossipSim cluster) {
     var self = cluster.node("n3").swim().self();
     var told = new Member(self.id(), self.gossipAddress(), MemberState.ALIVE, 9, self.metadata());
     var sender = cluster.node("n2");

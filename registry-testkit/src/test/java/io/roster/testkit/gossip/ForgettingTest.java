@@ -14,13 +14,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Who has been gone for long is forgotten, by everybody and for good. */
+/** All nodes eventually remove members that stay down. */
 class ForgettingTest {
 
-  private static final Duration REMEMBERED = Duration.ofSeconds(60);
+  private static final Duration RETENTION = Duration.ofSeconds(60);
 
-  /** Nodes look once in a minute or so whom to forget. */
-  private static final Duration LOOKED = Duration.ofSeconds(75);
+  /** Nodes remove expired members about once per minute. */
+  private static final Duration CLEANUP_DELAY = Duration.ofSeconds(75);
 
   static LongStream seeds() {
     return SeedRange.seeds(10);
@@ -28,33 +28,33 @@ class ForgettingTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void the_dead_and_the_departed_are_known_until_then_and_to_nobody_after_it(long seed) {
+  void down_members_are_kept_until_the_retention_ends(long seed) {
     var cluster = cluster(seed);
     cluster.startJoined(6);
     cluster.simulation().runFor(Duration.ofSeconds(1));
     cluster.crash(cluster.node("n3"));
     cluster.leave(cluster.node("n4"));
 
-    cluster.simulation().runFor(REMEMBERED.minusSeconds(1));
+    cluster.simulation().runFor(RETENTION.minusSeconds(1));
     assertThat(cluster.running()).allMatch(node -> node.swim().members().size() == 6);
 
-    cluster.simulation().runFor(LOOKED.plusSeconds(5));
+    cluster.simulation().runFor(CLEANUP_DELAY.plusSeconds(5));
     assertThat(cluster.running()).allMatch(node -> node.swim().members().size() == 4);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void whatever_has_happened_nobody_who_is_gone_is_known_in_the_end(long seed) {
+  void no_down_member_remains_after_random_faults(long seed) {
     var cluster = cluster(seed);
     cluster.observe(new GossipInvariants(cluster));
     cluster.startCold(5, 5);
     var faults = new RandomFaults(cluster);
-    faults.runFor(Duration.ofSeconds(25));
-    faults.mend();
+    faults.run(RandomFaults.schedule(seed));
+    faults.repair();
     cluster.calm();
     cluster.converge(Duration.ofSeconds(40));
 
-    cluster.simulation().runFor(REMEMBERED.plus(LOOKED));
+    cluster.simulation().runFor(RETENTION.plus(CLEANUP_DELAY));
 
     assertThat(cluster.running())
         .allSatisfy(node -> assertThat(node.swim().members()).allMatch(Member::isUp));
@@ -62,13 +62,13 @@ class ForgettingTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void who_was_forgotten_is_met_again(long seed) {
+  void a_removed_member_can_rejoin(long seed) {
     var cluster = cluster(seed);
     cluster.startJoined(4);
     cluster.simulation().runFor(Duration.ofSeconds(1));
     var gone = cluster.node("n3");
     cluster.crash(gone);
-    cluster.simulation().runFor(REMEMBERED.plus(LOOKED));
+    cluster.simulation().runFor(RETENTION.plus(CLEANUP_DELAY));
 
     cluster.restart(gone, List.of(GossipSim.address(0)));
 
@@ -77,7 +77,7 @@ class ForgettingTest {
 
   private static GossipSim cluster(long seed) {
     var simulation = new Simulation(seed);
-    var options = GossipOptions.lan().withForgetAfter(REMEMBERED);
+    var options = GossipOptions.lan().withForgetAfter(RETENTION);
     return new GossipSim(
         simulation, new SimNetwork<>(simulation, LinkQuality.lan().losing(0.01)), options);
   }

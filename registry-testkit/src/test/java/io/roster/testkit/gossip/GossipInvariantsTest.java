@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a broken machine would do, and that it is seen. */
 class GossipInvariantsTest {
 
   private final GossipSim cluster = joined();
@@ -29,20 +28,20 @@ class GossipInvariantsTest {
   private final Member peer = cluster.node("n1").swim().self();
 
   @Test
-  void versions_that_their_owner_did_not_give_out_are_seen() {
+  void detects_a_forged_version() {
     invariants.stepped(cluster.node("n1"), new GossipInput.Wake(), List.of());
 
     holds(told(peer));
-    breaks(told(as(MemberState.ALIVE, 1)), "tells version 1");
+    breaks(told(as(MemberState.ALIVE, 1)), "sends version 1");
   }
 
   @Test
-  void a_packet_beyond_the_limit_is_seen() {
+  void detects_an_oversized_packet() {
     breaks(news(Collections.nCopies(60, new Rumor.Told(peer))), "bytes");
   }
 
   @Test
-  void an_accuser_that_counts_twice_is_seen() {
+  void detects_a_duplicate_accuser() {
     var accuser = new NodeName("n2");
 
     holds(accused(List.of(accuser)));
@@ -50,56 +49,58 @@ class GossipInvariantsTest {
   }
 
   @Test
-  void a_suspect_among_its_accusers_is_seen() {
+  void detects_a_self_accusation() {
     breaks(accused(List.of(peer.id().name())), "accusers");
   }
 
   @Test
-  void a_member_that_is_up_twice_is_seen() {
+  void detects_a_second_up_event() {
     holds(new GossipEffect.Announce(new MemberEvent.Up(peer)));
     breaks(new GossipEffect.Announce(new MemberEvent.Up(peer)), "up twice");
   }
 
   @Test
-  void a_later_start_before_the_end_of_the_earlier_is_seen() {
+  void detects_a_new_incarnation_before_the_old_one_is_down() {
     holds(new GossipEffect.Announce(new MemberEvent.Up(peer)));
     breaks(new GossipEffect.Announce(new MemberEvent.Up(nextStart())), "up twice");
   }
 
   @Test
-  void a_return_from_the_dead_with_nothing_new_is_seen() {
+  void detects_a_return_without_a_newer_version() {
     holds(new GossipEffect.Announce(new MemberEvent.Down(as(MemberState.DEAD, 0))));
-    breaks(new GossipEffect.Announce(new MemberEvent.Up(peer)), "nothing new");
+    breaks(new GossipEffect.Announce(new MemberEvent.Up(peer)), "without a newer version");
   }
 
   @Test
-  void a_return_after_a_goodbye_is_seen() {
+  void detects_a_return_after_a_leave() {
     holds(new GossipEffect.Announce(new MemberEvent.Down(as(MemberState.LEFT, 1))));
-    breaks(new GossipEffect.Announce(new MemberEvent.Up(as(MemberState.ALIVE, 2))), "nothing new");
+    breaks(
+        new GossipEffect.Announce(new MemberEvent.Up(as(MemberState.ALIVE, 2))),
+        "without a newer version");
   }
 
   @Test
-  void a_second_end_is_seen() {
+  void detects_a_second_down_event() {
     holds(new GossipEffect.Announce(new MemberEvent.Down(as(MemberState.LEFT, 1))));
     breaks(new GossipEffect.Announce(new MemberEvent.Down(as(MemberState.DEAD, 1))), "goes down");
   }
 
   @Test
-  void a_suspicion_older_than_what_was_announced_is_seen() {
+  void detects_an_outdated_suspicion() {
     holds(new GossipEffect.Announce(new MemberEvent.Refuted(as(MemberState.ALIVE, 5))));
     breaks(
         new GossipEffect.Announce(new MemberEvent.Suspected(as(MemberState.SUSPECT, 4))),
-        "goes back");
+        "is older than");
   }
 
   private void holds(GossipEffect effect) {
     assertThatCode(() -> stepped(effect)).doesNotThrowAnyException();
   }
 
-  private void breaks(GossipEffect effect, String saying) {
+  private void breaks(GossipEffect effect, String message) {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> stepped(effect))
-        .withMessageContaining(saying);
+        .withMessageContaining(message);
   }
 
   private void stepped(GossipEffect effect) {

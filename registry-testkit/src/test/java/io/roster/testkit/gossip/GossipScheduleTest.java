@@ -3,6 +3,7 @@ package io.roster.testkit.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
+import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.SimNetwork;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random schedules of every fault: the invariants hold at each step, and all views meet again. */
+/** Under random faults, the invariants hold at each step and all views converge afterwards. */
 class GossipScheduleTest {
 
   static LongStream seeds() {
@@ -24,22 +25,21 @@ class GossipScheduleTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void whatever_happens_all_views_are_equal_and_right_soon_after(long seed) {
-    run(seed);
+  void all_views_converge_after_random_faults(long seed) {
+    RandomFaults.schedule(seed).check(seed, GossipScheduleTest::run);
   }
 
   @Test
-  void a_few_schedules_do_all_there_is_to_do() {
-    var done = EnumSet.noneOf(Harm.class);
+  void twenty_schedules_cover_every_kind_of_fault() {
+    var done = EnumSet.noneOf(FaultKind.class);
     for (long seed = 1; seed <= 20; seed++) {
-      done.addAll(run(seed));
+      done.addAll(run(new Simulation(seed), RandomFaults.schedule(seed)));
     }
 
-    assertThat(done).containsExactly(Harm.values());
+    assertThat(done).containsExactly(FaultKind.values());
   }
 
-  private static Set<Harm> run(long seed) {
-    var simulation = new Simulation(seed);
+  private static Set<FaultKind> run(Simulation simulation, FaultSchedule<FaultKind> schedule) {
     var cluster =
         new GossipSim(
             simulation, new SimNetwork<>(simulation, LinkQuality.lan()), GossipOptions.lan());
@@ -48,8 +48,8 @@ class GossipScheduleTest {
     cluster.startCold(nodes, nodes);
     var faults = new RandomFaults(cluster);
 
-    faults.runFor(Duration.ofSeconds(25));
-    faults.mend();
+    faults.run(schedule);
+    faults.repair();
 
     cluster.calm();
     cluster.converge(Duration.ofSeconds(40));

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The gossip of small clusters, fault by fault, each under several seeds. */
 class GossipSimTest {
 
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -67,7 +66,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void who_leaves_is_gone_at_once_and_not_dead(long seed) {
+  void a_leave_is_detected_quickly_and_is_not_a_death(long seed) {
     var cluster = joined(seed, 5);
 
     cluster.leave(cluster.node("n3"));
@@ -82,7 +81,7 @@ class GossipSimTest {
     var cluster = joined(seed, 5);
     var simulation = cluster.simulation();
     cluster.network().split(List.of(addresses(0, 1), addresses(2, 3, 4)));
-    // An hour once; minutes are longer than every timer too.
+    // Three minutes exceed every timer; one seed also tests an hour.
     simulation.runFor(seed == 1 ? Duration.ofHours(1) : Duration.ofMinutes(3));
     assertThat(cluster.node("n0").swim().upCount()).isEqualTo(2);
     assertThat(cluster.node("n4").swim().upCount()).isEqualTo(3);
@@ -95,7 +94,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void a_heal_costs_neither_side_its_own_members(long seed) {
+  void a_heal_causes_no_deaths(long seed) {
     var cluster = joined(seed, 6);
     cluster.network().split(List.of(addresses(0, 1, 2), addresses(3, 4, 5)));
     cluster.simulation().runFor(Duration.ofSeconds(10));
@@ -121,9 +120,9 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void what_gossip_misses_of_a_heal_is_found_when_it_has_settled(long seed) {
-    // So little is told, and so much of it lost, that somebody misses something, which takes a
-    // comparison or several; else views are compared once in an hour.
+  void push_pull_repairs_rumors_that_were_lost_during_a_heal(long seed) {
+    // Few retransmissions and high loss make some node miss a rumor. The periodic push-pull is too
+    // rare to repair that.
     var options =
         GossipOptions.lan().withRetransmitMultiplier(1).withSyncInterval(Duration.ofHours(1));
     var cluster = cluster(seed, 0.2, options);
@@ -141,20 +140,20 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void a_node_that_does_not_hear_itself_accuses_nobody(long seed) {
+  void a_blocked_node_accuses_nobody(long seed) {
     var cluster = joined(seed, 10);
     var lost = losses(cluster);
 
     cluster.block(cluster.node("n3"), Duration.ofSeconds(20));
     cluster.simulation().runFor(Duration.ofSeconds(25));
 
-    // The others rightly took it for dead.
+    // The others correctly declared it dead.
     assertThat(lost).isNotEmpty().allMatch(line -> line.endsWith("lost n3#1"));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void a_node_that_hears_nothing_or_is_not_heard_accuses_nobody(long seed) {
+  void a_node_that_cannot_send_or_cannot_receive_accuses_nobody(long seed) {
     var cluster = joined(seed, 10);
     var lost = losses(cluster);
 
@@ -170,7 +169,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void nodes_that_starve_together_lose_nobody(long seed) {
+  void cpu_starvation_of_all_nodes_causes_no_deaths(long seed) {
     var cluster = joined(seed, 5);
     var lost = losses(cluster);
     var random = cluster.simulation().random();
@@ -210,7 +209,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void a_process_that_was_paused_hears_whether_it_was_declared_dead(long seed) {
+  void a_paused_process_learns_whether_it_was_declared_dead(long seed) {
     var cluster = joined(seed, 5);
     var lost = losses(cluster);
     var heard = new ArrayList<GossipEffect>();
@@ -228,7 +227,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void a_process_that_is_killed_while_it_is_suspected_is_seen_dead_as_soon(long seed) {
+  void a_suspicion_does_not_delay_the_detection_of_a_kill(long seed) {
     var cluster = joined(seed, 8);
     cluster.pause(cluster.node("n3"), Duration.ofSeconds(20));
     cluster.simulation().runFor(Duration.ofMillis(500));
@@ -255,7 +254,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void pauses_before_a_calm_do_not_delay_the_death_of_a_process_that_hangs(long seed) {
+  void old_pauses_do_not_delay_the_detection_of_a_hang(long seed) {
     var cluster = joined(seed, 8);
     cluster.pause(cluster.node("n3"), Duration.ofMillis(1_500));
     cluster.simulation().runFor(Duration.ofMillis(6_500));
@@ -280,7 +279,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void a_restart_under_the_same_name_replaces_the_old_start(long seed) {
+  void a_restart_replaces_the_old_incarnation(long seed) {
     var cluster = joined(seed, 4);
 
     var again = cluster.restart(cluster.node("n2"), addresses(0));
@@ -303,7 +302,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void of_two_processes_with_one_name_the_later_start_stays(long seed) {
+  void the_later_incarnation_of_a_name_survives(long seed) {
     var cluster = joined(seed, 3);
     var name = new NodeName("n1");
     var first = cluster.node("n1");
@@ -317,7 +316,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void of_two_processes_with_one_name_and_one_incarnation_the_greater_address_stays(long seed) {
+  void with_equal_incarnations_the_greater_address_survives(long seed) {
     var cluster = joined(seed, 3);
     var first = cluster.node("n1");
 
@@ -332,10 +331,10 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void two_processes_with_one_name_and_one_incarnation_meet_with_nobody_else_there(long seed) {
+  void duplicates_detect_each_other_without_a_third_node(long seed) {
     var cluster = joined(seed, 1);
     var first = cluster.node("n0");
-    // So that the second one's first attempt fails.
+    // Makes the second process's first join fail.
     cluster.deafen(first, Duration.ofSeconds(3));
 
     var twin = cluster.start(first.id(), 9, addresses(0));
@@ -349,7 +348,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void a_goodbye_is_final_for_each_process_with_the_name_and_incarnation(long seed) {
+  void a_leave_stops_every_process_with_that_incarnation(long seed) {
     var cluster = joined(seed, 3);
     var first = cluster.node("n1");
     cluster.leave(first);
@@ -363,11 +362,11 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void it_is_all_the_same_where_the_clocks_of_the_nodes_begin(long seed) {
+  void the_origin_of_the_clock_does_not_matter(long seed) {
     var runs = new ArrayList<String>();
     for (long origin : new long[] {0, -Duration.ofDays(400).toNanos()}) {
       var cluster = cluster(seed, 0.01);
-      cluster.clockBy(_ -> cluster.simulation().nowNanos() + origin);
+      cluster.setClock(_ -> cluster.simulation().nowNanos() + origin);
       cluster.startCold(4, 1);
       cluster.simulation().runFor(Duration.ofSeconds(2));
       cluster.crash(cluster.node("n3"));
@@ -380,7 +379,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void a_node_that_stood_still_accuses_nobody_and_is_back_soon(long seed) {
+  void a_resumed_node_accuses_nobody_and_rejoins_quickly(long seed) {
     var cluster = joined(seed, 5);
     var stopped = cluster.node("n2");
     var accused = new ArrayList<String>();
@@ -403,7 +402,7 @@ class GossipSimTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void five_percent_loss_makes_nobody_dead(long seed) {
+  void five_percent_loss_causes_no_deaths(long seed) {
     var cluster = cluster(seed, 0.05);
     cluster.startJoined(10);
     var dead = new ArrayList<NodeId>();
@@ -422,7 +421,7 @@ class GossipSimTest {
   }
 
   @Test
-  void once_suspected_a_crash_is_mostly_seen_by_all_in_the_least_time_though_a_tenth_is_lost() {
+  void with_ten_percent_loss_most_suspicions_end_after_the_minimum_timeout() {
     var took = LongStream.rangeClosed(1, 20).mapToObj(GossipSimTest::suspectedToDead).sorted();
 
     var options = GossipOptions.lan();

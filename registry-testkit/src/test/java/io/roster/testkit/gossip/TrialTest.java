@@ -7,11 +7,11 @@ import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Whose death counts as what; plain SWIM declares enough of them. */
+/** Tests how deaths are classified. Uses plain SWIM because it declares many. */
 class TrialTest {
 
   @Test
-  void the_death_of_a_node_that_waits_for_the_processor_is_false() {
+  void the_death_of_a_starved_node_is_a_false_positive() {
     var seen = run(Scenario.STARVED);
 
     assertThat(seen.falsePositives()).isPositive();
@@ -20,7 +20,7 @@ class TrialTest {
   }
 
   @Test
-  void the_death_of_a_node_that_nothing_reaches_is_that_of_a_slow_one() {
+  void the_death_of_a_blocked_node_is_a_slow_death() {
     assertThat(run(Scenario.SLOW).slowDeaths()).isPositive();
   }
 

@@ -10,22 +10,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an input says of members. Immutable.
+ * The membership information in an input.
  *
- * @param from who is there for certain, because the input is its own
- * @param news what is said, in order
+ * @param from the sender, if the input proves that it is alive
  */
-record Heard(Optional<NodeId> from, List<Rumor> news) {
+record ReceivedRumors(Optional<NodeId> from, List<Rumor> news) {
 
-  private static final Heard NOTHING = new Heard(Optional.empty(), List.of());
+  private static final ReceivedRumors NOTHING = new ReceivedRumors(Optional.empty(), List.of());
 
-  static Heard by(SimNode node, GossipInput input) {
+  static ReceivedRumors by(SimNode node, GossipInput input) {
     return switch (input) {
       case GossipInput.Received(_, Packet packet) ->
-          // What comes from the node itself says only that it came.
+          // A node's echo carries no information about members.
           packet.from().equals(node.id())
               ? NOTHING
-              : new Heard(Optional.of(packet.from()), packet.rumors());
+              : new ReceivedRumors(Optional.of(packet.from()), packet.rumors());
       case GossipInput.StreamHeard(_, StreamMessage message) -> over(node, message);
       case GossipInput.Start _,
           GossipInput.Wake _,
@@ -40,16 +39,16 @@ record Heard(Optional<NodeId> from, List<Rumor> news) {
     };
   }
 
-  private static Heard over(SimNode node, StreamMessage message) {
+  private static ReceivedRumors over(SimNode node, StreamMessage message) {
     return switch (message) {
       case StreamMessage.Compare(var member, _) ->
           member.id().equals(node.id()) && member.gossipAddress().equals(node.address())
               ? NOTHING
-              : new Heard(Optional.empty(), List.of(new Rumor.Told(member)));
+              : new ReceivedRumors(Optional.empty(), List.of(new Rumor.Told(member)));
       case StreamMessage.Rows(_, var rows, _) -> {
         var news = new ArrayList<Rumor>(rows.size());
         rows.forEach(row -> news.add(new Rumor.Told(row.member())));
-        yield new Heard(Optional.empty(), news);
+        yield new ReceivedRumors(Optional.empty(), news);
       }
       case StreamMessage.Probe _,
           StreamMessage.Alive _,
@@ -58,7 +57,8 @@ record Heard(Optional<NodeId> from, List<Rumor> news) {
           StreamMessage.WhoIs _ ->
           NOTHING;
       case StreamMessage.ThisIs(var latest) ->
-          new Heard(Optional.empty(), latest.stream().<Rumor>map(Rumor.Told::new).toList());
+          new ReceivedRumors(
+              Optional.empty(), latest.stream().<Rumor>map(Rumor.Told::new).toList());
     };
   }
 }

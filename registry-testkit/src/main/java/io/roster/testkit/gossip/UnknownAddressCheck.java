@@ -9,23 +9,22 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * I9: news go only to where a member is known to be. Any other address gets bare packets, the
- * answer to a ping no longer than the ping; only the earlier start of a name is told that there is
- * a later one.
+ * I9: rumors go only to known members, and an ack to an unknown address is no larger than the ping.
+ * As an exception, an old incarnation is notified of its successor.
  */
-final class StrangerCheck {
+final class UnknownAddressCheck {
 
   private final GossipSim cluster;
   private final SimNode node;
-  private final JoinCheck join;
+  private final MergeCheck merge;
 
-  StrangerCheck(GossipSim cluster, SimNode node, JoinCheck join) {
+  UnknownAddressCheck(GossipSim cluster, SimNode node, MergeCheck merge) {
     this.cluster = cluster;
     this.node = node;
-    this.join = join;
+    this.merge = merge;
   }
 
-  /** Before {@link JoinCheck} has taken note of the step. */
+  /** Must run before {@link MergeCheck} records the step. */
   void stepped(GossipInput input, List<GossipEffect> effects) {
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Send(var to, Packet packet)
@@ -42,15 +41,15 @@ final class StrangerCheck {
             || (packet.body() instanceof Packet.News
                 && packet.rumors().size() == 1
                 && packet.rumors().getFirst() instanceof Rumor.Refuted);
-    Law.I9.require(
+    Invariant.I9.require(
         brief,
-        () -> "%s tells %s to %s, where it knows nobody".formatted(node.id(), packet.rumors(), to));
+        () -> "%s sends %s to the unknown address %s".formatted(node.id(), packet.rumors(), to));
     if (packet.body() instanceof Packet.Ack
         && input instanceof GossipInput.Received(var from, Packet question)
         && from.equals(to)) {
       int sent = cluster.bytesOf(packet);
       int asked = cluster.bytesOf(question);
-      Law.I9.require(
+      Invariant.I9.require(
           sent <= asked,
           () -> "%s answers %s with %d bytes for %d".formatted(node.id(), to, sent, asked));
     }
@@ -63,7 +62,7 @@ final class StrangerCheck {
     }
     var name = there.get().name();
     return node.swim().member(name).filter(row -> isAt(row, to)).isPresent()
-        || join.held(name).filter(row -> isAt(row, to)).isPresent();
+        || merge.held(name).filter(row -> isAt(row, to)).isPresent();
   }
 
   private static boolean isAt(Member row, InetSocketAddress address) {

@@ -13,20 +13,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * I7: each piece of news is passed on a bounded number of times: the multiplier for each digit of
- * the number of members, however many are met and whatever else is sent.
+ * I7: a node retransmits a rumor at most {@code multiplier * ceil(log10(members + 1))} times.
  *
- * <p>What is not passed on but said to whom it concerns does not count: a charge to the one who is
- * charged, a later start to the earlier one, a goodbye by who leaves, and the word of a member for
- * itself in its answer to an accusation. Each accusation that it hears is a reason to pass its word
- * on anew. So is a twin for all that is said of a start: it may come, and end, as the other did.
+ * <p>Direct notifications do not count: a rumor sent to its subject, a node's own leave, and its
+ * reply to an accusation. The count restarts when the node hears a rumor about itself or a member
+ * comes up, because a duplicate process can cause the same rumor again.
  */
-final class SpreadCheck {
+final class RetransmitCheck {
 
   private final GossipSim cluster;
   private final SimNode node;
 
-  /** Of each name what was passed on last; what is older is not passed on again. */
+  /** The latest rumor about each name. Older ones are not retransmitted. */
   private final Map<NodeName, Passed> passed = new HashMap<>();
 
   private int mostUp;
@@ -40,12 +38,12 @@ final class SpreadCheck {
     }
   }
 
-  SpreadCheck(GossipSim cluster, SimNode node) {
+  RetransmitCheck(GossipSim cluster, SimNode node) {
     this.cluster = cluster;
     this.node = node;
   }
 
-  void stepped(GossipInput input, Heard heard, List<GossipEffect> effects) {
+  void stepped(GossipInput input, ReceivedRumors heard, List<GossipEffect> effects) {
     mostUp = Math.max(mostUp, node.swim().upCount());
     for (Rumor rumor : heard.news()) {
       if (rumor.about().equals(node.id())) {
@@ -74,11 +72,9 @@ final class SpreadCheck {
     int most =
         cluster.options().retransmitMultiplier()
             * Math.max(1, (int) Math.ceil(Math.log10(mostUp + 1.0)));
-    Law.I7.require(
+    Invariant.I7.require(
         last.times <= most,
-        () ->
-            "%s passes on %s for the %d. time, of %d"
-                .formatted(node.id(), rumor, last.times, most));
+        () -> "%s retransmits %s %d times, limit %d".formatted(node.id(), rumor, last.times, most));
   }
 
   private boolean concerns(Rumor rumor, GossipEffect.Send send, GossipInput input) {
@@ -89,7 +85,7 @@ final class SpreadCheck {
     }
     if (input instanceof GossipInput.Received(var source, Packet packet)) {
       var asker = packet.from().name();
-      // A twin's accusation is answered where the start is known to be.
+      // The reply to a duplicate process goes to the known address of that name.
       boolean answer = source.equals(send.to()) || isOf(asker, send.to());
       return answer && (about.equals(asker) || about.equals(node.name()));
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Whoever records datagrams and sends them again. The window of counters refuses that only to who
- * has taken the same datagram before: not to another member, and not to a later start.
+ * Records datagrams and replays them. Replay protection only stops a repeat at the same receiver,
+ * not at another member or a later incarnation.
  */
 final class Replays implements GossipSim.Observer {
 
@@ -20,7 +20,7 @@ final class Replays implements GossipSim.Observer {
   private final GossipSim cluster;
   private final RandomGenerator random;
 
-  /** Of all that was ever sent, each as likely as any other. */
+  /** A uniform sample of all datagrams. */
   private final List<Recorded> recorded = new ArrayList<>();
 
   private long seen;
@@ -41,7 +41,7 @@ final class Replays implements GossipSim.Observer {
     }
   }
 
-  /** Sends some again: to the same or to anybody, from the same place or from any. */
+  /** Replays some datagrams, with the original or a random source and destination. */
   boolean replay() {
     if (recorded.isEmpty()) {
       return false;
@@ -59,7 +59,8 @@ final class Replays implements GossipSim.Observer {
               () ->
                   cluster
                       .at(to)
-                      .ifPresent(node -> node.input(new GossipInput.Received(from, old.packet()))));
+                      .ifPresent(
+                          node -> node.receive(new GossipInput.Received(from, old.packet()))));
     }
     return true;
   }

@@ -14,23 +14,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * I5: a suspect that is asked is told what is held against it, and while nothing ails the cluster
- * nobody who runs is buried, since its contradiction comes in time.
+ * I5: a ping to a suspect includes the suspicion. Without faults, the refutation arrives in time
+ * and no running node is declared dead.
  */
-final class ChargeCheck {
+final class SuspicionCheck {
 
   private final GossipSim cluster;
   private final SimNode node;
-  private final JoinCheck join;
+  private final MergeCheck merge;
   private final Map<NodeName, Long> suspectedAtNanos = new HashMap<>();
 
-  ChargeCheck(GossipSim cluster, SimNode node, JoinCheck join) {
+  SuspicionCheck(GossipSim cluster, SimNode node, MergeCheck merge) {
     this.cluster = cluster;
     this.node = node;
-    this.join = join;
+    this.merge = merge;
   }
 
-  /** Before {@link JoinCheck} has taken note of the step. */
+  /** Must run before {@link MergeCheck} records the step. */
   void stepped(List<GossipEffect> effects) {
     boolean suspects = node.swim().suspicions() > 0;
     for (GossipEffect effect : effects) {
@@ -39,12 +39,12 @@ final class ChargeCheck {
       } else if (suspects
           && effect instanceof GossipEffect.Send(var to, Packet packet)
           && packet.body() instanceof Packet.Ping(_, Packet.Named(NodeName name))) {
-        asked(name, to, packet);
+        checkPing(name, to, packet);
       }
     }
   }
 
-  private void asked(NodeName name, InetSocketAddress to, Packet packet) {
+  private void checkPing(NodeName name, InetSocketAddress to, Packet packet) {
     if (!cluster.options().has(Extension.BUDDY)) {
       return;
     }
@@ -52,18 +52,18 @@ final class ChargeCheck {
         node.swim()
             .member(name)
             .filter(row -> row.state() == MemberState.SUSPECT && row.gossipAddress().equals(to))
-            // What became a suspect within this step may have been asked before.
-            .filter(row -> join.held(name).filter(row::equals).isPresent());
-    Law.I5.require(
+            // If the suspicion started in this step, the ping may precede it.
+            .filter(row -> merge.held(name).filter(row::equals).isPresent());
+    Invariant.I5.require(
         suspect.isEmpty()
-            || packet.rumors().stream().anyMatch(news -> charges(news, suspect.get())),
-        () -> "%s asks its suspect %s and does not say so".formatted(node.id(), name));
+            || packet.rumors().stream().anyMatch(rumor -> accuses(rumor, suspect.get())),
+        () -> "%s pings %s without its suspicion".formatted(node.id(), name));
   }
 
-  private static boolean charges(Rumor news, Member suspect) {
-    return news instanceof Rumor.Accused
-        && news.about().equals(suspect.id())
-        && news.version() >= suspect.version();
+  private static boolean accuses(Rumor rumor, Member suspect) {
+    return rumor instanceof Rumor.Accused
+        && rumor.about().equals(suspect.id())
+        && rumor.version() >= suspect.version();
   }
 
   private void announced(MemberEvent event) {
@@ -76,12 +76,12 @@ final class ChargeCheck {
     var since = suspectedAtNanos.remove(name);
     if (since != null && member.state() == MemberState.DEAD && cluster.isCalmSince(since)) {
       var subject = cluster.node(name.value());
-      Law.I5.require(
+      Invariant.I5.require(
           !subject.isRunning()
               || !subject.id().equals(member.id())
-              // A twin of the same start that gave way is buried at its own address.
+              // A superseded duplicate is correctly declared dead at its own address.
               || !subject.address().equals(member.gossipAddress()),
-          () -> "%s buries %s, which runs".formatted(node.id(), member.id()));
+          () -> "%s declares %s dead, which runs".formatted(node.id(), member.id()));
     }
   }
 }

@@ -16,28 +16,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * I2: each step leaves the join of what a node held and what it heard: no row goes back, nothing
- * that was heard is above its row, and no row is above both. So views that heard the same are the
- * same, in whatever order and however often they heard it.
+ * I2: after each step, the view is the merge of the previous view and the input. No row gets older,
+ * ignores newer information, or is newer than both. Order and repetition of inputs therefore do not
+ * matter.
  *
- * <p>A death is no part of the join until the node has made sure of it, and accusations are not
- * believed of whom the node takes for dead. Only rows that a step can have changed are looked at;
- * that others stay is seen by the digest.
+ * <p>A reported death counts only after the node has verified it, and accusations from dead members
+ * do not count. Only rows that the step mentions are compared; the digest covers the others.
  */
-final class JoinCheck {
+final class MergeCheck {
 
   private final SimNode node;
   private final int membersMax;
 
-  /** What the node held after its last step; what it began with is not here. */
+  /** The rows after the previous step, except those that the node started with. */
   private final Map<NodeName, Member> rows = new HashMap<>();
 
-  /** Whether it began alone, so that all its rows were seen to come. */
+  /** Whether the node started alone, so that {@link #rows} is complete. */
   private final boolean complete;
 
   private StreamMessage.Digest digest;
 
-  JoinCheck(SimNode node, int membersMax) {
+  MergeCheck(SimNode node, int membersMax) {
     this.node = node;
     this.membersMax = membersMax;
     this.digest = node.swim().digest();
@@ -45,7 +44,7 @@ final class JoinCheck {
     rows.put(node.name(), node.swim().self());
   }
 
-  /** The row before the step that is looked at, if it was ever seen. */
+  /** The row before the current step, if known. */
   Optional<Member> held(NodeName name) {
     return Optional.ofNullable(rows.get(name));
   }
@@ -58,7 +57,7 @@ final class JoinCheck {
     }
     for (Rumor rumor : heard) {
       if (!rumor.about().name().equals(node.name())) {
-        taken(rumor, heard);
+        checkMerged(rumor, heard);
       }
     }
     boolean explained = next.members() < digest.members();
@@ -66,11 +65,11 @@ final class JoinCheck {
       rows.keySet().removeIf(name -> node.swim().member(name).isEmpty());
     }
     for (NodeName name : touched(heard, effects)) {
-      explained |= explains(name, heard);
+      explained |= checkChange(name, heard);
     }
-    Law.I2.require(
+    Invariant.I2.require(
         !changed || explained,
-        () -> "%s changes a row that nothing was said of".formatted(node.id()));
+        () -> "%s changes a row that no input mentions".formatted(node.id()));
     digest = next;
   }
 
@@ -88,8 +87,8 @@ final class JoinCheck {
     return touched;
   }
 
-  /** The row is at least what was heard, where that is to be believed. */
-  private void taken(Rumor rumor, List<Rumor> heard) {
+  /** Checks that the row is at least as new as a credible rumor. */
+  private void checkMerged(Rumor rumor, List<Rumor> heard) {
     var name = rumor.about().name();
     var before = Optional.ofNullable(rows.get(name));
     var now = node.swim().member(name);
@@ -107,19 +106,21 @@ final class JoinCheck {
                   || now.filter(row -> !isBefore(row, about, version, MemberState.ALIVE))
                       .isPresent();
           case Rumor.Accused(NodeId about, long version, MemberState state, _) ->
-              before.filter(row -> row.id().equals(about) && credits(row, state, heard)).isEmpty()
+              before
+                      .filter(row -> row.id().equals(about) && isCredible(row, state, heard))
+                      .isEmpty()
                   || now.filter(row -> !isBefore(row, about, version, state)).isPresent();
         };
-    Law.I2.require(
-        holds, () -> "%s heard %s, but holds %s".formatted(node.id(), rumor, now.orElse(null)));
+    Invariant.I2.require(
+        holds, () -> "%s received %s, but holds %s".formatted(node.id(), rumor, now.orElse(null)));
   }
 
-  /** Whether what the member said last is known for certain; accusations come without it. */
+  /** Whether the row certainly has the member's latest metadata, which accusations omit. */
   private static boolean follows(Member row, long since) {
     return since == 0 || (row.state() == MemberState.ALIVE && row.version() >= since);
   }
 
-  private static boolean credits(Member row, MemberState state, List<Rumor> heard) {
+  private static boolean isCredible(Member row, MemberState state, List<Rumor> heard) {
     return state == MemberState.LEFT
         || (state == MemberState.SUSPECT
             && row.isUp()
@@ -134,12 +135,12 @@ final class JoinCheck {
     };
   }
 
-  /** The row did not go back and is nobody's invention; whether it is another one than before. */
-  private boolean explains(NodeName name, List<Rumor> heard) {
+  /** Checks that the row is neither older nor invented. Returns whether it changed. */
+  private boolean checkChange(NodeName name, List<Rumor> heard) {
     var before = Optional.ofNullable(rows.get(name));
     var now = node.swim().member(name);
     if (now.isEmpty()) {
-      Law.I2.require(
+      Invariant.I2.require(
           before.filter(Member::isUp).isEmpty(),
           () -> "%s forgets %s, which is up".formatted(node.id(), name));
       return rows.remove(name) != null;
@@ -148,16 +149,16 @@ final class JoinCheck {
     if (before.isPresent() && before.get().equals(row)) {
       return false;
     }
-    Law.I2.require(
+    Invariant.I2.require(
         before
             .filter(old -> !isTwin(old, row) && isBefore(row, old.id(), old.version(), old.state()))
             .isEmpty(),
         () -> "%s held %s, but holds %s".formatted(node.id(), before.orElse(null), row));
     boolean own = name.equals(node.name());
     boolean unseen = before.isEmpty() && !complete;
-    Law.I2.require(
+    Invariant.I2.require(
         own || unseen || before.filter(old -> stays(old, row)).isPresent() || isFrom(heard, row),
-        () -> "%s holds %s, which nobody said".formatted(node.id(), row));
+        () -> "%s holds %s, which it never received".formatted(node.id(), row));
     rows.put(name, row);
     return true;
   }
@@ -184,14 +185,13 @@ final class JoinCheck {
             : rumor.version() == row.version());
   }
 
-  /** Two processes with one name and one incarnation; which of them stays is another question. */
+  /** Whether two processes share a name and an incarnation. */
   private static boolean isTwin(Member left, Member right) {
     return left.id().equals(right.id()) && !left.gossipAddress().equals(right.gossipAddress());
   }
 
   /*
-   * The order of statements, written a second time on purpose: a check that borrowed it from the
-   * machine would share its mistakes.
+   * Deliberately reimplements the ordering, so that the check cannot share a bug with the machine.
    */
   private static boolean isBefore(Member row, NodeId id, long version, MemberState state) {
     if (row.id().incarnation() != id.incarnation()) {

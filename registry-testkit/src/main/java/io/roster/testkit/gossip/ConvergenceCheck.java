@@ -7,28 +7,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What holds once all is quiet. I3: those that run are up everywhere, those that are gone nowhere.
- * I6: all views are equal, row by row and not by their digests alone; of those that are gone, what
- * they said of themselves does not matter.
+ * The invariants after convergence. I3: exactly the running nodes are up. I6: all views are equal
+ * row by row, except for the metadata of members that are down.
  */
-final class QuietCheck {
+final class ConvergenceCheck {
 
-  private QuietCheck() {}
+  private ConvergenceCheck() {}
 
   static void check(GossipSim cluster) {
     var running = cluster.running();
     for (SimNode observer : running) {
       for (SimNode subject : cluster.nodes()) {
-        isRight(observer, subject);
+        checkState(observer, subject);
       }
     }
     for (SimNode observer : running) {
-      areEqual(running.getFirst(), observer);
+      checkEqual(running.getFirst(), observer);
     }
     for (SimNode observer : running) {
       for (SimNode subject : running) {
         var held = observer.swim().member(subject.name());
-        Law.I6.require(
+        Invariant.I6.require(
             held.filter(row -> row.id().equals(subject.id()) && row.state() == MemberState.ALIVE)
                 .isPresent(),
             () -> "%s holds %s, but %s runs".formatted(observer.id(), show(held), subject.id()));
@@ -36,31 +35,32 @@ final class QuietCheck {
     }
   }
 
-  private static void isRight(SimNode observer, SimNode subject) {
+  private static void checkState(SimNode observer, SimNode subject) {
     var held = observer.swim().member(subject.name());
     switch (subject.state()) {
       case RUNNING ->
-          Law.I3.require(
+          Invariant.I3.require(
               held.filter(row -> row.id().equals(subject.id()) && !row.isUp()).isEmpty(),
               () -> "%s holds %s, which runs".formatted(observer.id(), show(held)));
       case KILLED, CRASHED, LEFT ->
-          Law.I3.require(
+          Invariant.I3.require(
               held.filter(Member::isUp).isEmpty(),
-              () -> "%s holds %s, which is gone".formatted(observer.id(), show(held)));
+              () -> "%s holds %s, which has exited".formatted(observer.id(), show(held)));
       case PAUSED, BLOCKED, DEAF, MUTE -> {
-        // Either is right.
+        // Both up and down are correct.
       }
     }
   }
 
-  private static void areEqual(SimNode left, SimNode right) {
+  private static void checkEqual(SimNode left, SimNode right) {
     var mine = rows(left);
     var theirs = rows(right);
-    Law.I6.require(
+    Invariant.I6.require(
         mine.equals(theirs),
         () ->
             "%s holds %s, and %s %s"
-                .formatted(left.id(), beside(mine, theirs), right.id(), beside(theirs, mine)));
+                .formatted(
+                    left.id(), difference(mine, theirs), right.id(), difference(theirs, mine)));
   }
 
   private static List<String> rows(SimNode node) {
@@ -69,7 +69,7 @@ final class QuietCheck {
         .toList();
   }
 
-  private static List<String> beside(List<String> these, List<String> those) {
+  private static List<String> difference(List<String> these, List<String> those) {
     var others = new ArrayList<>(these);
     others.removeAll(those);
     return others;

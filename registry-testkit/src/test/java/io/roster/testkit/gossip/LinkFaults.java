@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** Harm to the network between the nodes. Each says whether it could be done. */
+/** Network faults. Each method returns whether it injected its fault. */
 final class LinkFaults {
 
   private final GossipSim cluster;
@@ -19,7 +19,7 @@ final class LinkFaults {
     this.random = random;
   }
 
-  /** Two parts, of which one may be empty, or three. */
+  /** Splits into two or three sides, some of which may be empty. */
   boolean split() {
     var addresses = addresses();
     Collections.shuffle(addresses, new Random(random.nextLong()));
@@ -73,7 +73,7 @@ final class LinkFaults {
     return true;
   }
 
-  /** Loses and doubles datagrams, {@code burst} in a row on average. */
+  /** Loses {@code burst} consecutive datagrams on average, and duplicates some. */
   boolean lose(double burst) {
     double share = random.nextDouble(0.05, 0.4);
     note("%.0f %% of datagrams are lost, %.0f in a row".formatted(share * 100, burst));
@@ -87,7 +87,7 @@ final class LinkFaults {
     return true;
   }
 
-  void mend() {
+  void repair() {
     cluster.network().heal();
     cluster.network().behave(LinkQuality.lan());
   }

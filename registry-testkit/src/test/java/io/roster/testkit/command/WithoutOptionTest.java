@@ -6,8 +6,7 @@ import io.roster.net.membership.GossipOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Parts add up. */
-class PartsTest {
+class WithoutOptionTest {
 
   private static final List<String> PARTS =
       List.of(
@@ -25,14 +24,14 @@ class PartsTest {
           "echo");
 
   @Test
-  void without_every_part_is_without_lifeguard() {
+  void disabling_every_part_gives_plain_swim() {
     var bare = GossipOptions.lan();
     for (String part : PARTS) {
-      var next = Parts.without(bare, part);
+      var next = GossipSimCommand.without(bare, part);
       assertThat(next).as(part).isNotEqualTo(bare);
       bare = next;
     }
 
-    assertThat(bare).isEqualTo(Parts.without(GossipOptions.lan(), "lifeguard"));
+    assertThat(bare).isEqualTo(GossipSimCommand.without(GossipOptions.lan(), "lifeguard"));
   }
 }

@@ -18,22 +18,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Ends and starts of nodes. Each says whether it could be done. */
+/** Stops and restarts nodes. Each fault returns whether it was injected. */
 final class StartFaults {
 
-  /** Room between starts for those of a clock that was set back. */
+  /** Leaves unused incarnations for restarts with a clock that was set back. */
   private static final int STEP = 10;
 
-  /** Where the addresses of second processes begin. */
-  private static final int ASIDE = 100;
+  /** The first address index of duplicate processes. */
+  private static final int DUPLICATE_INDEX = 100;
 
   private final GossipSim cluster;
   private final RandomGenerator random;
 
-  /** Incarnations are never used twice, whatever the clock: they are in milliseconds. */
+  /** Real incarnations are timestamps in milliseconds, so a restart never reuses one. */
   private final Map<NodeName, Set<Long>> used = new HashMap<>();
 
-  /** What each name's disk has of the others, and with what its last start began. */
   private final SimDisks disks = new SimDisks();
 
   private final Map<InetSocketAddress, Collection<InetSocketAddress>> seeds = new HashMap<>();
@@ -42,10 +41,10 @@ final class StartFaults {
   StartFaults(GossipSim cluster, RandomGenerator random) {
     this.cluster = cluster;
     this.random = random;
-    cluster.nodes().forEach(node -> seeds.put(node.address(), everywhere(node)));
+    cluster.nodes().forEach(node -> seeds.put(node.address(), allAddresses(node)));
   }
 
-  /** Ends one; half of the names stay, so that there is something left to converge. */
+  /** Stops a node, but keeps at least half of them running. */
   boolean end(Consumer<SimNode> how) {
     var running = cluster.running();
     if (running.size() <= (cluster.nodes().size() + 1) / 2) {
@@ -55,33 +54,32 @@ final class StartFaults {
     return true;
   }
 
-  /** Starts one again, whatever has become of it. */
-  boolean again(Function<SimNode, List<InetSocketAddress>> known) {
-    again(any(), known);
+  boolean restart(Function<SimNode, List<InetSocketAddress>> known) {
+    restart(any(), known);
     return true;
   }
 
-  /** Starts all again at once, or about every second one; all with seeds or all without. */
-  boolean manyAgain() {
+  /** Restarts all or about half of the nodes, with or without seeds. */
+  boolean restartMany() {
     boolean all = random.nextBoolean();
     boolean seeded = random.nextBoolean();
     var chosen = cluster.nodes().stream().filter(_ -> all || random.nextBoolean()).toList();
-    chosen.forEach(node -> again(node, seeded ? this::everywhere : this::disk));
+    chosen.forEach(node -> restart(node, seeded ? this::allAddresses : this::disk));
     return chosen.size() > 1;
   }
 
-  /** Starts one again with an incarnation that is lower than its last one, and new. */
+  /** Restarts a node with an unused, lower incarnation. */
   boolean setBack() {
     var node = any();
     var earlier = earlier(node);
     if (earlier.isEmpty()) {
       return false;
     }
-    begin(node, earlier.get(random.nextInt(earlier.size())), everywhere(node));
+    begin(node, earlier.get(random.nextInt(earlier.size())), allAddresses(node));
     return true;
   }
 
-  /** Starts a second process with the name of one, somewhere else. */
+  /** Starts a second process under an existing name at a new address. */
   boolean twin() {
     var node = any();
     var earlier = earlier(node);
@@ -94,28 +92,23 @@ final class StartFaults {
         };
     var id = new NodeId(node.name(), incarnation);
     used(node.name()).add(incarnation);
-    int index = ASIDE + twins++;
+    int index = DUPLICATE_INDEX + twins++;
     cluster.note("%s starts once more, at %s".formatted(id, GossipSim.address(index)));
-    var known = everywhere(node);
+    var known = allAddresses(node);
     seeds.put(GossipSim.address(index), known);
     cluster.start(id, index, known);
     return true;
   }
 
-  /** Where anybody is, or was. */
-  List<InetSocketAddress> everywhere(SimNode unused) {
+  List<InetSocketAddress> allAddresses(SimNode unused) {
     return cluster.processes().map(SimNode::address).toList();
   }
 
-  /** Where the others are or were, as a node's disk has them. */
   List<InetSocketAddress> disk(SimNode node) {
     return disks.save(node);
   }
 
-  /**
-   * Where nobody of one group has an address of the other any more, and none takes one of the other
-   * for dead, they cannot meet by themselves: discovery has to find one, and does.
-   */
+  /** Simulates discovery if two groups have lost all addresses of each other. */
   void introduce() {
     var running = cluster.running();
     if (running.isEmpty()) {
@@ -133,10 +126,10 @@ final class StartFaults {
     }
     if (met.size() < running.size()) {
       cluster.note("discovery finds all");
-      running.getFirst().input(new GossipInput.Seeds(everywhere(running.getFirst())));
+      running.getFirst().input(new GossipInput.Seeds(allAddresses(running.getFirst())));
       for (SimNode node : running) {
         if (!met.contains(node)) {
-          node.input(new GossipInput.Seeds(everywhere(node)));
+          node.input(new GossipInput.Seeds(allAddresses(node)));
         }
       }
     }
@@ -150,7 +143,7 @@ final class StartFaults {
     return known.contains(other.address());
   }
 
-  private void again(SimNode node, Function<SimNode, List<InetSocketAddress>> known) {
+  private void restart(SimNode node, Function<SimNode, List<InetSocketAddress>> known) {
     begin(node, latest(node) + STEP, known.apply(node));
   }
 
