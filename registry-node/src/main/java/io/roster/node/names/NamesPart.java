@@ -159,9 +159,7 @@ final class NamesPart {
 
   CompletableFuture<Boolean> unregister(ProcessName name, Pid pid) {
     Objects.requireNonNull(name, "name");
-    if (closed) {
-      return completedFuture(false);
-    }
+
     var call = removals.add(pid.node(), false);
     if (pid.node().equals(self)) {
       host.send(new NamesInput.Unregister(call.id, name, pid));
