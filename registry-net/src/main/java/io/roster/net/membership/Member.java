@@ -23,4 +23,10 @@ public record Member(
   public Member with(MemberState otherState, long otherVersion) {
     return new Member(id, gossipAddress, otherState, otherVersion, metadata);
   }
+
+  /** Whether the address is resolved and is neither a wildcard nor a multicast address. */
+  public static boolean isUnicast(InetSocketAddress address) {
+    var ip = address.getAddress();
+    return ip != null && !ip.isAnyLocalAddress() && !ip.isMulticastAddress();
+  }
 }

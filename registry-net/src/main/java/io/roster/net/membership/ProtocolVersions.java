@@ -17,7 +17,7 @@ public record ProtocolVersions(int oldest, int newest) {
   }
 
   /** Whether the ranges overlap. */
-  public boolean meets(ProtocolVersions other) {
+  public boolean overlaps(ProtocolVersions other) {
     return oldest <= other.newest && other.oldest <= newest;
   }
 

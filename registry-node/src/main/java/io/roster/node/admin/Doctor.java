@@ -98,7 +98,7 @@ public final class Doctor {
     var incompatible = new ArrayList<String>();
     for (var older : byVersion.entrySet()) {
       for (var newer : byVersion.tailMap(older.getKey()).entrySet()) {
-        if (!older.getKey().meets(newer.getKey())) {
+        if (!older.getKey().overlaps(newer.getKey())) {
           incompatible.add(describe(older) + " and " + describe(newer));
         }
       }

@@ -52,10 +52,10 @@ final class GossipMetrics {
           "reason",
           why.name().toLowerCase(Locale.ROOT));
     }
-    counter("pings", "Pings sent, including retries", s -> s.judgements().pings());
-    counter("suspicions", "Members that became suspect", s -> s.judgements().suspicions());
-    counter("refutations", "Refuted suspicions", s -> s.judgements().refutations());
-    counter("ends", "Members that failed, left or were replaced", s -> s.judgements().ends());
+    counter("pings", "Pings sent, including retries", s -> s.detection().pings());
+    counter("suspicions", "Members that became suspect", s -> s.detection().suspicions());
+    counter("refutations", "Refuted suspicions", s -> s.detection().refutations());
+    counter("ends", "Members that failed, left or were replaced", s -> s.detection().ends());
     counter("pauses", "Pauses of this process", s -> s.pauses().count());
     counter(
         "paused.seconds", "Total length of the pauses", s -> s.pauses().total().toNanos() / 1e9);

@@ -2,7 +2,7 @@ package io.roster.node.admin;
 
 import io.roster.net.membership.crypto.GossipKey;
 import io.roster.net.membership.crypto.KeyRotation;
-import io.roster.net.membership.crypto.KeyRotation.Despite;
+import io.roster.net.membership.crypto.KeyRotation.Risk;
 import io.roster.net.membership.crypto.KeyTable;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
@@ -16,9 +16,11 @@ record KeyRoutes(KeyRotation rotation) {
   void install(AdminRoutes routes) {
     routes.get("/keys", _ -> listing("", rotation.list()));
     routes.post("/keys", this::installKey);
-    routes.post("/keys/{id}/use", request -> answer(rotation.use(id(request), despite(request))));
     routes.post(
-        "/keys/{id}/remove", request -> answer(rotation.remove(id(request), despite(request))));
+        "/keys/{id}/use", request -> answer(rotation.use(id(request), acceptedRisks(request))));
+    routes.post(
+        "/keys/{id}/remove",
+        request -> answer(rotation.remove(id(request), acceptedRisks(request))));
   }
 
   /*
@@ -30,15 +32,15 @@ record KeyRoutes(KeyRotation rotation) {
         rotation.install(given.isEmpty() ? GossipKey.generate() : GossipKey.parse(given)));
   }
 
-  private static Set<Despite> despite(Request request) {
-    var despite = EnumSet.noneOf(Despite.class);
-    for (var what : Despite.values()) {
+  private static Set<Risk> acceptedRisks(Request request) {
+    var acceptedRisks = EnumSet.noneOf(Risk.class);
+    for (var what : Risk.values()) {
       var flag = "even-if-" + what.name().toLowerCase(Locale.ROOT).replace('_', '-');
       if (Boolean.parseBoolean(request.optional(flag, "false"))) {
-        despite.add(what);
+        acceptedRisks.add(what);
       }
     }
-    return despite;
+    return acceptedRisks;
   }
 
   private static int id(Request request) {

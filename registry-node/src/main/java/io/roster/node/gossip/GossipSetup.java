@@ -79,16 +79,16 @@ public final class GossipSetup implements AutoCloseable {
 
   /** Chooses an incarnation above all that the seeds and the data directory know. Blocks. */
   public NodeId chooseId() {
-    var settled =
+    var choice =
         new Incarnations(options.cluster(), keyring, Clock.systemUTC())
-            .settle(options.name(), memory, seeds.find(), SEED_TIMEOUT);
-    if (settled.isShutOut()) {
+            .choose(options.name(), memory, seeds.find(), SEED_TIMEOUT);
+    if (choice.isRejected()) {
       throw new IllegalArgumentException(
           "expected nodes of cluster \"%s\" with the same secret and gossip keys at the seeds, got: a refusal from %s"
               .formatted(
-                  options.cluster(), settled.refusedBy().stream().map(HostPort::of).toList()));
+                  options.cluster(), choice.refusedBy().stream().map(HostPort::of).toList()));
     }
-    return settled.id();
+    return choice.id();
   }
 
   /** Joins the cluster. {@code onReplaced} is called if a newer node has this node's name. */

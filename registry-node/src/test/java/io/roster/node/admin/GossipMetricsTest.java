@@ -34,7 +34,7 @@ class GossipMetricsTest {
                 5,
                 6,
                 Map.of(Rejection.FORGED, 7L),
-                new GossipStats.Judgements(8, 9, 10, 11),
+                new GossipStats.Detection(8, 9, 10, 11),
                 new GossipStats.Pauses(14, Duration.ofMillis(1_500)),
                 12,
                 13,

@@ -2,8 +2,8 @@ package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.swim.GossipEffect;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.StreamMessage;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.StreamMessage;
 import java.util.List;
 
 /**
@@ -35,7 +35,7 @@ final class ClockCheck {
       if (effect instanceof GossipEffect.Send(_, Packet packet)) {
         Invariant.I11.require(
             packet.from().equals(id), () -> "%s sends as %s".formatted(id, packet.from()));
-      } else if (effect instanceof GossipEffect.Say(_, StreamMessage.Rows(_, var rows, _), _)) {
+      } else if (effect instanceof GossipEffect.Write(_, StreamMessage.Rows(_, var rows, _), _)) {
         rows.forEach(row -> checkDownTime(row, nowNanos));
       }
     }

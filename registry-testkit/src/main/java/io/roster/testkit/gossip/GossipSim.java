@@ -9,11 +9,11 @@ import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.swim.Swim;
+import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.PacketCodec;
 import io.roster.net.membership.wire.StreamCodec;
+import io.roster.net.membership.wire.StreamMessage;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.net.InetAddress;
@@ -313,7 +313,7 @@ public final class GossipSim {
       case GossipEffect.Send _,
           GossipEffect.Echo _,
           GossipEffect.Open _,
-          GossipEffect.Say _,
+          GossipEffect.Write _,
           GossipEffect.Close _
           when !node.canSend() ->
           node.holdBack(effect);
@@ -330,7 +330,7 @@ public final class GossipSim {
       }
       case GossipEffect.Open(long stream, InetSocketAddress to, var first) ->
           streams.open(node, stream, to, first);
-      case GossipEffect.Say(long stream, var message, boolean last) ->
+      case GossipEffect.Write(long stream, var message, boolean last) ->
           streams.say(node, stream, message, last);
       case GossipEffect.Close(long stream) -> streams.close(node, stream);
     }

@@ -6,8 +6,8 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.swim.GossipEffect;
-import io.roster.net.membership.swim.Rumor;
-import io.roster.net.membership.swim.StreamMessage;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,7 +52,7 @@ final class MergeCheck {
   void stepped(List<Rumor> heard, List<GossipEffect> effects) {
     var next = node.swim().digest();
     boolean changed = !next.equals(digest);
-    if (node.swim().isSilent() || (!changed && heard.isEmpty())) {
+    if (node.swim().isStopped() || (!changed && heard.isEmpty())) {
       return;
     }
     for (Rumor rumor : heard) {

@@ -4,7 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.swim.GossipEffect;
-import io.roster.net.membership.swim.Rumor;
+import io.roster.net.membership.wire.Rumor;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.Rumor;
-import io.roster.net.membership.swim.StreamMessage;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ record ReceivedRumors(Optional<NodeId> from, List<Rumor> news) {
           packet.from().equals(node.id())
               ? NOTHING
               : new ReceivedRumors(Optional.of(packet.from()), packet.rumors());
-      case GossipInput.StreamHeard(_, StreamMessage message) -> over(node, message);
+      case GossipInput.StreamReceived(_, StreamMessage message) -> over(node, message);
       case GossipInput.Start _,
           GossipInput.Wake _,
           GossipInput.StreamAccepted _,

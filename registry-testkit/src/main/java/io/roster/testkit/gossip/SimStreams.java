@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.StreamMessage;
+import io.roster.net.membership.wire.StreamMessage;
 import io.roster.testkit.sim.SimNetwork;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -122,7 +122,7 @@ final class SimStreams {
     int bytes = cluster.bytesOf(first);
     opener.node().countBytes(bytes);
     peer.countBytes(bytes);
-    peer.receive(new GossipInput.StreamHeard(acceptor.stream(), first));
+    peer.receive(new GossipInput.StreamReceived(acceptor.stream(), first));
   }
 
   private void transmit(End from, Pipe pipe, StreamMessage message) {
@@ -138,7 +138,7 @@ final class SimStreams {
             () -> {
               if (ends.containsKey(to)) {
                 to.node().countBytes(bytes);
-                to.node().receive(new GossipInput.StreamHeard(to.stream(), message));
+                to.node().receive(new GossipInput.StreamReceived(to.stream(), message));
               }
             },
             () -> fail(to, false));

@@ -3,8 +3,8 @@ package io.roster.testkit.gossip;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.Rumor;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.net.InetSocketAddress;
 import java.util.List;
 
@@ -38,7 +38,7 @@ final class UnknownAddressCheck {
   private void sent(GossipInput input, InetSocketAddress to, Packet packet) {
     boolean brief =
         packet.rumors().isEmpty()
-            || (packet.body() instanceof Packet.News
+            || (packet.body() instanceof Packet.RumorsOnly
                 && packet.rumors().size() == 1
                 && packet.rumors().getFirst() instanceof Rumor.Refuted);
     Invariant.I9.require(

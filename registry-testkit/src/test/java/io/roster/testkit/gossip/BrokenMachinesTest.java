@@ -12,9 +12,9 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.Rumor;
-import io.roster.net.membership.swim.StreamMessage;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
@@ -235,7 +235,7 @@ class BrokenMachinesTest {
                                 ? new Packet(packet.from(), packet.body(), all(node))
                                 : packet)),
         cluster -> {
-          var ping = new Packet.Ping(1, new Packet.Anybody());
+          var ping = new Packet.Ping(1, new Packet.AnyNode());
           var question = new Packet(id("stranger", 1), ping, List.of());
           var asked = new GossipInput.Received(stranger, question);
           cluster.simulation().after(SOON, () -> cluster.node("n0").input(asked));
@@ -402,7 +402,7 @@ class BrokenMachinesTest {
     return changed(
         effects.stream()
             .filter(effect -> !(effect instanceof GossipEffect.Open))
-            .filter(effect -> !(effect instanceof GossipEffect.Say))
+            .filter(effect -> !(effect instanceof GossipEffect.Write))
             .toList(),
         packet ->
             new Packet(
@@ -467,7 +467,7 @@ class BrokenMachinesTest {
   }
 
   private static GossipEffect leakTimestamp(GossipEffect effect, SimNode node) {
-    if (effect instanceof GossipEffect.Say(long stream, StreamMessage.Rows rows, boolean last)) {
+    if (effect instanceof GossipEffect.Write(long stream, StreamMessage.Rows rows, boolean last)) {
       var wrong =
           rows.rows().stream()
               .map(
@@ -477,7 +477,7 @@ class BrokenMachinesTest {
                               known.member(), Math.abs(node.steppedAtNanos() / 1_000_000))
                           : known)
               .toList();
-      return new GossipEffect.Say(
+      return new GossipEffect.Write(
           stream, new StreamMessage.Rows(rows.from(), wrong, rows.wants()), last);
     }
     return effect;
@@ -492,8 +492,8 @@ class BrokenMachinesTest {
                   packet.from(),
                   packet.body(),
                   packet.rumors().stream().filter(which.negate()).toList()));
-      case GossipInput.StreamHeard(long stream, StreamMessage.Rows rows) ->
-          new GossipInput.StreamHeard(
+      case GossipInput.StreamReceived(long stream, StreamMessage.Rows rows) ->
+          new GossipInput.StreamReceived(
               stream,
               new StreamMessage.Rows(
                   rows.from(),
@@ -521,7 +521,7 @@ class BrokenMachinesTest {
     var sender = cluster.node("n2");
     return new GossipInput.Received(
         sender.address(),
-        new Packet(sender.id(), new Packet.News(), List.of(new Rumor.Told(told))));
+        new Packet(sender.id(), new Packet.RumorsOnly(), List.of(new Rumor.Told(told))));
   }
 
   private static List<Rumor> all(SimNode node) {

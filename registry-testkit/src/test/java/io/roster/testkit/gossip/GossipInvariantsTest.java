@@ -11,8 +11,8 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.Rumor;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
@@ -126,7 +126,7 @@ class GossipInvariantsTest {
 
   private GossipEffect news(List<Rumor> rumors) {
     return new GossipEffect.Send(
-        peer.gossipAddress(), new Packet(observer.id(), new Packet.News(), rumors));
+        peer.gossipAddress(), new Packet(observer.id(), new Packet.RumorsOnly(), rumors));
   }
 
   private static GossipSim joined() {

@@ -2,7 +2,7 @@ package io.roster.testkit.gossip;
 
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.Packet;
+import io.roster.net.membership.wire.Packet;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

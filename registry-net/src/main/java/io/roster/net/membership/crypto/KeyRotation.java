@@ -38,7 +38,7 @@ public final class KeyRotation {
   }
 
   /** Risks that the operator accepts. */
-  public enum Despite {
+  public enum Risk {
     /** Members that are down may return with the old keys. */
     AWAY,
     /** Running members would have the old keys after a restart. */
@@ -68,13 +68,13 @@ public final class KeyRotation {
   }
 
   /** Makes every member encrypt with a key. All must have it, also after a restart. */
-  public Outcome use(int key, Set<Despite> despite) {
-    return unless(list().refusalToUse(key, despite), KeyOrder.of(Verb.USE, key));
+  public Outcome use(int key, Set<Risk> acceptedRisks) {
+    return unless(list().refusalToUse(key, acceptedRisks), KeyOrder.of(Verb.USE, key));
   }
 
   /** Removes a key from every member. None may encrypt with it, also after a restart. */
-  public Outcome remove(int key, Set<Despite> despite) {
-    return unless(list().refusalToRemove(key, despite), KeyOrder.of(Verb.REMOVE, key));
+  public Outcome remove(int key, Set<Risk> acceptedRisks) {
+    return unless(list().refusalToRemove(key, acceptedRisks), KeyOrder.of(Verb.REMOVE, key));
   }
 
   private Outcome unless(Optional<String> refusal, KeyOrder command) {

@@ -1,7 +1,7 @@
 package io.roster.net.membership.crypto;
 
 import io.roster.core.identity.NodeId;
-import io.roster.net.membership.crypto.KeyRotation.Despite;
+import io.roster.net.membership.crypto.KeyRotation.Risk;
 import io.roster.net.membership.wire.KeyReport;
 import java.util.List;
 import java.util.Optional;
@@ -54,28 +54,28 @@ public record KeyTable(List<Row> rows, List<NodeId> away) {
   }
 
   /** The reason not to make {@code key} the primary key, if any. */
-  Optional<String> refusalToUse(int key, Set<Despite> despite) {
-    return refusal(key, despite, keys -> !keys.contains(key), "is missing");
+  Optional<String> refusalToUse(int key, Set<Risk> acceptedRisks) {
+    return refusal(key, acceptedRisks, keys -> !keys.contains(key), "is missing");
   }
 
   /** The reason not to remove {@code key}, if any. */
-  Optional<String> refusalToRemove(int key, Set<Despite> despite) {
+  Optional<String> refusalToRemove(int key, Set<Risk> acceptedRisks) {
     if (rows.stream().noneMatch(row -> row.keys().contains(key))) {
       return Optional.of("no member has key " + GossipKey.text(key));
     }
-    return refusal(key, despite, keys -> keys.indexOf(key) == 0, "is used for encryption");
+    return refusal(key, acceptedRisks, keys -> keys.indexOf(key) == 0, "is used for encryption");
   }
 
   private Optional<String> refusal(
-      int key, Set<Despite> despite, Predicate<List<Integer>> isUnsafe, String problem) {
+      int key, Set<Risk> acceptedRisks, Predicate<List<Integer>> isUnsafe, String problem) {
     var now = "key " + GossipKey.text(key) + " " + problem + " on %s";
     var later = "after a restart, " + now + " (override with even-if-not-kept)";
     var down = "members that are down may be unable to rejoin: %s (override with even-if-away)";
-    boolean mustKeep = !despite.contains(Despite.NOT_KEPT);
+    boolean mustKeep = !acceptedRisks.contains(Risk.NOT_KEPT);
     return format("no reply from %s", nodes(row -> !row.answered()))
         .or(() -> format(now, nodes(row -> isUnsafe.test(row.keys()))))
         .or(() -> format(later, nodes(row -> mustKeep && isUnsafe.test(row.next()))))
-        .or(() -> format(down, despite.contains(Despite.AWAY) ? List.of() : away));
+        .or(() -> format(down, acceptedRisks.contains(Risk.AWAY) ? List.of() : away));
   }
 
   private List<NodeId> nodes(Predicate<Row> filter) {

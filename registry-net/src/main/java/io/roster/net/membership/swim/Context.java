@@ -7,6 +7,9 @@ import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.Sizes;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +77,7 @@ final class Context {
     agenda.clear();
   }
 
-  boolean isSilent() {
+  boolean isStopped() {
     return stopped;
   }
 
@@ -142,7 +145,7 @@ final class Context {
     var peers = gossipPeers();
     for (Member peer : peers) {
       if (!rumors.isEmpty()) {
-        send(peer.gossipAddress(), new Packet.News(), List.of());
+        send(peer.gossipAddress(), new Packet.RumorsOnly(), List.of());
       }
     }
     if (!peers.isEmpty()) {

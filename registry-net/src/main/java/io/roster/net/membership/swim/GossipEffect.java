@@ -2,6 +2,8 @@ package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.MemberEvent;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
@@ -17,7 +19,7 @@ public sealed interface GossipEffect {
   record Open(long stream, InetSocketAddress to, StreamMessage first) implements GossipEffect {}
 
   /** Write to a stream, and close it if {@code last} is set. */
-  record Say(long stream, StreamMessage message, boolean last) implements GossipEffect {}
+  record Write(long stream, StreamMessage message, boolean last) implements GossipEffect {}
 
   record Close(long stream) implements GossipEffect {}
 

@@ -2,6 +2,8 @@ package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.util.List;
 
@@ -18,7 +20,7 @@ public sealed interface GossipInput {
   record Received(InetSocketAddress source, Packet packet) implements GossipInput {}
 
   /** The stream ID is negative if the peer opened the stream. */
-  record StreamHeard(long stream, StreamMessage message) implements GossipInput {}
+  record StreamReceived(long stream, StreamMessage message) implements GossipInput {}
 
   /** The peer's kernel accepted a connection. It does so even if the process is paused. */
   record StreamAccepted(long stream) implements GossipInput {}

@@ -5,6 +5,8 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +60,7 @@ final class LocalMember {
     context.leaving = true;
     var rumor = markLeft();
     for (Member peer : context.table.pick(LEAVE_PEERS_MAX, _ -> true)) {
-      context.sendBare(peer.gossipAddress(), new Packet.News(), List.of(rumor));
+      context.sendBare(peer.gossipAddress(), new Packet.RumorsOnly(), List.of(rumor));
     }
     boolean alone = context.table.upCount() == 1;
     context.after(
@@ -146,7 +148,7 @@ final class LocalMember {
       supersede(sender);
     } else {
       // The sender ID is enough to stop the earlier incarnation.
-      context.sendBare(source, new Packet.News(), List.of());
+      context.sendBare(source, new Packet.RumorsOnly(), List.of());
     }
   }
 

@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.StreamMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -2,6 +2,7 @@ package io.roster.net.membership.swim;
 
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

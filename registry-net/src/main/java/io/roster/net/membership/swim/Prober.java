@@ -5,6 +5,9 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -187,7 +190,7 @@ final class Prober {
     }
     probe.check = probe.check.and(check);
     if (!check.accusation().isEmpty()) {
-      context.sendBare(probe.target.gossipAddress(), new Packet.News(), check.accusation());
+      context.sendBare(probe.target.gossipAddress(), new Packet.RumorsOnly(), check.accusation());
     }
     if (check.withStream() && probe.streams.stream().noneMatch(streams::isOpen)) {
       openStream(id, probe);
@@ -367,9 +370,9 @@ final class Prober {
 
   /** The check's accusation, unless the table has a newer version. */
   private List<Rumor> accusation(Member target, Check check) {
-    long entry = context.table.get(target.id().name()).map(Member::version).orElse(0L);
+    long version = context.table.get(target.id().name()).map(Member::version).orElse(0L);
     return check.accusation().stream()
-        .filter(update -> update.about().equals(target.id()) && update.version() >= entry)
+        .filter(update -> update.about().equals(target.id()) && update.version() >= version)
         .toList();
   }
 

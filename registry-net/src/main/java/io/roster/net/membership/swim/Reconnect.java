@@ -2,6 +2,7 @@ package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.wire.Packet;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +64,7 @@ final class Reconnect {
   private void ping(Member target) {
     context.sendBare(
         target.gossipAddress(),
-        new Packet.Ping(context.nextSequence(), new Packet.Anybody()),
+        new Packet.Ping(context.nextSequence(), new Packet.AnyNode()),
         context.accusation(target.id().name()));
   }
 
@@ -92,7 +93,7 @@ final class Reconnect {
     for (int i = SEEDS_PER_TICK; i > 0 && !missing.isEmpty(); i--) {
       var seed = missing.remove(context.random.nextInt(missing.size()));
       context.sendBare(
-          seed, new Packet.Ping(context.nextSequence(), new Packet.Anybody()), List.of());
+          seed, new Packet.Ping(context.nextSequence(), new Packet.AnyNode()), List.of());
     }
   }
 }

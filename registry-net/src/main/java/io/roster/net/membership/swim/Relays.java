@@ -2,6 +2,7 @@ package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.wire.Packet;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,6 +2,8 @@ package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,19 +92,19 @@ final class Replies {
         return;
       }
       if (!accusing) {
-        context.sendBare(entry.gossipAddress(), new Packet.News(), rumors);
+        context.sendBare(entry.gossipAddress(), new Packet.RumorsOnly(), rumors);
       } else if (!context.leaving) {
         var reply = new ArrayList<Rumor>(List.of(new Rumor.Told(context.own())));
         if (context.random.nextBoolean()) {
           reply.addAll(rumors);
         }
-        context.sendBare(entry.gossipAddress(), new Packet.News(), reply);
+        context.sendBare(entry.gossipAddress(), new Packet.RumorsOnly(), reply);
       }
     } else if (context.isAt(from.name(), source)) {
-      context.sendBare(source, new Packet.News(), rumors);
+      context.sendBare(source, new Packet.RumorsOnly(), rumors);
     } else {
       var replaced = new Rumor.Refuted(entry.id(), entry.version(), entry.version());
-      context.sendBare(source, new Packet.News(), List.of(replaced));
+      context.sendBare(source, new Packet.RumorsOnly(), List.of(replaced));
     }
   }
 

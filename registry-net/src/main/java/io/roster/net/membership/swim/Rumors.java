@@ -1,6 +1,8 @@
 package io.roster.net.membership.swim;
 
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.Sizes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

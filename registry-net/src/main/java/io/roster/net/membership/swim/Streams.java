@@ -1,5 +1,6 @@
 package io.roster.net.membership.swim;
 
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class Streams {
   }
 
   void write(long stream, StreamMessage message, boolean last) {
-    context.emit(new GossipEffect.Say(stream, message, last));
+    context.emit(new GossipEffect.Write(stream, message, last));
   }
 
   long syncs() {

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Rumor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -7,6 +7,9 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,12 +44,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   private final SelfPing selfPing;
   private long pausedNanos;
 
-  /**
-   * A machine that knows only itself.
-   *
-   * @param self what this node says of itself at first; alive
-   * @param random where all its random choices come from
-   */
+  /** A machine that knows only itself. {@code self} must be alive. */
   public Swim(Member self, GossipOptions options, RandomGenerator random) {
     this(self, options, new MemberTable(self.id().name(), MemberTable.Base.EMPTY, random), random);
     context.table.put(self, 0);
@@ -81,13 +79,13 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   @Override
   public List<GossipEffect> handle(GossipInput input, long nowNanos) {
-    if (context.isSilent()) {
+    if (context.isStopped()) {
       return List.of();
     }
     noticePause(nowNanos);
     context.nowNanos = nowNanos - pausedNanos;
     apply(input);
-    while (!context.isSilent() && context.agenda.runNext(context.nowNanos)) {}
+    while (!context.isStopped() && context.agenda.runNext(context.nowNanos)) {}
     suspicions.updateTimers();
     return context.drainEffects();
   }
@@ -100,7 +98,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   @Override
   public long wakeNanos() {
     long next = context.agenda.nextAtNanos();
-    return context.isSilent() || next == NEVER ? NEVER : next + pausedNanos;
+    return context.isStopped() || next == NEVER ? NEVER : next + pausedNanos;
   }
 
   public Member self() {
@@ -159,8 +157,8 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   }
 
   /** Whether the machine has stopped, because it has left or was superseded. */
-  public boolean isSilent() {
-    return context.isSilent();
+  public boolean isStopped() {
+    return context.isStopped();
   }
 
   private void apply(GossipInput input) {
@@ -169,7 +167,8 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
       case GossipInput.Wake() -> {}
       case GossipInput.Received(InetSocketAddress source, Packet packet) ->
           received(source, packet);
-      case GossipInput.StreamHeard(long stream, StreamMessage message) -> received(stream, message);
+      case GossipInput.StreamReceived(long stream, StreamMessage message) ->
+          received(stream, message);
       case GossipInput.StreamAccepted(long stream) ->
           streams.probe(stream).ifPresent(prober::streamAccepted);
       case GossipInput.StreamFailed(long stream, boolean refused) -> {
@@ -223,7 +222,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
           view.accused(accused);
         }
       }
-      if (context.isSilent()) {
+      if (context.isStopped()) {
         return;
       }
     }
@@ -237,10 +236,10 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   /**
    * Handles a packet with this node's ID. A late self-ping means that acks were delayed too. A seed
-   * ping from another address may come from a twin, which no third node may be there to report.
+   * ping from another address may come from a twin: a process with the same name and incarnation.
    */
   private void receivedFromSelf(InetSocketAddress source, Packet.Body body) {
-    if (body instanceof Packet.Ping(_, Packet.Anybody())) {
+    if (body instanceof Packet.Ping(_, Packet.AnyNode())) {
       if (!source.equals(context.own().gossipAddress())) {
         sync.with(source);
       }
@@ -256,7 +255,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   /** Returns whether an ack was sent. */
   private boolean handleBody(InetSocketAddress source, Packet packet, boolean accusing) {
     switch (packet.body()) {
-      case Packet.News() -> {}
+      case Packet.RumorsOnly() -> {}
       case Packet.Ping(long sequence, var addressee) -> {
         if (!(addressee instanceof Packet.Named(var name)) || name.equals(context.self.name())) {
           replies.ack(source, packet.from(), sequence, accusing);
@@ -301,7 +300,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   private void probed(long stream, NodeId from, NodeName target) {
     if (target.equals(context.self.name())) {
-      context.emit(new GossipEffect.Say(stream, new StreamMessage.Alive(context.self), true));
+      streams.write(stream, new StreamMessage.Alive(context.self), true);
       // The sender needed a stream, so datagrams between the two may be failing.
       prober.check(from.name(), Prober.Check.ROUTINE);
     } else {

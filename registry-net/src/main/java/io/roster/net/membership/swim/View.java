@@ -5,6 +5,7 @@ import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Rumor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.roster.net.membership.udp;
 
-import io.roster.net.membership.swim.StreamMessage;
+import io.roster.net.membership.wire.StreamMessage;
 import java.util.Set;
 
 /** Enforces the order of the messages that a peer sends on one stream. Not thread-safe. */

@@ -2,7 +2,7 @@ package io.roster.net.membership.udp;
 
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.crypto.Rejection;
-import io.roster.net.membership.swim.Packet;
+import io.roster.net.membership.wire.Packet;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -50,8 +50,8 @@ final class GossipCounters {
     pausedNanos.add(time.toNanos());
   }
 
-  GossipStats.Judgements judgements() {
-    return new GossipStats.Judgements(pings.sum(), suspicions.sum(), refutations.sum(), ends.sum());
+  GossipStats.Detection detection() {
+    return new GossipStats.Detection(pings.sum(), suspicions.sum(), refutations.sum(), ends.sum());
   }
 
   Map<Rejection, Long> rejected() {
@@ -71,7 +71,7 @@ final class GossipCounters {
         streamsOpened.sum(),
         streamsAccepted.sum(),
         rejected(),
-        judgements(),
+        detection(),
         new GossipStats.Pauses(pauses.sum(), Duration.ofNanos(pausedNanos.sum())),
         localHealth,
         suspects,

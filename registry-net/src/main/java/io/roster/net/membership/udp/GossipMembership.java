@@ -21,10 +21,10 @@ import io.roster.net.membership.crypto.LocalKeys;
 import io.roster.net.membership.crypto.StreamClient;
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.Packet;
 import io.roster.net.membership.swim.Swim;
 import io.roster.net.membership.wire.KeyCodec;
 import io.roster.net.membership.wire.KeyOrder;
+import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.StreamCodec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -278,7 +278,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
         datagrams.send(sockets.datagrams(), sockets.own(), new Packet(id, ping, List.of()));
       }
       case GossipEffect.Open(long stream, var to, var first) -> streams.open(stream, to, first);
-      case GossipEffect.Say(long stream, var message, boolean last) ->
+      case GossipEffect.Write(long stream, var message, boolean last) ->
           streams.send(stream, StreamCodec.encode(message), last);
       case GossipEffect.Close(long stream) -> streams.close(stream);
       case GossipEffect.Announce(MemberEvent event) -> {

@@ -2,13 +2,12 @@ package io.roster.net.membership.udp;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Scheduler;
-import io.roster.net.membership.GossipAddress;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.crypto.Keyring;
-import io.roster.net.membership.swim.Sizes;
+import io.roster.net.membership.wire.Sizes;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +57,7 @@ public final class GossipSettings {
 
   /** The address that other members use. Port 0 means the bound port. */
   public GossipSettings withAdvertise(InetSocketAddress address) {
-    require(GossipAddress.isUnicast(address), "an address that others can reach", address);
+    require(Member.isUnicast(address), "an address that others can reach", address);
     this.advertise = address;
     return this;
   }

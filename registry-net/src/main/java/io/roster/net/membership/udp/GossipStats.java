@@ -16,14 +16,14 @@ public record GossipStats(
     long streamsOpened,
     long streamsAccepted,
     Map<Rejection, Long> rejected,
-    Judgements judgements,
+    Detection detection,
     Pauses pauses,
     int localHealth,
     int suspects,
     int pendingRumors) {
 
   /** Pings, including repeated and indirect ones, and the Suspected, Refuted and Down events. */
-  public record Judgements(long pings, long suspicions, long refutations, long ends) {}
+  public record Detection(long pings, long suspicions, long refutations, long ends) {}
 
   /** Pauses of this process that exceeded the pause tolerance. */
   public record Pauses(long count, Duration total) {}

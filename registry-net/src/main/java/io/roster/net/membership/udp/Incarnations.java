@@ -5,9 +5,9 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.crypto.Ciphers;
 import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.crypto.StreamClient;
-import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.wire.MalformedGossip;
 import io.roster.net.membership.wire.StreamCodec;
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -42,10 +42,10 @@ public final class Incarnations {
    * @param answered the number of seeds that replied
    * @param refusedBy seeds with a different key or cluster name
    */
-  public record Settled(NodeId id, int answered, List<InetSocketAddress> refusedBy) {
+  public record Choice(NodeId id, int answered, List<InetSocketAddress> refusedBy) {
 
     /** Whether some seeds are reachable and all of those reject this node. */
-    public boolean isShutOut() {
+    public boolean isRejected() {
       return answered == 0 && !refusedBy.isEmpty();
     }
   }
@@ -57,7 +57,7 @@ public final class Incarnations {
   }
 
   /** Chooses the ID and saves it in {@code memory}. Waits up to {@code timeout} for the seeds. */
-  public Settled settle(
+  public Choice choose(
       NodeName name, Optional<NodeMemory> memory, List<InetSocketAddress> seeds, Duration timeout) {
     long incarnation = Math.max(1, clock.millis());
     incarnation = Math.max(incarnation, memory.map(NodeMemory::incarnation).orElse(0L) + 1);
@@ -86,7 +86,7 @@ public final class Incarnations {
     }
     var id = new NodeId(name, incarnation);
     memory.ifPresent(disk -> disk.saveIncarnation(id));
-    return new Settled(id, answered, List.copyOf(refusedBy));
+    return new Choice(id, answered, List.copyOf(refusedBy));
   }
 
   private Future<StreamMessage> query(

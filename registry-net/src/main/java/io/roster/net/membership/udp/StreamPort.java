@@ -9,8 +9,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.roster.net.membership.crypto.Ciphers;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.wire.KeyOrder;
+import io.roster.net.membership.wire.StreamMessage;
 import io.roster.net.transport.PendingHandshakes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +36,7 @@ final class StreamPort {
   private static final int UNANSWERED_SUSPICIOUS = 5;
 
   /** Many nodes may share an address and connect at once, as in tests. */
-  private static final int NEWCOMERS_PER_ADDRESS_MAX = 32;
+  private static final int PENDING_PER_ADDRESS_MAX = 32;
 
   interface Receiver {
     void handle(GossipInput input);
@@ -54,8 +54,8 @@ final class StreamPort {
   final GossipCounters counters;
   private final Receiver receiver;
   private final Map<Long, Channel> channels = new HashMap<>();
-  private final PendingHandshakes<Long> newcomers =
-      new PendingHandshakes<>(NEWCOMERS_PER_ADDRESS_MAX);
+  private final PendingHandshakes<Long> unauthenticated =
+      new PendingHandshakes<>(PENDING_PER_ADDRESS_MAX);
   private final Map<Object, Integer> unanswered = new HashMap<>();
   private long lastAccepted;
   private int accepted;
@@ -116,7 +116,7 @@ final class StreamPort {
     accepted++;
     counters.streamsAccepted.increment();
     channels.put(stream, channel);
-    newcomers.add(stream, peer.getAddress());
+    unauthenticated.add(stream, peer.getAddress());
     channel.closeFuture().addListener(_ -> ended(stream));
     new StreamHandler(stream, this, null).install(channel.pipeline());
   }
@@ -149,7 +149,7 @@ final class StreamPort {
 
   void received(long stream, StreamMessage message) {
     if (channels.containsKey(stream)) {
-      receiver.handle(new GossipInput.StreamHeard(stream, message));
+      receiver.handle(new GossipInput.StreamReceived(stream, message));
     }
   }
 
@@ -160,7 +160,7 @@ final class StreamPort {
   }
 
   void authenticated(long stream) {
-    newcomers.remove(stream);
+    unauthenticated.remove(stream);
   }
 
   void closed(long stream, boolean refused) {
@@ -195,20 +195,18 @@ final class StreamPort {
         "{} closes gossip streams without a reply: it may have another cluster name or key", peer);
   }
 
-  /*
-   * Evicts unauthenticated streams, so that they cannot block members.
-   */
+  /** Evicts unauthenticated streams, so that they cannot block members. */
   private boolean makeRoom(InetAddress from) {
-    newcomers.evictionFor(from).ifPresent(this::close);
+    unauthenticated.evictionFor(from).ifPresent(this::close);
     if (accepted >= ACCEPTED_MAX) {
-      newcomers.oldest().ifPresent(this::close);
+      unauthenticated.oldest().ifPresent(this::close);
     }
     return accepted < ACCEPTED_MAX;
   }
 
   private void ended(long stream) {
     accepted--;
-    newcomers.remove(stream);
+    unauthenticated.remove(stream);
   }
 
   private static ChannelInitializer<Channel> initializer(Consumer<Channel> setup) {

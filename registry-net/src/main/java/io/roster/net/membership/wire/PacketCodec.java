@@ -5,8 +5,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.Rumor;
 import io.roster.proto.gossip.Accused;
 import io.roster.proto.gossip.Ack;
 import io.roster.proto.gossip.Nack;
@@ -27,7 +25,7 @@ public final class PacketCodec {
   public static byte[] encode(Packet packet) {
     var builder = io.roster.proto.gossip.Packet.newBuilder().setFrom(Values.write(packet.from()));
     switch (packet.body()) {
-      case Packet.News() -> {}
+      case Packet.RumorsOnly() -> {}
       case Packet.Ping(long sequence, Packet.Addressee addressee) ->
           builder.setPing(ping(sequence, addressee, packet.from().name()));
       case Packet.Ack(long sequence, var who) -> builder.setAck(ack(sequence, who, packet.from()));
@@ -69,20 +67,20 @@ public final class PacketCodec {
     var builder = Ping.newBuilder().setSequence(sequence);
     return switch (addressee) {
       case Packet.Named(NodeName name) -> builder.setTarget(name.value());
-      case Packet.Anybody() -> builder.setPadding(PADDING.substring(from.value().length()));
+      case Packet.AnyNode() -> builder.setPadding(PADDING.substring(from.value().length()));
     };
   }
 
   private static Packet.Body body(io.roster.proto.gossip.Packet packet) throws MalformedGossip {
     return switch (packet.getBodyCase()) {
-      case BODY_NOT_SET -> new Packet.News();
+      case BODY_NOT_SET -> new Packet.RumorsOnly();
       case PING -> {
         var ping = packet.getPing();
         yield new Packet.Ping(
             ping.getSequence(),
             ping.hasTarget()
                 ? new Packet.Named(new NodeName(ping.getTarget()))
-                : new Packet.Anybody());
+                : new Packet.AnyNode());
       }
       case ACK ->
           new Packet.Ack(

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
-import io.roster.net.membership.swim.StreamMessage;
 import io.roster.proto.gossip.Alive;
 import io.roster.proto.gossip.Compare;
 import io.roster.proto.gossip.Known;

@@ -3,11 +3,11 @@ package io.roster.net.membership.wire;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.membership.GossipAddress;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
+import io.roster.net.wire.IdentityWire;
 import io.roster.proto.gossip.Address;
 import io.roster.proto.gossip.Metadata;
 import io.roster.proto.gossip.State;
@@ -26,10 +26,7 @@ final class Values {
   private Values() {}
 
   static io.roster.proto.identity.NodeId write(NodeId id) {
-    return io.roster.proto.identity.NodeId.newBuilder()
-        .setName(id.name().value())
-        .setIncarnation(id.incarnation())
-        .build();
+    return IdentityWire.toProto(id);
   }
 
   static NodeId read(io.roster.proto.identity.NodeId id) {
@@ -65,7 +62,7 @@ final class Values {
 
   static InetSocketAddress readGossip(Address address) throws MalformedGossip {
     var read = read(address);
-    if (!GossipAddress.isUnicast(read)) {
+    if (!Member.isUnicast(read)) {
       throw new MalformedGossip("expected a unicast IP address, got: " + read);
     }
     return read;

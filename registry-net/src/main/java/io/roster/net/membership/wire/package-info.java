@@ -1,4 +1,4 @@
-/** The protobuf encoding and validation of gossip messages. */
+/** Gossip messages, with their protobuf encoding and validation. */
 @NullMarked
 package io.roster.net.membership.wire;
 

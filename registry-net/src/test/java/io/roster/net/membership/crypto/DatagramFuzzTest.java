@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.fuzz.Fuzz;
-import io.roster.net.membership.swim.Packet;
+import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.PacketCodec;
 import java.util.List;
 import java.util.stream.Stream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.membership.crypto.KeyRotation.Despite;
+import io.roster.net.membership.crypto.KeyRotation.Risk;
 import io.roster.net.membership.wire.KeyCodec;
 import io.roster.net.membership.wire.KeyOrder;
 import io.roster.net.membership.wire.KeyReport;
@@ -110,7 +110,7 @@ class KeyTableTest {
 
     assertThat(table.refusalToRemove(1, Set.of()).orElse(""))
         .contains("override with even-if-away", "z#1");
-    assertThat(table.refusalToRemove(1, Set.of(Despite.AWAY))).isEmpty();
+    assertThat(table.refusalToRemove(1, Set.of(Risk.AWAY))).isEmpty();
   }
 
   @Test
@@ -118,12 +118,12 @@ class KeyTableTest {
     var table = table("1 2;1 2", AWAY);
 
     assertThat(table.refusalToUse(2, Set.of()).orElse("")).contains("unable to rejoin", "z#1");
-    assertThat(table.refusalToUse(2, Set.of(Despite.AWAY))).isEmpty();
+    assertThat(table.refusalToUse(2, Set.of(Risk.AWAY))).isEmpty();
   }
 
   @Test
   void the_restart_check_can_be_overridden() {
-    var notKept = Set.of(Despite.NOT_KEPT);
+    var notKept = Set.of(Risk.NOT_KEPT);
 
     assertThat(table("1 2;1 2>1").refusalToUse(2, notKept)).isEmpty();
     assertThat(table("2 1;2 1>1").refusalToRemove(1, notKept)).isEmpty();

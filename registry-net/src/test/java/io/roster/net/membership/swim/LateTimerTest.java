@@ -3,6 +3,9 @@ package io.roster.net.membership.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +15,7 @@ class LateTimerTest extends OneMachine {
 
   @Test
   void a_stall_below_the_pause_tolerance_does_not_use_up_the_time_of_a_probe() {
-    packet(PEER, new Packet.News(), new Rumor.Told(PEER));
+    packet(PEER, new Packet.RumorsOnly(), new Rumor.Told(PEER));
     step(new GossipInput.Check(PEER.id().name()));
 
     wakeAfter(195);
@@ -30,7 +33,7 @@ class LateTimerTest extends OneMachine {
 
   @Test
   void a_node_that_is_behind_in_reading_its_socket_opens_no_streams_for_probes() {
-    packet(PEER, new Packet.News(), new Rumor.Told(PEER));
+    packet(PEER, new Packet.RumorsOnly(), new Rumor.Told(PEER));
     var echoes = new ArrayList<GossipEffect.Echo>();
     step(new GossipInput.Start(List.of())).forEach(effect -> noteEcho(effect, echoes));
     echo(echoes.getFirst());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +25,10 @@ class ManySuspectsTest extends OneMachine {
   @BeforeEach
   void join_thirty_members() {
     join(OTHER);
-    packet(OTHER, new Packet.News(), members.stream().map(Rumor.Told::new).toArray(Rumor[]::new));
+    packet(
+        OTHER,
+        new Packet.RumorsOnly(),
+        members.stream().map(Rumor.Told::new).toArray(Rumor[]::new));
     run(new ArrayList<>(), 10_000_000_000L);
   }
 
@@ -91,7 +96,7 @@ class ManySuspectsTest extends OneMachine {
   private List<GossipEffect> accuse(Member suspect, List<NodeName> accusers) {
     return packet(
         OTHER,
-        new Packet.News(),
+        new Packet.RumorsOnly(),
         new Rumor.Accused(suspect.id(), suspect.version(), MemberState.SUSPECT, accusers));
   }
 

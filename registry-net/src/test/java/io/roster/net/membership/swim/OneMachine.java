@@ -7,6 +7,8 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -47,7 +49,7 @@ abstract class OneMachine {
 
   /** Adds a member to the view. */
   void join(Member member) {
-    packet(member, new Packet.News(), new Rumor.Told(member));
+    packet(member, new Packet.RumorsOnly(), new Rumor.Told(member));
     // Drain the rumors about the join.
     now += 10_000_000_000L;
     for (int i = 0; i < 20; i++) {

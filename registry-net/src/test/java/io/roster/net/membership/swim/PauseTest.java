@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +98,7 @@ class PauseTest extends OneMachine {
 
   /** The pauses that the node blames when it is accused. */
   private List<Duration> deaths(MemberState accusation) {
-    return packet(PEER, new Packet.News(), accused(SELF, swim.self().version(), accusation))
+    return packet(PEER, new Packet.RumorsOnly(), accused(SELF, swim.self().version(), accusation))
         .stream()
         .filter(GossipEffect.DeclaredDead.class::isInstance)
         .map(effect -> ((GossipEffect.DeclaredDead) effect).paused())

@@ -7,6 +7,8 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.roster.net.membership.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import org.junit.jupiter.api.Test;
 
 class RefutationTest extends OneMachine {
@@ -40,9 +42,9 @@ class RefutationTest extends OneMachine {
 
     for (int i = 0; i < 64; i++) {
       var accusation = accused(SELF, swim.self().version(), MemberState.SUSPECT);
-      var effects = packet(PEER, new Packet.News(), accusation);
+      var effects = packet(PEER, new Packet.RumorsOnly(), accusation);
 
-      var said = bodies(sentTo(effects, PEER), Packet.News.class).getFirst().rumors();
+      var said = bodies(sentTo(effects, PEER), Packet.RumorsOnly.class).getFirst().rumors();
       assertThat(said).contains(new Rumor.Told(swim.self()));
       accusing += said.size() - 1;
     }

@@ -7,6 +7,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,9 +34,9 @@ class RepliesTest extends OneMachine {
   @Test
   void an_unknown_sender_gets_no_rumors() {
     join(OTHER);
-    packet(OTHER, new Packet.News(), new Rumor.Told(member("third", 1, 0)));
+    packet(OTHER, new Packet.RumorsOnly(), new Rumor.Told(member("third", 1, 0)));
 
-    var effects = packet(PEER, new Packet.Ping(7, new Packet.Anybody()));
+    var effects = packet(PEER, new Packet.Ping(7, new Packet.AnyNode()));
 
     assertThat(sentTo(effects, PEER))
         .singleElement()
@@ -50,14 +52,15 @@ class RepliesTest extends OneMachine {
 
     var own =
         step(
-            new GossipInput.Received(elsewhere, new Packet(earlier, new Packet.News(), List.of())));
+            new GossipInput.Received(
+                elsewhere, new Packet(earlier, new Packet.RumorsOnly(), List.of())));
     var peers =
         step(
             new GossipInput.Received(
-                elsewhere, new Packet(PEER.id(), new Packet.News(), List.of())));
+                elsewhere, new Packet(PEER.id(), new Packet.RumorsOnly(), List.of())));
 
     assertThat(sentTo(own, OTHER))
-        .containsExactly(new Packet(SELF.id(), new Packet.News(), List.of()));
+        .containsExactly(new Packet(SELF.id(), new Packet.RumorsOnly(), List.of()));
     assertThat(sentTo(peers, OTHER))
         .singleElement()
         .extracting(Packet::rumors)
@@ -74,7 +77,8 @@ class RepliesTest extends OneMachine {
     var effects =
         step(
             new GossipInput.Received(
-                elsewhere.gossipAddress(), new Packet(PEER.id(), new Packet.News(), List.of())));
+                elsewhere.gossipAddress(),
+                new Packet(PEER.id(), new Packet.RumorsOnly(), List.of())));
 
     assertThat(sentTo(effects, elsewhere)).isEmpty();
     assertThat(sentTo(effects, PEER)).flatExtracting(Packet::rumors).isNotEmpty();
@@ -102,7 +106,7 @@ class RepliesTest extends OneMachine {
     var request = new Packet.PingRequest(7, target.id().name(), target.gossipAddress());
     var sent = bodies(sentTo(packet(asker, request, fresh(asker, 1)), target), Packet.Ping.class);
     now += GossipOptions.lan().probeTimeout().toNanos();
-    var late = packet(OTHER, new Packet.News(), fresh(asker, 2));
+    var late = packet(OTHER, new Packet.RumorsOnly(), fresh(asker, 2));
     long sequence = ((Packet.Ping) sent.getFirst().body()).sequence();
     var ack = packet(target, new Packet.Ack(sequence, target.id()), fresh(asker, 3));
     var all = new ArrayList<>(sent);
@@ -117,6 +121,6 @@ class RepliesTest extends OneMachine {
 
   @Test
   void a_node_ignores_its_own_seed_ping() {
-    assertThat(packet(SELF, new Packet.Ping(7, new Packet.Anybody()))).isEmpty();
+    assertThat(packet(SELF, new Packet.Ping(7, new Packet.AnyNode()))).isEmpty();
   }
 }

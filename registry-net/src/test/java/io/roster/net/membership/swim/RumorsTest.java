@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.Sizes;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +59,7 @@ class SettlingTest extends OneMachine {
 
   private void meet(Member member) {
     // End the sync that the join itself starts.
-    opens(packet(member, new Packet.News(), new Rumor.Told(member)))
+    opens(packet(member, new Packet.RumorsOnly(), new Rumor.Told(member)))
         .forEach(open -> step(new GossipInput.StreamFailed(open.stream(), false)));
   }
 

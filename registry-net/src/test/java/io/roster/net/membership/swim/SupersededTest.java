@@ -6,6 +6,9 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +31,8 @@ class SupersededTest extends OneMachine {
         List.of(new StreamMessage.Known(later, 0), new StreamMessage.Known(member("new", 1, 0), 0));
 
     var effects =
-        step(new GossipInput.StreamHeard(-1, new StreamMessage.Rows(PEER.id(), rows, List.of())));
+        step(
+            new GossipInput.StreamReceived(-1, new StreamMessage.Rows(PEER.id(), rows, List.of())));
 
     assertThat(effects).last().isEqualTo(new GossipEffect.Superseded(later.id()));
   }
@@ -37,7 +41,7 @@ class SupersededTest extends OneMachine {
   void a_twin_with_a_greater_address_stops_the_node() {
     var before = twinOf(SELF, SELF.gossipAddress().getPort() + 2);
 
-    var effects = step(new GossipInput.StreamHeard(-1, compare(before)));
+    var effects = step(new GossipInput.StreamReceived(-1, compare(before)));
 
     assertThat(effects).contains(new GossipEffect.Superseded(SELF.id()));
   }
@@ -47,12 +51,12 @@ class SupersededTest extends OneMachine {
     join(PEER);
     var behind = twinOf(PEER, PEER.gossipAddress().getPort() - 1);
 
-    var effects = step(new GossipInput.StreamHeard(-1, compare(behind)));
+    var effects = step(new GossipInput.StreamReceived(-1, compare(behind)));
 
     var rows = List.of(new StreamMessage.Known(PEER, 0));
     assertThat(effects)
         .containsExactly(
-            new GossipEffect.Say(-1, new StreamMessage.Rows(SELF.id(), rows, List.of()), true));
+            new GossipEffect.Write(-1, new StreamMessage.Rows(SELF.id(), rows, List.of()), true));
   }
 
   private StreamMessage compare(Member from) {
@@ -71,7 +75,7 @@ class SupersededTest extends OneMachine {
     var effects =
         step(
             new GossipInput.Received(
-                PEER.gossipAddress(), new Packet(later, new Packet.News(), List.of())));
+                PEER.gossipAddress(), new Packet(later, new Packet.RumorsOnly(), List.of())));
 
     assertThat(effects).contains(new GossipEffect.Superseded(later));
   }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +18,7 @@ class TwinsTest extends OneMachine {
 
   @Test
   void a_seed_ping_from_a_twin_triggers_a_sync() {
-    assertThat(opens(asks(ELSEWHERE, new Packet.Anybody())))
+    assertThat(opens(asks(ELSEWHERE, new Packet.AnyNode())))
         .singleElement()
         .satisfies(
             open -> {
@@ -26,7 +29,7 @@ class TwinsTest extends OneMachine {
 
   @Test
   void own_pings_trigger_no_sync() {
-    assertThat(asks(SELF.gossipAddress(), new Packet.Anybody())).isEmpty();
+    assertThat(asks(SELF.gossipAddress(), new Packet.AnyNode())).isEmpty();
     assertThat(asks(ELSEWHERE, new Packet.Named(SELF.id().name()))).isEmpty();
   }
 
@@ -35,7 +38,7 @@ class TwinsTest extends OneMachine {
     var told = new StreamMessage.Known(gone(SELF), 0);
     var rows = new StreamMessage.Rows(PEER.id(), List.of(told), List.of());
 
-    assertThat(step(new GossipInput.StreamHeard(-1, rows)))
+    assertThat(step(new GossipInput.StreamReceived(-1, rows)))
         .contains(new GossipEffect.Superseded(SELF.id()));
     assertThat(packet(PEER, ping())).isEmpty();
   }
@@ -99,12 +102,12 @@ class TwinsTest extends OneMachine {
     join(PEER);
     var twin = at(PEER.gossipAddress().getPort() + 1, MemberState.ALIVE);
     var thisIs = new StreamMessage.ThisIs(List.of(twin));
-    step(new GossipInput.StreamHeard(99, thisIs));
+    step(new GossipInput.StreamReceived(99, thisIs));
     var unasked = swim.member(PEER.id().name()).orElseThrow();
 
     for (int i = 0; i < 64; i++) {
       opens(packet(twin, ping()))
-          .forEach(open -> step(new GossipInput.StreamHeard(open.stream(), thisIs)));
+          .forEach(open -> step(new GossipInput.StreamReceived(open.stream(), thisIs)));
     }
 
     assertThat(unasked.gossipAddress()).isEqualTo(PEER.gossipAddress());

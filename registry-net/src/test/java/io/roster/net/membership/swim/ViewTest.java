@@ -3,6 +3,8 @@ package io.roster.net.membership.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import org.junit.jupiter.api.Test;
 
 class ViewTest extends OneMachine {

@@ -13,7 +13,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.crypto.Ciphers;
 import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.crypto.Rejection;
-import io.roster.net.membership.swim.Packet;
+import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.PacketCodec;
 import java.net.PortUnreachableException;
 import java.net.SocketException;
@@ -59,7 +59,7 @@ class FaultsTest {
   @Test
   void a_fault_of_this_node_is_not_counted_as_a_malformed_datagram() {
     var from = new NodeId(new NodeName("a"), 1);
-    byte[] packet = PacketCodec.encode(new Packet(from, new Packet.News(), List.of()));
+    byte[] packet = PacketCodec.encode(new Packet(from, new Packet.RumorsOnly(), List.of()));
     byte[] encrypted = ciphers.datagramEncryptor().encrypt(packet);
 
     port.writeInbound(

@@ -8,7 +8,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.net.membership.swim.Packet;
+import io.roster.net.membership.wire.Packet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
@@ -27,11 +27,11 @@ class GossipCountersTest {
 
   @Test
   void pings_are_counted_and_acks_are_not() {
-    counters.sent(new Packet.Ping(1, new Packet.Anybody()));
+    counters.sent(new Packet.Ping(1, new Packet.AnyNode()));
     counters.sent(new Packet.Ack(1, MEMBER.id()));
-    counters.sent(new Packet.News());
+    counters.sent(new Packet.RumorsOnly());
 
-    assertThat(counters.judgements()).isEqualTo(new GossipStats.Judgements(1, 0, 0, 0));
+    assertThat(counters.detection()).isEqualTo(new GossipStats.Detection(1, 0, 0, 0));
   }
 
   @Test
@@ -50,6 +50,6 @@ class GossipCountersTest {
       counters.onEvent(event);
     }
 
-    assertThat(counters.judgements()).isEqualTo(new GossipStats.Judgements(0, 3, 2, 1));
+    assertThat(counters.detection()).isEqualTo(new GossipStats.Detection(0, 3, 2, 1));
   }
 }

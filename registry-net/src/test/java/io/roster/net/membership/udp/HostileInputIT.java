@@ -16,11 +16,11 @@ import io.roster.net.membership.crypto.GossipKey;
 import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.crypto.Rejection;
 import io.roster.net.membership.crypto.StreamClient;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.Rumor;
 import io.roster.net.membership.wire.KeyCodec;
 import io.roster.net.membership.wire.KeyOrder;
+import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.PacketCodec;
+import io.roster.net.membership.wire.Rumor;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -304,7 +304,7 @@ class HostileInputIT {
 
   private static byte[] ping() {
     return PacketCodec.encode(
-        new Packet(ATTACKER, new Packet.Ping(1, new Packet.Anybody()), List.of()));
+        new Packet(ATTACKER, new Packet.Ping(1, new Packet.AnyNode()), List.of()));
   }
 
   private static byte[] shortened(byte[] bytes) {
@@ -317,7 +317,7 @@ class HostileInputIT {
   }
 
   private static byte[] news(Rumor rumor) {
-    return PacketCodec.encode(new Packet(ATTACKER, new Packet.News(), List.of(rumor)));
+    return PacketCodec.encode(new Packet(ATTACKER, new Packet.RumorsOnly(), List.of(rumor)));
   }
 
   private static byte[] invalidVersion() {

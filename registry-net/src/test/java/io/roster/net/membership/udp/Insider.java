@@ -9,11 +9,11 @@ import io.roster.net.membership.crypto.Decryptor;
 import io.roster.net.membership.crypto.Encryptor;
 import io.roster.net.membership.crypto.Envelope;
 import io.roster.net.membership.crypto.Keyring;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.StreamMessage;
 import io.roster.net.membership.wire.MalformedGossip;
+import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.PacketCodec;
 import io.roster.net.membership.wire.StreamCodec;
+import io.roster.net.membership.wire.StreamMessage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -69,7 +69,7 @@ final class Insider implements AutoCloseable {
         server.setSoTimeout((int) GossipNodes.TIMEOUT.toMillis());
         byte[] ping =
             PacketCodec.encode(
-                new Packet(SELF, new Packet.Ping(1, new Packet.Anybody()), List.of()));
+                new Packet(SELF, new Packet.Ping(1, new Packet.AnyNode()), List.of()));
         byte[] encrypted = CIPHERS.datagramEncryptor().encrypt(ping);
         datagrams.send(new DatagramPacket(encrypted, encrypted.length, node));
         byte[] challenge = CIPHERS.challenge();

@@ -7,7 +7,7 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.crypto.GossipKey;
 import io.roster.net.membership.crypto.KeyRotation;
-import io.roster.net.membership.crypto.KeyRotation.Despite;
+import io.roster.net.membership.crypto.KeyRotation.Risk;
 import io.roster.net.membership.crypto.KeyTable;
 import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.crypto.Rejection;
@@ -32,7 +32,7 @@ class KeyRotationIT {
   /*
    * These nodes have no data directory or key file, so a restart would restore the first key.
    */
-  private static final Set<Despite> NOT_KEPT = Set.of(Despite.NOT_KEPT);
+  private static final Set<Risk> NOT_KEPT = Set.of(Risk.NOT_KEPT);
 
   private final GossipNodes nodes = new GossipNodes();
 
@@ -166,14 +166,12 @@ class KeyRotationIT {
     nodes.awaitState("a", "c", MemberState.DEAD);
     done(at("a").install(next));
 
-    assertThat(done(at("a").use(next.id(), Set.of(Despite.AWAY, Despite.NOT_KEPT))).agreed())
-        .isTrue();
+    assertThat(done(at("a").use(next.id(), Set.of(Risk.AWAY, Risk.NOT_KEPT))).agreed()).isTrue();
     assertThat(at("a").remove(GossipNodes.KEY.id(), NOT_KEPT))
         .isInstanceOfSatisfying(
             KeyRotation.Refused.class, refused -> assertThat(refused.reason()).contains("c#1"));
     assertThat(
-            done(at("a").remove(GossipNodes.KEY.id(), Set.of(Despite.AWAY, Despite.NOT_KEPT)))
-                .agreed())
+            done(at("a").remove(GossipNodes.KEY.id(), Set.of(Risk.AWAY, Risk.NOT_KEPT))).agreed())
         .isTrue();
     nodes.awaitUp("a", "b");
   }

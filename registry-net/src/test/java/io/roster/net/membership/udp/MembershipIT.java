@@ -14,7 +14,7 @@ import io.roster.net.membership.crypto.Envelope;
 import io.roster.net.membership.crypto.GossipKey;
 import io.roster.net.membership.crypto.Keyring;
 import io.roster.net.membership.crypto.Rejection;
-import io.roster.net.membership.swim.StreamMessage;
+import io.roster.net.membership.wire.StreamMessage;
 import io.roster.proto.gossip.State;
 import java.io.IOException;
 import java.net.BindException;
@@ -148,10 +148,10 @@ class MembershipIT {
                     .filteredOn(MemberEvent.Down.class::isInstance)
                     .extracting(event -> event.member().id().name().value())
                     .containsExactlyInAnyOrder("c", "d", "e"));
-    var judgements = nodes.node("a").stats().judgements();
-    assertThat(judgements.ends()).isEqualTo(3);
-    assertThat(judgements.suspicions()).isGreaterThanOrEqualTo(3);
-    assertThat(judgements.pings()).isPositive();
+    var detection = nodes.node("a").stats().detection();
+    assertThat(detection.ends()).isEqualTo(3);
+    assertThat(detection.suspicions()).isGreaterThanOrEqualTo(3);
+    assertThat(detection.pings()).isPositive();
   }
 
   @Test
@@ -364,11 +364,11 @@ class MembershipIT {
     var past = Clock.fixed(Instant.ofEpochMilli(5), ZoneOffset.UTC);
     var incarnations = new Incarnations("test", Keyring.of(GossipNodes.KEY), past);
 
-    var settled =
-        incarnations.settle(name, Optional.of(memory), List.of(seed), Duration.ofSeconds(20));
-    var alone = incarnations.settle(name, Optional.of(memory), List.of(), Duration.ofSeconds(1));
+    var choice =
+        incarnations.choose(name, Optional.of(memory), List.of(seed), Duration.ofSeconds(20));
+    var alone = incarnations.choose(name, Optional.of(memory), List.of(), Duration.ofSeconds(1));
 
-    assertThat(settled.id()).isEqualTo(new NodeId(name, 9_000_000_000_001L));
+    assertThat(choice.id()).isEqualTo(new NodeId(name, 9_000_000_000_001L));
     assertThat(alone.id()).isEqualTo(new NodeId(name, 9_000_000_000_002L));
   }
 

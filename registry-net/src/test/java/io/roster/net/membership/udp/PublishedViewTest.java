@@ -10,9 +10,9 @@ import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.swim.GossipEffect;
 import io.roster.net.membership.swim.GossipInput;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.Rumor;
 import io.roster.net.membership.swim.Swim;
+import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGeneratorFactory;
@@ -38,7 +38,7 @@ class PublishedViewTest {
   @Test
   void the_view_follows_a_member_from_join_to_expiry() {
     step(new GossipInput.Start(List.of()));
-    var news = new Packet(PEER.id(), new Packet.News(), List.of(new Rumor.Told(PEER)));
+    var news = new Packet(PEER.id(), new Packet.RumorsOnly(), List.of(new Rumor.Told(PEER)));
     step(new GossipInput.Received(PEER.gossipAddress(), news));
     assertThat(view.member(PEER.id().name())).contains(PEER);
 

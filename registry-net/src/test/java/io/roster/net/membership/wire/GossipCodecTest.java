@@ -10,10 +10,6 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
-import io.roster.net.membership.swim.Packet;
-import io.roster.net.membership.swim.Rumor;
-import io.roster.net.membership.swim.Sizes;
-import io.roster.net.membership.swim.StreamMessage;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -35,9 +31,9 @@ class GossipCodecTest {
 
   static Stream<Packet> packets() {
     return Stream.of(
-        new Packet(ID, new Packet.News(), rumors()),
+        new Packet(ID, new Packet.RumorsOnly(), rumors()),
         new Packet(ID, new Packet.Ping(-1, new Packet.Named(NAME)), List.of()),
-        new Packet(ID, new Packet.Ping(1, new Packet.Anybody()), List.of()),
+        new Packet(ID, new Packet.Ping(1, new Packet.AnyNode()), List.of()),
         new Packet(ID, new Packet.Ack(2, ID), rumors()),
         new Packet(ID, new Packet.Ack(2, new NodeId(new NodeName("b"), 1)), List.of()),
         new Packet(ID, new Packet.PingRequest(3, NAME, IPV6), List.of()),
@@ -81,7 +77,7 @@ class GossipCodecTest {
     var asker = new NodeId(new NodeName("a"), 1);
     byte[] answer = PacketCodec.encode(new Packet(ID, new Packet.Ack(9, ID), List.of()));
 
-    for (var addressee : List.of(new Packet.Anybody(), new Packet.Named(NAME))) {
+    for (var addressee : List.of(new Packet.AnyNode(), new Packet.Named(NAME))) {
       byte[] request =
           PacketCodec.encode(new Packet(asker, new Packet.Ping(9, addressee), List.of()));
 
@@ -92,7 +88,7 @@ class GossipCodecTest {
   @Test
   void a_huge_version_is_malformed() {
     var rumor = new Rumor.Accused(ID, Long.MAX_VALUE, MemberState.DEAD, List.of());
-    byte[] bytes = PacketCodec.encode(new Packet(ID, new Packet.News(), List.of(rumor)));
+    byte[] bytes = PacketCodec.encode(new Packet(ID, new Packet.RumorsOnly(), List.of(rumor)));
 
     assertThatThrownBy(() -> PacketCodec.decode(bytes))
         .isInstanceOf(MalformedGossip.class)
@@ -110,7 +106,7 @@ class GossipCodecTest {
 
   @Test
   void a_huge_incarnation_is_malformed() throws Exception {
-    byte[] bytes = PacketCodec.encode(new Packet(ID, new Packet.News(), List.of()));
+    byte[] bytes = PacketCodec.encode(new Packet(ID, new Packet.RumorsOnly(), List.of()));
     var packet = io.roster.proto.gossip.Packet.parseFrom(bytes).toBuilder();
     packet.getFromBuilder().setIncarnation(Long.MAX_VALUE);
 
@@ -127,7 +123,7 @@ class GossipCodecTest {
     }
     var fat = new Member(ID, IPV6, MemberState.ALIVE, 0, NodeMetadata.PLAIN.withRoles(roles));
     byte[] bytes =
-        PacketCodec.encode(new Packet(ID, new Packet.News(), List.of(new Rumor.Told(fat))));
+        PacketCodec.encode(new Packet(ID, new Packet.RumorsOnly(), List.of(new Rumor.Told(fat))));
 
     assertThatThrownBy(() -> PacketCodec.decode(bytes))
         .isInstanceOf(MalformedGossip.class)

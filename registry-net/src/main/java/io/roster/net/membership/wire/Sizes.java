@@ -1,4 +1,4 @@
-package io.roster.net.membership.swim;
+package io.roster.net.membership.wire;
 
 import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;

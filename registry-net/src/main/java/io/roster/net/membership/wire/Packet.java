@@ -1,4 +1,4 @@
-package io.roster.net.membership.swim;
+package io.roster.net.membership.wire;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -11,7 +11,7 @@ public record Packet(NodeId from, Body body, List<Rumor> rumors) {
   public sealed interface Body {}
 
   /** No request or reply; only rumors. */
-  public record News() implements Body {}
+  public record RumorsOnly() implements Body {}
 
   public record Ping(long sequence, Addressee addressee) implements Body {}
 
@@ -30,5 +30,5 @@ public record Packet(NodeId from, Body body, List<Rumor> rumors) {
   public record Named(NodeName name) implements Addressee {}
 
   /** Any node at the address may reply. */
-  public record Anybody() implements Addressee {}
+  public record AnyNode() implements Addressee {}
 }
