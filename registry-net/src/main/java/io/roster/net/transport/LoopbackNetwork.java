@@ -1,167 +1,106 @@
 package io.roster.net.transport;
 
-import com.google.protobuf.ByteString;
+import static com.google.common.base.Preconditions.checkState;
+
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * Links inside one JVM, without sockets: the port's contract for tests and for several nodes in one
- * program. Thread-safe. Links are made and cut by whoever holds the network.
- *
- * <p>Each node hears everything on one thread of its own, so all lanes to it keep one order.
- * Buffers have no bound; the size of a frame has.
+ * Links within one JVM, for tests. Each node receives its events and frames in order on one
+ * executor. Buffers and frames are unbounded. Thread-safe.
  */
 public final class LoopbackNetwork implements AutoCloseable {
 
-  private static final int FRAME_BYTES_MAX = 16 << 20;
+  private final Map<NodeName, Node> nodes = new TreeMap<>();
+  private final ExecutorService sharedThread =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("loopback").factory());
 
-  private final Map<NodeName, Node> nodes = new HashMap<>();
-  private final Map<Set<NodeName>, Wire> links = new HashMap<>();
+  /** Adds a node without links, which receives on the network's own thread. */
+  public Transport join(NodeId self) {
+    return join(self, sharedThread, _ -> false);
+  }
 
-  /** A node's transport. It has no links yet. */
-  public synchronized Transport join(NodeId self) {
-    if (nodes.containsKey(self.name())) {
-      throw new IllegalStateException("node " + self.name() + ": has joined already");
-    }
-    var node = new Node(self);
-    nodes.put(self.name(), node);
+  /** Adds a node that receives on {@code inbox} and loses the outgoing frames that match. */
+  public synchronized Transport join(NodeId self, Executor inbox, Predicate<Frame> loses) {
+    var node = new Node(self, inbox, loses);
+    checkState(nodes.putIfAbsent(self.name(), node) == null, "%s has already joined", self);
     return node;
   }
 
-  /**
-   * Makes a link between two nodes that have joined; nothing if there is one. Waits until both have
-   * heard of it, so it must not be called by what hears of links.
-   */
   public synchronized void link(NodeName one, NodeName other) {
-    if (one.equals(other) || links.containsKey(Set.of(one, other))) {
-      return;
-    }
-    var wire = new Wire();
-    links.put(Set.of(one, other), wire);
-    var first = node(one);
-    var second = node(other);
-    var heard = new CountDownLatch(2);
-    // Nobody sends meanwhile, so that both hear of the link before a frame over it.
-    synchronized (first) {
-      synchronized (second) {
-        first.run(() -> first.risen(second, wire, heard));
-        second.run(() -> second.risen(first, wire, heard));
-      }
-    }
-    try {
-      heard.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    node(one).up(node(other));
+    node(other).up(node(one));
   }
 
-  /** Links every two nodes that have joined. */
   public synchronized void linkAll() {
-    for (NodeName one : List.copyOf(nodes.keySet())) {
-      for (NodeName other : List.copyOf(nodes.keySet())) {
-        link(one, other);
-      }
-    }
+    nodes.values().forEach(node -> nodes.values().forEach(node::up));
   }
 
-  /** Ends the link between two nodes; what is on its way still arrives before the news. */
+  /** Closes a link. Frames in flight arrive before the down event. */
   public synchronized void cut(NodeName one, NodeName other) {
-    var wire = links.remove(Set.of(one, other));
-    if (wire == null) {
-      return;
-    }
-    var first = node(one);
-    var second = node(other);
-    // Nobody sends meanwhile, so that no frame comes after the news.
-    synchronized (first) {
-      synchronized (second) {
-        wire.cut = true;
-        first.linked.remove(other);
-        second.linked.remove(one);
-        first.run(() -> first.listeners.forEach(each -> each.onDown(second.self)));
-        second.run(() -> second.listeners.forEach(each -> each.onDown(first.self)));
-      }
-    }
+    node(one).down(other);
+    node(other).down(one);
   }
 
-  /** Ends all links of a node and forgets it, so that a later start can join. */
+  /** Removes a node as if it had crashed: only its peers are notified. */
   public synchronized void leave(NodeName name) {
-    for (Set<NodeName> link : Set.copyOf(links.keySet())) {
-      if (link.contains(name)) {
-        link.stream().filter(end -> !end.equals(name)).forEach(other -> cut(name, other));
-      }
-    }
-    node(name).thread.shutdown();
+    node(name).linked.clear();
     nodes.remove(name);
+    nodes.values().forEach(node -> node.down(name));
+  }
+
+  /** Waits until the network's own thread has delivered all earlier events and frames. */
+  public void awaitDelivery() {
+    CompletableFuture.runAsync(() -> {}, sharedThread).join();
   }
 
   private Node node(NodeName name) {
-    var node = nodes.get(name);
-    if (node == null) {
-      throw new IllegalStateException("node " + name + ": has not joined");
-    }
-    return node;
+    return Objects.requireNonNull(nodes.get(name), name + " has not joined");
   }
 
   @Override
   public synchronized void close() {
-    nodes.values().forEach(node -> node.thread.shutdown());
-    nodes.clear();
-    links.clear();
+    nodes.values().forEach(node -> node.linked.clear());
+    sharedThread.shutdown();
   }
 
-  /** One link. */
-  private static final class Wire {
-
-    /** Guarded by both nodes: set under both locks, read under either. */
-    private boolean cut;
-  }
-
-  private static final class Node implements Transport {
-
+  private final class Node implements Transport {
     private final NodeId self;
-    private final ExecutorService thread;
-    private final ConcurrentMap<NodeName, Node> linked = new ConcurrentHashMap<>();
-    private final ConcurrentMap<Feature, FrameListener> takers = new ConcurrentHashMap<>();
+    private final Executor inbox;
+    private final Predicate<Frame> loses;
+    private final Map<NodeName, Node> linked = new ConcurrentHashMap<>();
+    private final Map<Feature, FrameListener> handlers = new ConcurrentHashMap<>();
     private final List<LinkListener> listeners = new CopyOnWriteArrayList<>();
 
-    Node(NodeId self) {
+    Node(NodeId self, Executor inbox, Predicate<Frame> loses) {
       this.self = self;
-      this.thread =
-          Executors.newSingleThreadExecutor(
-              Thread.ofPlatform().daemon().name("loopback@" + self.name()).factory());
+      this.inbox = inbox;
+      this.loses = loses;
     }
 
-    // On this node's thread, after it has heard of the end of the link before: what is sent from
-    // here on belongs to the new one.
-    private void risen(Node peer, Wire wire, CountDownLatch heard) {
-      synchronized (this) {
-        if (!wire.cut) {
-          linked.put(peer.self.name(), peer);
-        }
+    void up(Node peer) {
+      if (!peer.self.equals(self) && linked.putIfAbsent(peer.self.name(), peer) == null) {
+        inbox.execute(() -> listeners.forEach(listener -> listener.onUp(peer.self)));
       }
-      listeners.forEach(each -> each.onUp(peer.self));
-      heard.countDown();
     }
 
-    private void run(Runnable task) {
-      try {
-        thread.execute(task);
-      } catch (RejectedExecutionException e) {
-        // The node has left; it hears nothing any more.
-        return;
+    void down(NodeName name) {
+      var peer = linked.remove(name);
+      if (peer != null) {
+        inbox.execute(() -> listeners.forEach(listener -> listener.onDown(peer.self)));
       }
     }
 
@@ -170,7 +109,7 @@ public final class LoopbackNetwork implements AutoCloseable {
       return self;
     }
 
-    /** All nodes of one JVM run the same code. */
+    /** All nodes in one JVM run the same code. */
     @Override
     public int protocol(NodeName peer) {
       return Integer.MAX_VALUE;
@@ -178,37 +117,29 @@ public final class LoopbackNetwork implements AutoCloseable {
 
     @Override
     public Set<NodeId> peers() {
-      var peers = new HashSet<NodeId>();
-      linked.values().forEach(peer -> peers.add(peer.self));
-      return Set.copyOf(peers);
+      return linked.values().stream().map(Node::self).collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
-    public synchronized Sent send(NodeName peer, Lane lane, Frame frame) {
-      ByteString payload = frame.payload();
-      if (payload.size() > FRAME_BYTES_MAX) {
-        return new Sent.TooLarge(payload.size(), FRAME_BYTES_MAX);
+    public Sent send(NodeName peer, Lane lane, Frame frame) {
+      if (linked.containsKey(peer) && loses.test(frame)) {
+        return new Sent.Queued();
       }
-      var to = linked.get(peer);
-      if (to == null) {
-        return new Sent.NotConnected();
-      }
-      to.run(() -> to.take(self, frame));
-      return new Sent.Queued();
-    }
-
-    private void take(NodeId from, Frame frame) {
-      var taker = takers.get(frame.feature());
-      if (taker != null) {
-        taker.onFrame(from, frame);
+      // The lock keeps the frame between the receiver's up and down events.
+      synchronized (LoopbackNetwork.this) {
+        var to = linked.get(peer);
+        if (to == null) {
+          return new Sent.NotConnected();
+        }
+        to.inbox.execute(
+            () -> to.handlers.getOrDefault(frame.feature(), (_, _) -> {}).onFrame(self, frame));
+        return new Sent.Queued();
       }
     }
 
     @Override
     public void onFrames(Feature feature, FrameListener listener) {
-      if (takers.putIfAbsent(feature, listener) != null) {
-        throw new IllegalStateException("feature " + feature + ": has a listener already");
-      }
+      checkState(handlers.putIfAbsent(feature, listener) == null, "%s has a listener", feature);
     }
 
     @Override

@@ -58,6 +58,7 @@ class LoopbackSignalsIT implements RemoteSignalsContract {
   @Override
   public void heal() {
     network.link(hereId.name(), thereId.name());
+    network.awaitDelivery();
   }
 
   @Override

@@ -7,10 +7,7 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.net.transport.Feature;
-import io.roster.net.transport.Frame;
-import io.roster.net.transport.Lane;
-import io.roster.net.transport.Sent;
+import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,37 +20,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
-/**
- * Fake links and gossip that a test controls. Frames stay in order; a split drops them.
- * Thread-safe.
- */
+/** Fake links and gossip that a test controls. Thread-safe. */
 public final class InMemoryCluster implements AutoCloseable {
 
   private final Map<NodeName, Node> nodes = new TreeMap<>();
   private final Set<Set<NodeId>> cuts = new HashSet<>();
+  private final LoopbackNetwork network = new LoopbackNetwork();
 
   /** Starts a node and connects it to all others. */
   public synchronized Node start(String name, long incarnation) {
     var node = new Node(new NodeId(new NodeName(name), incarnation));
-    var before = nodes.put(node.id.name(), node);
-    if (before != null) {
-      throw new IllegalStateException("expected node " + name + " to be stopped first");
-    }
+    nodes.put(node.id.name(), node);
     others(node).forEach(other -> meet(node, other));
     return node;
   }
 
   public synchronized void crash(Node node) {
     nodes.remove(node.id.name());
-    others(node).forEach(survivor -> part(survivor, node));
+    network.leave(node.id.name());
+    declareDead(node);
     node.close();
   }
 
@@ -69,8 +60,9 @@ public final class InMemoryCluster implements AutoCloseable {
         if (side.contains(one)
             && !side.contains(other)
             && cuts.add(new TreeSet<>(Set.of(one.id, other.id)))) {
-          part(one, other);
-          part(other, one);
+          network.cut(one.id.name(), other.id.name());
+          one.tell(() -> one.down(other));
+          other.tell(() -> other.down(one));
         }
       }
     }
@@ -91,6 +83,7 @@ public final class InMemoryCluster implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    network.close();
     nodes.values().forEach(Node::close);
     nodes.clear();
   }
@@ -99,27 +92,10 @@ public final class InMemoryCluster implements AutoCloseable {
     return nodes.values().stream().filter(other -> other != node).toList();
   }
 
-  private boolean isCut(Node one, Node other) {
-    return cuts.contains(new TreeSet<>(Set.of(one.id, other.id)));
-  }
-
-  private static void meet(Node one, Node other) {
-    one.links.add(other.id);
-    other.links.add(one.id);
-    one.tell(() -> one.linkUp(other.id));
-    other.tell(() -> other.linkUp(one.id));
+  private void meet(Node one, Node other) {
+    network.link(one.id.name(), other.id.name());
     one.tell(() -> one.up(other));
     other.tell(() -> other.up(one));
-  }
-
-  private static void part(Node node, Node other) {
-    node.links.remove(other.id);
-    node.tell(() -> node.linkDown(other.id));
-    node.tell(() -> node.down(other));
-  }
-
-  private synchronized Optional<Node> reachable(Node from, NodeName name) {
-    return Optional.ofNullable(nodes.get(name)).filter(to -> !isCut(from, to));
   }
 
   private synchronized List<Node> all() {
@@ -130,9 +106,7 @@ public final class InMemoryCluster implements AutoCloseable {
   public final class Node implements AutoCloseable {
     private final NodeId id;
     private final ExecutorService thread;
-    private final Set<NodeId> links = ConcurrentHashMap.newKeySet();
-    private final Map<Feature, Transport.FrameListener> frames = new ConcurrentHashMap<>();
-    private final List<Transport.LinkListener> linkListeners = new CopyOnWriteArrayList<>();
+    private final Transport transport;
     private final List<Membership.Listener> memberListeners = new CopyOnWriteArrayList<>();
     private final Map<NodeName, Member> known = new ConcurrentSkipListMap<>();
     private volatile NodeMetadata metadata = NodeMetadata.PLAIN;
@@ -142,6 +116,7 @@ public final class InMemoryCluster implements AutoCloseable {
       this.thread =
           Executors.newSingleThreadExecutor(
               Thread.ofPlatform().daemon().name("cluster@" + id.name()).factory());
+      this.transport = network.join(id, this::tell, _ -> false);
     }
 
     public NodeId id() {
@@ -152,14 +127,6 @@ public final class InMemoryCluster implements AutoCloseable {
       if (!thread.isShutdown()) {
         thread.execute(action);
       }
-    }
-
-    private void linkUp(NodeId peer) {
-      linkListeners.forEach(listener -> listener.onUp(peer));
-    }
-
-    private void linkDown(NodeId peer) {
-      linkListeners.forEach(listener -> listener.onDown(peer));
     }
 
     private void up(Node other) {
@@ -184,7 +151,7 @@ public final class InMemoryCluster implements AutoCloseable {
     }
 
     public Transport transport() {
-      return new Links();
+      return transport;
     }
 
     public Membership membership() {
@@ -198,47 +165,7 @@ public final class InMemoryCluster implements AutoCloseable {
 
     @Override
     public String toString() {
-      return id + " linked with " + links.stream().sorted().collect(Collectors.toList());
-    }
-
-    private final class Links implements Transport {
-
-      @Override
-      public NodeId self() {
-        return id;
-      }
-
-      @Override
-      public Set<NodeId> peers() {
-        return Set.copyOf(links);
-      }
-
-      @Override
-      public Sent send(NodeName peer, Lane lane, Frame frame) {
-        var to = reachable(Node.this, peer);
-        if (to.isEmpty()) {
-          return new Sent.NotConnected();
-        }
-        var node = to.get();
-        node.tell(
-            () -> {
-              var listener = node.frames.get(frame.feature());
-              if (listener != null && node.links.contains(id)) {
-                listener.onFrame(id, frame);
-              }
-            });
-        return new Sent.Queued();
-      }
-
-      @Override
-      public void onFrames(Feature feature, FrameListener listener) {
-        frames.put(feature, listener);
-      }
-
-      @Override
-      public void onLinks(LinkListener listener) {
-        linkListeners.add(listener);
-      }
+      return id + " linked with " + transport.peers();
     }
 
     private final class Gossip implements Membership {

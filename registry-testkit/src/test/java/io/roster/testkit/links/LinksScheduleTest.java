@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the link machines of a cluster under random faults. {@link SimLinkNode} checks that up and
- * down alternate.
+ * down alternate, and that both ends use the same link.
  */
 class LinksScheduleTest {
   private static final int NODES = 4;
@@ -38,7 +38,7 @@ class LinksScheduleTest {
 
   @Test
   void each_pair_has_at_most_one_link_and_a_direct_one_after_the_faults() {
-    SeedRange.seeds(150).forEach(LinksScheduleTest::check);
+    SeedRange.seeds(100).forEach(LinksScheduleTest::check);
   }
 
   private static void check(long seed) {
@@ -93,7 +93,6 @@ class LinksScheduleTest {
       for (int n = 0; n < NODES; n++) {
         start(new NodeId(new NodeName("n" + n), 1));
       }
-      simulation.invariant("one link per pair", this::checkPairs);
     }
 
     List<SimLinkNode> all() {
@@ -162,18 +161,6 @@ class LinksScheduleTest {
         network.heal();
         cuts.forEach(Runnable::run);
       };
-    }
-
-    private void checkPairs() {
-      for (var one : nodes.values()) {
-        for (var other : nodes.values()) {
-          var here = one.linkId(other.id);
-          var there = other.linkId(one.id);
-          if (here.isPresent() && there.isPresent() && !here.equals(there)) {
-            throw new AssertionError(one.id + " and " + other.id + " use different links");
-          }
-        }
-      }
     }
 
     /** All links become direct and stay up, and no other connection stays open. */

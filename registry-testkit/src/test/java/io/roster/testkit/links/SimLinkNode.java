@@ -105,7 +105,7 @@ final class SimLinkNode {
         var onward = new Route.Onward(request.target(), request.relaysLeft() - 1);
         end.remote.extend(nextHop, isLastHop ? end.dial.route() : onward);
       }
-      case LinkEffect.Publish link -> open.put(link.link().peer().name(), link);
+      case LinkEffect.Publish link -> publish(link);
       case LinkEffect.Up(var peer, var _) -> {
         assertThat(up.put(peer.name(), peer)).as("up twice").isNull();
         assertThat(incarnations.merge(peer.name(), peer.incarnation(), Math::max))
@@ -128,6 +128,15 @@ final class SimLinkNode {
       case LinkEffect.Log(var _, var message) -> simulation.note(() -> id + ": " + message);
       case LinkEffect _ -> {}
     }
+  }
+
+  private void publish(LinkEffect.Publish link) {
+    var peer = link.link().peer();
+    open.put(peer.name(), link);
+    Optional.ofNullable(nodes.get(peer.name()))
+        .filter(node -> node.id.equals(peer))
+        .flatMap(node -> node.linkId(id))
+        .ifPresent(theirs -> assertThat(linkId(peer)).as("one link per pair").contains(theirs));
   }
 
   private SimLinkNode at(InetSocketAddress address) {

@@ -18,10 +18,8 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
-import io.roster.net.transport.Lane;
-import io.roster.net.transport.Sent;
+import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.internal.record.InMemoryRecordStore;
@@ -52,7 +50,6 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * Nodes in one JVM with real processes, names and fleets. Links are ordered and carry user messages
@@ -61,6 +58,7 @@ import java.util.stream.Collectors;
 final class FleetCluster implements AutoCloseable {
 
   private final Map<NodeName, Node> nodes = new ConcurrentHashMap<>();
+  private final LoopbackNetwork network = new LoopbackNetwork();
   volatile boolean isStoreRebalancing;
 
   /** Runs in every tick of a fleet. */
@@ -104,8 +102,7 @@ final class FleetCluster implements AutoCloseable {
     for (Node other : others(node)) {
       other.publish(new MemberEvent.Up(node.as(MemberState.ALIVE)));
       node.publish(new MemberEvent.Up(other.as(MemberState.ALIVE)));
-      other.linkUp(node.id);
-      node.linkUp(other.id);
+      network.link(node.id.name(), other.id.name());
     }
     return node;
   }
@@ -134,7 +131,7 @@ final class FleetCluster implements AutoCloseable {
     otherSide = Set.of(some);
     acrossTheCut(
         (node, other) -> {
-          node.linkDown(other.id);
+          network.cut(node.id.name(), other.id.name());
           node.publish(new MemberEvent.Down(other.as(MemberState.DEAD)));
         });
   }
@@ -152,8 +149,7 @@ final class FleetCluster implements AutoCloseable {
         if (!separated.contains(other)) {
           node.publish(new MemberEvent.Up(other.as(MemberState.ALIVE)));
           other.publish(new MemberEvent.Up(node.as(MemberState.ALIVE)));
-          node.linkUp(other.id);
-          other.linkUp(node.id);
+          network.link(node.id.name(), other.id.name());
         }
       }
     }
@@ -179,8 +175,9 @@ final class FleetCluster implements AutoCloseable {
   private void remove(Node node, MemberState state) {
     node.isUp = false;
     nodes.remove(node.id.name());
+    network.leave(node.id.name());
     for (Node other : nodes.values()) {
-      other.linkDown(node.id);
+
       other.publish(new MemberEvent.Down(node.as(state)));
     }
   }
@@ -195,6 +192,7 @@ final class FleetCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    network.close();
     nodes()
         .forEach(
             node -> {
@@ -216,8 +214,7 @@ final class FleetCluster implements AutoCloseable {
     private final MessageCodec codec;
     private final ExecutorService inbox;
     private final ExecutorService gossip;
-    private final Map<Feature, Transport.FrameListener> frames = new ConcurrentHashMap<>();
-    private final List<Transport.LinkListener> links = new CopyOnWriteArrayList<>();
+
     private final List<Membership.Listener> members = new CopyOnWriteArrayList<>();
     private volatile NodeMetadata metadata;
     private volatile boolean isUp = true;
@@ -230,7 +227,8 @@ final class FleetCluster implements AutoCloseable {
       processes = ProcessSystem.builder(id).build();
       codec = MessageCodec.of(types, processes);
       SignalGateway.of(processes).connect(new Router());
-      var transport = new Wires();
+      var transport =
+          network.join(id, task -> later(inbox, task), frame -> loses.test(this, frame));
       var membership = new Gossip();
       names =
           GlobalNames.start(
@@ -246,6 +244,7 @@ final class FleetCluster implements AutoCloseable {
                   codec,
                   Map.of()),
               options);
+      transport.onLinks(Transport.LinkListener.of(_ -> {}, SignalGateway.of(processes)::nodeDown));
     }
 
     /** All processes except the node's parts and their supervisor. */
@@ -281,15 +280,6 @@ final class FleetCluster implements AutoCloseable {
       later(gossip, () -> members.forEach(listener -> listener.on(event)));
     }
 
-    private void linkUp(NodeId peer) {
-      later(inbox, () -> links.forEach(listener -> listener.onUp(peer)));
-    }
-
-    private void linkDown(NodeId peer) {
-      later(inbox, () -> links.forEach(listener -> listener.onDown(peer)));
-      later(inbox, () -> SignalGateway.of(processes).nodeDown(peer));
-    }
-
     private Member as(MemberState state) {
       return new Member(
           id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), state, 1, metadata);
@@ -297,53 +287,6 @@ final class FleetCluster implements AutoCloseable {
 
     private Optional<Node> peer(NodeName name) {
       return isUp ? Optional.ofNullable(nodes.get(name)).filter(p -> p != this) : Optional.empty();
-    }
-
-    private final class Wires implements Transport {
-      @Override
-      public NodeId self() {
-        return id;
-      }
-
-      @Override
-      public Set<NodeId> peers() {
-        return isUp
-            ? others(Node.this).stream()
-                .filter(n -> otherSide.contains(n) == otherSide.contains(Node.this))
-                .map(n -> n.id)
-                .collect(Collectors.toSet())
-            : Set.of();
-      }
-
-      @Override
-      public Sent send(NodeName to, Lane lane, Frame frame) {
-        Optional<Node> peer = peer(to);
-        if (peer.isEmpty()) {
-          return new Sent.NotConnected();
-        }
-        if (!loses.test(Node.this, frame)) {
-          Node receiver = peer.get();
-          receiver.later(
-              receiver.inbox,
-              () -> {
-                FrameListener listener = receiver.frames.get(frame.feature());
-                if (listener != null) {
-                  listener.onFrame(id, frame);
-                }
-              });
-        }
-        return new Sent.Queued();
-      }
-
-      @Override
-      public void onFrames(Feature feature, FrameListener listener) {
-        frames.put(feature, listener);
-      }
-
-      @Override
-      public void onLinks(LinkListener listener) {
-        links.add(listener);
-      }
     }
 
     private final class Gossip implements Membership {
