@@ -123,7 +123,7 @@ interface RemoteSignalsContract extends SignalsContract {
     ServerRef<EchoMessage> server = ServerRef.of(here(), echoPid());
 
     assertThat(server.call(EchoMessage.AnswerNull::new, TIMEOUT).toString())
-        .contains("expected a message, got: null; use Optional for what may be missing");
+        .contains("expected a message, got: null; use Optional instead");
     assertThat(server.call(EchoMessage.Notes::new, TIMEOUT).orElseThrow()).isEmpty();
   }
 
