@@ -108,7 +108,7 @@ class KeysCommandIT {
     assertThat(old).isEqualTo(GossipKey.text(first.id()));
     assertThat(installed.text()).contains("nodes with kept = no").contains("--gossip-key-file");
     assertThat(lost.code()).as(lost.text()).isEqualTo(1);
-    assertThat(lost.text()).contains("would have again after a restart", "got: " + id);
+    assertThat(lost.text()).contains("after a restart", id + " is missing");
     assertThat(used.code()).as(used.text()).isZero();
     assertThat(needed.code()).as(needed.text()).isEqualTo(1);
     assertThat(needed.text()).contains("after a restart", old + " is used for encryption");
