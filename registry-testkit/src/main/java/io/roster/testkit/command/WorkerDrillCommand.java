@@ -15,10 +15,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "workers",
     description = {
-      "Starts nodes and workers, has clients write to them, and kills, pauses, stops, starts"
-          + " and cuts off nodes meanwhile. At the end every worker is asked what it holds.",
-      "Exit code 0 only if every acknowledged write is there, once and in order, every worker"
-          + " runs once, and no answer took too long: 1.5 s after a kill, 3 s after a pause or a"
+      "Injects faults into nodes while clients write to workers, then checks every worker's state.",
+      "Exit code 0 only if every acknowledged write is present, once and in order, every worker"
+          + " runs once, and no reply took too long: 1.5 s after a kill, 3 s after a pause or a"
           + " split, 1 s after a node joined or left.",
       "split and link need Linux network namespaces: root, or a user who may create namespaces."
     })
@@ -38,7 +37,6 @@ public final class WorkerDrillCommand implements RosterCommand {
       names = "--faults",
       paramLabel = "FAULT",
       split = ",",
-      converter = FaultConverter.class,
       defaultValue = "pause,kill,sigterm,drain-kill,join,split,link",
       description =
           "pause: SIGSTOP of a node for up to 12 s; kill: kill -9; sigterm: a node leaves;"

@@ -169,7 +169,6 @@ public final class Trial {
     simulation.runFor(more.isZero() ? Duration.ofSeconds(1) : more);
     double nodeSeconds = (simulation.nowNanos() - from) / 1e9 * options.nodes();
     return new TrialResult(
-        options.nodes(),
         simulation.seed(),
         seenMicros.values().stream().sorted().toList(),
         largerMillis,

@@ -15,7 +15,6 @@ import java.util.List;
  * @param healMillis the time from a heal or mass restart until all views were correct
  */
 public record TrialResult(
-    int nodes,
     long seed,
     List<Long> seenMicros,
     List<Long> largerMillis,

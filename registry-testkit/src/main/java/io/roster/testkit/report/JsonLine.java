@@ -7,6 +7,7 @@ import java.math.RoundingMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class JsonLine {
       case Double number -> BigDecimal.valueOf(number).setScale(3, RoundingMode.HALF_UP);
       case OptionalLong number -> number.isPresent() ? number.getAsLong() : null;
       case OptionalDouble number -> number.isPresent() ? plain(number.getAsDouble()) : null;
+      case Optional<?> optional -> optional.map(JsonLine::plain).orElse(null);
       case JsonLine nested -> nested.fields;
       case List<?> list -> list.stream().map(JsonLine::plain).toList();
       default -> value;

@@ -1,8 +1,10 @@
 // Draws each Chart of the page with ECharts, and fills the table below it with the same data.
 const theme = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : null;
 
+const colors = { "peer down": "firebrick", "peer up": "seagreen", granted: "gray", lost: "orange", released: "steelblue" };
+
 function axis({ name, scale }, nameGap) {
-  const axisLabel = { interval: 0, width: 100, overflow: "break" };
+  const axisLabel = { interval: 0 };
   return { name, type: scale.toLowerCase(), nameLocation: "middle", nameGap, axisLabel };
 }
 
@@ -10,7 +12,9 @@ function draw(element, chart) {
   const isTimeline = chart.y.scale === "CATEGORY";
   const type = isTimeline ? "scatter" : chart.x.scale === "CATEGORY" ? "bar" : "line";
   const label = { show: type === "bar", position: "top" };
-  const series = Object.entries(chart.series).map(([name, data]) => ({ name, type, data, label }));
+  const series = Object.entries(chart.series).map(([name, data]) => ({ name, type, data, label, color: colors[name] }));
+  const lanes = isTimeline ? [...new Set(series.flatMap(({ data }) => data.map(([, y]) => y)))] : undefined;
+  lanes?.sort((a, b) => b.localeCompare(a, "en", { numeric: true }));
   const marks = Object.entries(chart.marks);
   series.push({
     type: "scatter",
@@ -32,7 +36,7 @@ function draw(element, chart) {
     legend: {},
     tooltip: {},
     xAxis: axis(chart.x, 35),
-    yAxis: axis(chart.y, 60),
+    yAxis: { ...axis(chart.y, 60), data: lanes },
     series,
   });
   addEventListener("resize", () => view.resize());

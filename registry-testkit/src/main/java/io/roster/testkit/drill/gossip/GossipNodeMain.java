@@ -62,7 +62,8 @@ public final class GossipNodeMain {
       var _ = membership.pulse(); // waits for the gossip thread
       long now = System.nanoTime();
       if (now - before > STALL.plus(STALL_POLL).toNanos()) {
-        print(AgentLine.of(Sighting.Kind.STALLED.name(), membership.self().id().name(), before));
+        System.out.println(
+            AgentLine.of(Sighting.Kind.STALLED.name(), membership.self().id().name(), before));
       }
       before = now;
     }
@@ -80,11 +81,6 @@ public final class GossipNodeMain {
   }
 
   private static void print(Sighting.Kind kind, MemberEvent event, long nanos) {
-    print(AgentLine.of(kind.name(), event.member().id().name(), nanos));
-  }
-
-  private static void print(AgentLine line) {
-    System.out.println(line);
-    System.out.flush();
+    System.out.println(AgentLine.of(kind.name(), event.member().id().name(), nanos));
   }
 }

@@ -6,9 +6,7 @@ import io.roster.testkit.report.JsonLine;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -36,12 +34,14 @@ public final class GossipJson {
             .put("scenario", scenario)
             .put("seed", seed)
             .put("seeds", sum(rows, row -> row.runs().size()))
-            .put("detectFirstMs", quantile(detected, 0.5, TrialResult::first))
-            .put("detectAllP99Ms", quantile(detected, 0.99, TrialResult::all))
-            .put("falsePositives", sum(withoutAblation(rows), row -> row.falsePositives()))
-            .put("falseAtHealthy", sum(withoutAblation(rows), row -> row.falseAtHealthy()))
-            .put("slowDeaths", sum(withoutAblation(rows), row -> row.slowDeaths()))
-            .put("bytesPerNodePerSecond", bytes(largest(rows, Sweep.NODES, Scenario.QUIET)))
+            .put("detectFirstMs", detected.map(row -> row.quantile(0.5, TrialResult::first)))
+            .put("detectAllP99Ms", detected.map(row -> row.p99(TrialResult::all)))
+            .put("falsePositives", sum(withoutAblation(rows), CellResult::falsePositives))
+            .put("falseAtHealthy", sum(withoutAblation(rows), CellResult::falseAtHealthy))
+            .put("slowDeaths", sum(withoutAblation(rows), CellResult::slowDeaths))
+            .put(
+                "bytesPerNodePerSecond",
+                largest(rows, Sweep.NODES, Scenario.QUIET).map(CellResult::bytes))
             .put("healMs", healMillis(rows))
             .put("violations", sum(rows, row -> row.failures().size()))
             .put("leftOut", (long) outcome.skipped().size());
@@ -78,15 +78,6 @@ public final class GossipJson {
 
   private static List<CellResult> withoutAblation(List<CellResult> rows) {
     return rows.stream().filter(row -> !row.cell().isOf(Sweep.ABLATION)).toList();
-  }
-
-  private static OptionalLong quantile(
-      Optional<CellResult> row, double share, Function<TrialResult, List<Long>> values) {
-    return row.map(seen -> seen.quantile(share, values)).orElse(OptionalLong.empty());
-  }
-
-  private static OptionalDouble bytes(Optional<CellResult> row) {
-    return row.map(CellResult::bytes).orElse(OptionalDouble.empty());
   }
 
   private static long sum(List<CellResult> rows, ToLongFunction<CellResult> value) {

@@ -30,7 +30,6 @@ final class Rows {
     var options = options(scenario, nodes);
     var figures =
         new TrialResult(
-            nodes,
             1,
             List.of(),
             List.of(),
@@ -58,7 +57,6 @@ final class Rows {
             .mapToObj(
                 time ->
                     new TrialResult(
-                        nodes,
                         1,
                         List.of(time * 1_000),
                         List.of(time),
