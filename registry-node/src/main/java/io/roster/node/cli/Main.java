@@ -152,11 +152,11 @@ public final class Main implements Runnable {
       return "expected no further argument, got: " + got;
     }
     var argument = problem.getArgSpec();
-    if (argument instanceof OptionSpec option && argument.type().isEnum()) {
+    if (argument instanceof OptionSpec option && argument.auxiliaryTypes()[0].isEnum()) {
       return "Invalid value for option '%s': expected one of %s, got: %s"
           .formatted(
               option.longestName(),
-              Arrays.stream(argument.type().getEnumConstants())
+              Arrays.stream(argument.auxiliaryTypes()[0].getEnumConstants())
                   .map(value -> value.toString().toLowerCase(Locale.ROOT))
                   .collect(Collectors.joining(", ")),
               problem.getValue());

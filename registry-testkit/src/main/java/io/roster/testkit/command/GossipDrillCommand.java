@@ -95,7 +95,8 @@ public final class GossipDrillCommand implements RosterCommand {
       var result = verdict.rounds().get(round);
       out.printf(
           Locale.ROOT,
-          "round %d: detected first after %s, by all after %s, recovered after %s; %d false deaths, %d suspicions of reachable nodes%n",
+          "round %d: detected first after %s, by all after %s, recovered after %s;"
+              + " %d false deaths, %d suspicions of reachable nodes%n",
           round + 1,
           millis(result.firstMs()),
           millis(result.allMs()),

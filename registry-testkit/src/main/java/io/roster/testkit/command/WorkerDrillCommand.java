@@ -41,7 +41,7 @@ public final class WorkerDrillCommand implements RosterCommand {
       description =
           "pause: SIGSTOP of a node for up to 12 s; kill: kill -9; sigterm: a node leaves;"
               + " drain-kill: a node leaves, and another is killed meanwhile; join: a node joins;"
-              + " split: traffic is dropped between two sides; link: traffic is dropped between two nodes."
+              + " split: a cut between two sides; link: a cut between two nodes."
               + " Default: all.")
   private List<WorkerFault> faults;
 
