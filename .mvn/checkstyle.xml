@@ -39,6 +39,11 @@
     <module name="MissingJavadocType">
       <property name="scope" value="public"/>
     </module>
+    <!-- The variants of a sealed type often need no more than their names. -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="MissingJavadocType"/>
+      <property name="query" value="//OBJBLOCK/*"/>
+    </module>
     <module name="SuppressWarningsHolder"/>
   </module>
   <module name="SuppressWarningsFilter"/>

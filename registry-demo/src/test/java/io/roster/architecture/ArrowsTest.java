@@ -122,6 +122,9 @@ class ArrowsTest {
           Map.entry("server", apiAnd("internal.process")),
           Map.entry("supervisor", apiAnd("internal.process", "server")),
           Map.entry("task", apiAnd("internal.process", "server", "supervisor")),
+          Map.entry(
+              "partition",
+              Set.of("identity", "signal", "naming", "process", "server", "supervisor")),
           Map.entry("machine", apiAnd("server", "supervisor")),
           Map.entry("registry", apiAnd("internal.process", "internal.carrier")));
 

@@ -8,11 +8,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Numbers that processes of one node keep under common keys, and the sum over each key: how many
- * connections, how much work in hand. A process's part of the sum ends with the process.
- * Thread-safe, never blocks.
+ * Per-process counters on one node, with a sum per key. A process's counters are removed when it
+ * exits. Thread-safe; keys must be immutable.
  *
- * @param <K> the keys, immutable
  * @see <a href="https://github.com/uwiger/gproc">gproc's counters and aggregated counters</a>
  */
 public final class Counters<K> {
@@ -22,7 +20,6 @@ public final class Counters<K> {
   private final ConcurrentHashMap<K, Sum> sums = new ConcurrentHashMap<>();
   private final ExitHook hook = this::release;
 
-  /** What a key comes to, there while a process has a part in it. Immutable. */
   private record Sum(long total, int parts) {
 
     private Sum plus(long amount, int more) {
@@ -30,18 +27,16 @@ public final class Counters<K> {
     }
   }
 
-  /** Counters of the processes of {@code system}. */
   public Counters(ProcessSystem system) {
     this.system = system;
   }
 
   /**
-   * Adds to {@code pid}'s number under {@code key}, which begins at zero.
-   *
-   * @return its number now; empty if the process is dead
+   * Adds to a counter, which starts at zero. Returns the new value, or empty if the process is
+   * dead.
    */
   public OptionalLong add(K key, Pid pid, long amount) {
-    // All changes of one process's numbers are made under its entry, its end among them.
+    // compute() serializes all changes for one process, including its exit.
     long[] after = {0};
     var numbers =
         own.compute(
@@ -59,11 +54,7 @@ public final class Counters<K> {
     return numbers == null ? OptionalLong.empty() : OptionalLong.of(after[0]);
   }
 
-  /**
-   * Takes {@code pid}'s number under {@code key} away, and out of the sum.
-   *
-   * @return whether it had one
-   */
+  /** Removes a counter. Returns whether it existed. */
   public boolean remove(K key, Pid pid) {
     boolean[] was = {false};
     own.computeIfPresent(
@@ -96,19 +87,18 @@ public final class Counters<K> {
     sums.computeIfPresent(key, (_, sum) -> sum.parts == 1 ? null : sum.plus(-number, -1));
   }
 
-  /** {@code pid}'s number under {@code key}. */
   public long value(K key, Pid pid) {
     ConcurrentHashMap<K, Long> of = own.get(pid);
     return of == null ? 0 : of.getOrDefault(key, 0L);
   }
 
-  /** The sum over all processes, in one step. */
+  /** The sum over all processes, in constant time. */
   public long sum(K key) {
     Sum sum = sums.get(key);
     return sum == null ? 0 : sum.total;
   }
 
-  /** How many keys somebody counts under. */
+  /** The number of keys. */
   public int size() {
     return sums.size();
   }

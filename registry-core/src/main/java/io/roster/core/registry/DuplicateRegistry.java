@@ -13,25 +13,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Keys of one node under which any number of processes stand, each with values: topics, groups,
- * properties. Thread-safe; nothing here blocks but {@link #dispatchInParallel} and {@link #locked}.
+ * A node-local registry with any number of entries per key, for topics and groups. Keys and values
+ * must be immutable. Thread-safe; only {@link #dispatchInParallel} and {@link #locked} block.
  *
- * <p>A process that ends is gone from all its keys before anybody hears of it, in the time of its
- * own keys, however popular they are. A process may stand under one key several times.
+ * <p>A process may register the same key several times. Its entries are removed before its links
+ * and monitors fire.
  *
- * @param <K> the keys, immutable
- * @param <V> the values, immutable
  * @see <a href="https://hexdocs.pm/elixir/Registry.html">Registry</a>
  */
 public final class DuplicateRegistry<K, V> {
 
-  /*
-   * The map of a partition keeps keys apart by itself: its bins are partitions by key, and come and go of
-   * one key do not wait for another's. What they share is the key. So partitions are of its holders: all
-   * that concerns one process lies in one of them, and what concerns a key alone looks at each.
-   */
-
-  /** Below this many holders a parallel dispatch is not worth its threads. */
+  /** Entries per thread in a parallel dispatch. */
   private static final int CHUNK = 256;
 
   private static final int PARTITIONS_MAX = 1 << 10;
@@ -39,35 +31,29 @@ public final class DuplicateRegistry<K, V> {
   private final ProcessSystem system;
   private final Holders<K, V>[] partitions;
   private final HeldKeys<K> own;
-  private final Announcer<K, V> announcer;
+  private final RegistryListeners<K, V> announcer;
   private final KeyLocks<K> locks;
   private final Metadata metadata = new Metadata();
 
-  /**
-   * A registry of the processes of {@code system}. All who stand under one key are kept together,
-   * different keys apart.
-   */
   public DuplicateRegistry(ProcessSystem system) {
     this(system, 1);
   }
 
-  @SuppressWarnings({"unchecked", "rawtypes"}) // filled here, with nothing else
+  @SuppressWarnings({"unchecked", "rawtypes"}) // generic array creation
   private DuplicateRegistry(ProcessSystem system, int partitions) {
     this.system = system;
     this.partitions = new Holders[partitions];
     Arrays.setAll(this.partitions, _ -> new Holders<K, V>());
     own = new HeldKeys<>(system, this::drop);
-    announcer = new Announcer<>(system);
+    announcer = new RegistryListeners<>(system);
     locks = new KeyLocks<>(system);
   }
 
   /**
-   * A registry that keeps those who stand under one key in several partitions, by their pids. It is
-   * for keys of very many: who comes and goes waits for nobody of another partition, and a parallel
-   * dispatch runs the partitions side by side. A lookup looks at each, so that a key of few is
-   * dearer and larger.
+   * Creates a registry that partitions each key's entries by pid. This reduces contention on keys
+   * with many entries, but every lookup reads all partitions.
    *
-   * @param partitions as many as processors, as a rule; 1 to 1,024
+   * @param partitions 1 to 1,024; usually the number of processors
    */
   public static <K, V> DuplicateRegistry<K, V> partitionedByPid(
       ProcessSystem system, int partitions) {
@@ -78,51 +64,37 @@ public final class DuplicateRegistry<K, V> {
     return new DuplicateRegistry<>(system, partitions);
   }
 
-  /** Where all lies that concerns {@code pid}. */
   private Holders<K, V> partition(Pid pid) {
     return partitions[partitionOf(pid)];
   }
 
-  /**
-   * By the high bits of a spread hash: the low ones place the pid in the map of its partition, and
-   * must not be alike for all in there.
-   */
+  /** Uses the high bits of the hash, because the partition's map uses the low bits. */
   int partitionOf(Pid pid) {
     long spread = Integer.toUnsignedLong(pid.hashCode() * 0x9E3779B9);
     return (int) ((spread * partitions.length) >>> Integer.SIZE);
   }
 
   /**
-   * The registry that was {@link #named} so on this node. The caller vouches for its keys and
-   * values.
+   * Finds a {@link #named} registry. The key and value types are not checked.
    *
-   * @throws IllegalArgumentException if there is none of this kind
+   * @throws IllegalArgumentException if no registry of this kind has the name
    */
-  @SuppressWarnings("unchecked") // as the caller says
+  @SuppressWarnings("unchecked") // documented as unchecked
   public static <K, V> DuplicateRegistry<K, V> of(ProcessSystem system, String name) {
     return NamedRegistries.find(system, name, DuplicateRegistry.class);
   }
 
-  /**
-   * Gives this registry a name to be found by, for as long as the system runs.
-   *
-   * @throws IllegalStateException if another registry has it
-   */
+  /** Names this registry until the system closes. Throws if the name is taken. */
   public DuplicateRegistry<K, V> named(String name) {
     return NamedRegistries.add(system, name, this);
   }
 
-  /** Tells {@code listener} of every registration and every end of one from now on. */
   public DuplicateRegistry<K, V> listen(RegistryListener<K, V> listener) {
     announcer.listen(listener);
     return this;
   }
 
-  /**
-   * Puts {@code pid}, a process of this node, under {@code key}.
-   *
-   * @return false if it is dead
-   */
+  /** Adds an entry for a local process. Returns false if the process is dead. */
   public boolean register(K key, Pid pid, V value) {
     return own.add(key, pid) && announcer.inOrder(pid, () -> enter(key, pid, value));
   }
@@ -130,8 +102,7 @@ public final class DuplicateRegistry<K, V> {
   private boolean enter(K key, Pid pid, V value) {
     partition(pid).add(key, pid, value);
     if (!system.isAlive(pid)) {
-      // It may have ended before the entry was there for its end to find. What it had registered
-      // before and was told goes with it, and that is told too.
+      // The exit may have missed this entry. Earlier entries go with it, so report their removal.
       boolean earlier = values(key, pid).size() > 1;
       if (remove(key, pid) && earlier) {
         announcer.unregistered(key, pid);
@@ -142,23 +113,14 @@ public final class DuplicateRegistry<K, V> {
     return true;
   }
 
-  /**
-   * Takes {@code pid} away from {@code key}, with all its values.
-   *
-   * @return whether it stood there
-   */
+  /** Removes all entries of {@code pid} for {@code key}. Returns whether there were any. */
   public boolean unregister(K key, Pid pid) {
-    // Forgotten first, so that a registration which comes in between stays noted.
+    // Forget the key first, so that a concurrent registration stays tracked.
     own.remove(key, pid);
     return drop(key, pid);
   }
 
-  /**
-   * Takes away from {@code key} the values that {@code pid} gave with it and {@code unwanted}
-   * accepts. If none is left {@code pid} stands there no longer.
-   *
-   * @return how many were taken away
-   */
+  /** Removes the matching entries of {@code pid} for {@code key} and returns their number. */
   public int unregister(K key, Pid pid, Predicate<? super V> unwanted) {
     int[] taken = {0};
     boolean gone =
@@ -194,7 +156,7 @@ public final class DuplicateRegistry<K, V> {
     return partition(pid).remove(key, pid) > 0;
   }
 
-  /** Who stands under {@code key}, in no order. */
+  /** The entries for {@code key}, unordered. */
   public List<Match<K, V>> lookup(K key) {
     var found = new ArrayList<Match<K, V>>();
     for (Holders<K, V> partition : partitions) {
@@ -203,17 +165,16 @@ public final class DuplicateRegistry<K, V> {
     return found;
   }
 
-  /** What {@code pid} gave with {@code key}, in the order in which it did. */
+  /** The values of {@code pid} for {@code key}, in registration order. */
   public List<V> values(K key, Pid pid) {
     return partition(pid).values(key, pid);
   }
 
-  /** The keys that {@code pid} stands under. */
   public Set<K> keys(Pid pid) {
     return own.of(pid);
   }
 
-  /** How many processes stand under {@code key}. */
+  /** The number of processes registered for {@code key}. */
   public int count(K key) {
     int count = 0;
     for (Holders<K, V> partition : partitions) {
@@ -222,10 +183,7 @@ public final class DuplicateRegistry<K, V> {
     return count;
   }
 
-  /**
-   * How many entries there are, one for each value of each process under each key. Counts them:
-   * nothing is kept for it at each change.
-   */
+  /** The number of entries. Takes linear time. */
   public long size() {
     long[] size = {0};
     for (Holders<K, V> partition : partitions) {
@@ -234,7 +192,7 @@ public final class DuplicateRegistry<K, V> {
     return size[0];
   }
 
-  /** The entries that {@code wanted} accepts, in no order. */
+  /** The matching entries, unordered. */
   public List<Match<K, V>> select(BiPredicate<? super K, ? super V> wanted) {
     var found = new ArrayList<Match<K, V>>();
     for (Holders<K, V> partition : partitions) {
@@ -258,25 +216,20 @@ public final class DuplicateRegistry<K, V> {
     }
   }
 
-  /**
-   * Runs {@code action} while no other holder of this lock of {@code key} runs, as {@link
-   * UniqueRegistry#locked} does. It does not hold up those who register under the key.
-   */
+  /** See {@link UniqueRegistry#locked}. The lock does not block registrations. */
   public <T> T locked(K key, Supplier<T> action) {
     return locks.locked(key, action);
   }
 
-  /** What the registry knows about itself. */
   public Metadata metadata() {
     return metadata;
   }
 
-  /** Sends {@code message} to every process under {@code key}; returns to how many. */
+  /** Sends {@code message} to every process registered for {@code key} and returns their number. */
   public int publish(K key, Object message) {
     return publish(key, message, Pid.outside(system.node()));
   }
 
-  /** As {@link #publish(Object, Object)}, but not to {@code except}. */
   public int publish(K key, Object message, Pid except) {
     int[] sent = {0};
     for (Holders<K, V> partition : partitions) {
@@ -292,15 +245,14 @@ public final class DuplicateRegistry<K, V> {
     return sent[0];
   }
 
-  /** Calls {@code action} for every entry under {@code key}, here and now, in no order. */
+  /** Calls {@code action} for each entry of {@code key} on the caller's thread. */
   public void dispatch(K key, Consumer<Match<K, V>> action) {
     lookup(key).forEach(action);
   }
 
   /**
-   * Calls {@code action} for every entry under {@code key} on several threads, the partitions side
-   * by side and large ones in parts, and waits until all are done. What it throws is reported and
-   * stops nothing.
+   * Calls {@code action} for each entry of {@code key} on several threads and waits for them.
+   * Exceptions are reported and do not stop the dispatch.
    */
   public void dispatchInParallel(K key, Consumer<Match<K, V>> action) {
     var parts = new ArrayList<Thread>();

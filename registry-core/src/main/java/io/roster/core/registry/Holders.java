@@ -8,15 +8,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/**
- * Who stands under which key, and with what: one partition of a registry. Thread-safe, never
- * blocks.
- */
+/** One partition of a {@link DuplicateRegistry}. Thread-safe. */
 final class Holders<K, V> {
 
   /*
-   * key → holder → values. An empty key goes away in the same atomic step as its last holder. Every change
-   * of a key is a step of that key alone, and so one at a time.
+   * A key is removed atomically with its last entry.
    */
 
   private final ConcurrentHashMap<K, ConcurrentHashMap<Pid, List<V>>> holders =
@@ -39,7 +35,7 @@ final class Holders<K, V> {
     return List.copyOf(all);
   }
 
-  /** Takes {@code pid} away with all its values; returns how many. */
+  /** Returns the number of removed values. */
   int remove(K key, Pid pid) {
     int[] taken = {0};
     holders.computeIfPresent(
@@ -52,7 +48,7 @@ final class Holders<K, V> {
     return taken[0];
   }
 
-  /** Takes those values of {@code pid} away that are unwanted; returns how many. */
+  /** Returns the number of removed values. */
   int remove(K key, Pid pid, Predicate<? super V> unwanted) {
     int[] taken = {0};
     holders.computeIfPresent(

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/** A lock for each key, there while somebody uses it. Fair; thread-safe. */
+/** A fair lock per key that exists only while it is in use. Thread-safe. */
 final class KeyLocks<K> {
 
   private final ProcessSystem system;
@@ -14,7 +14,7 @@ final class KeyLocks<K> {
   private static final class KeyLock {
     private final ReentrantLock lock = new ReentrantLock(true);
 
-    /** Who holds it or waits for it; changed under the key's entry. */
+    /** The holder plus the waiters. Guarded by the map entry. */
     private int users;
   }
 
@@ -45,7 +45,6 @@ final class KeyLocks<K> {
     }
   }
 
-  /** Locks that somebody holds or waits for. */
   int size() {
     return locks.size();
   }

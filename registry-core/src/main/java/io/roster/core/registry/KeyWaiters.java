@@ -8,17 +8,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Who waits for keys to be claimed. A claim costs one look, whoever waits. Thread-safe. */
+/** Lets threads wait until a key is registered. Thread-safe. */
 final class KeyWaiters<K> {
 
   private final ProcessSystem system;
   private final ConcurrentHashMap<K, Gate> gates = new ConcurrentHashMap<>();
 
-  /** Opens with the next claim of its key. */
   private static final class Gate {
     private final CountDownLatch claimed = new CountDownLatch(1);
 
-    /** Changed under the key's entry. */
+    /** Guarded by the map entry. */
     private int waiters;
   }
 
@@ -26,7 +25,7 @@ final class KeyWaiters<K> {
     this.system = system;
   }
 
-  /** {@code key} has been claimed and can be looked up. */
+  /** Wakes the waiters. The key must already be visible to lookups. */
   void claimed(K key) {
     if (!gates.isEmpty()) {
       Gate gate = gates.remove(key);
@@ -36,10 +35,9 @@ final class KeyWaiters<K> {
     }
   }
 
-  /** What {@code look} finds under {@code key} within {@code timeout}. */
   <T> Optional<T> await(K key, Supplier<Optional<T>> look, Duration timeout) {
     long begun = System.nanoTime();
-    long nanos = TimeUnit.NANOSECONDS.convert(timeout); // no more than a long holds
+    long nanos = TimeUnit.NANOSECONDS.convert(timeout); // saturates
     while (true) {
       Gate gate =
           gates.compute(
@@ -50,7 +48,7 @@ final class KeyWaiters<K> {
                 return at;
               });
       try {
-        // Looked at with the gate in place: a claim either is seen here or opens the gate.
+        // Look up after installing the gate: a registration is either seen here or opens it.
         Optional<T> found = look.get();
         long left = nanos - (System.nanoTime() - begun);
         if (found.isPresent() || !gate.claimed.await(left, TimeUnit.NANOSECONDS)) {
@@ -64,7 +62,6 @@ final class KeyWaiters<K> {
     }
   }
 
-  /** Keys that somebody waits for. */
   int size() {
     return gates.size();
   }

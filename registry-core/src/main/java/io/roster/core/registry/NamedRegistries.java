@@ -3,7 +3,7 @@ package io.roster.core.registry;
 import io.roster.core.process.ProcessSystem;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The registries of one system that have a name. Thread-safe. */
+/** The named registries of one system. Thread-safe. */
 final class NamedRegistries {
 
   private final ConcurrentHashMap<String, Object> registries = new ConcurrentHashMap<>();

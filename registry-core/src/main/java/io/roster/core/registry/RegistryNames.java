@@ -8,7 +8,7 @@ import io.roster.core.registry.UniqueRegistry.Claim;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A registry of keys as one of names. Thread-safe. */
+/** Adapts a {@link UniqueRegistry} to {@link NameRegistry}. */
 record RegistryNames<K, V>(UniqueRegistry<K, V> registry, Function<ProcessName, K> keyOf, V value)
     implements NameRegistry {
 

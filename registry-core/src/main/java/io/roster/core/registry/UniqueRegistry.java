@@ -20,14 +20,11 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Keys of one node, each held by one process at a time and carrying a value. Thread-safe; nothing
- * here blocks but {@link #locked}.
+ * A node-local registry in which each key has one process and a value. Keys and values must be
+ * immutable. Thread-safe; only {@link #await} and {@link #locked} block.
  *
- * <p>A key is free before anybody hears of its holder's end. A lookup may return a process that
- * died a moment ago.
+ * <p>A key is released before its holder's links and monitors fire.
  *
- * @param <K> the keys, immutable
- * @param <V> the values, immutable
  * @see <a href="https://hexdocs.pm/elixir/Registry.html">Registry</a>
  */
 public final class UniqueRegistry<K, V> {
@@ -35,73 +32,54 @@ public final class UniqueRegistry<K, V> {
   private final ProcessSystem system;
   private final ConcurrentHashMap<K, Entry<V>> entries = new ConcurrentHashMap<>();
   private final HeldKeys<K> own;
-  private final Announcer<K, V> announcer;
+  private final RegistryListeners<K, V> announcer;
   private final KeyLocks<K> locks;
   private final KeyWaiters<K> waiters;
   private final Metadata metadata = new Metadata();
 
-  /**
-   * Who holds a key.
-   *
-   * @param pid the holder
-   * @param value what it gave with the key
-   * @param <V> the value's type
-   */
+  /** The holder of a key and its value. */
   public record Entry<V>(Pid pid, V value) {}
 
-  /** What became of a claim. Immutable. */
+  /** The result of {@link #register}. */
   public sealed interface Claim {
 
-    /** The key is the claimant's. */
     record Held() implements Claim {}
 
-    /**
-     * The key is another's, or was the claimant's before.
-     *
-     * @param owner who has it
-     */
+    /** The key was already taken, possibly by the same process. */
     record AlreadyRegistered(Pid owner) implements Claim {}
 
-    /** The claimant is not alive. */
     record NotAlive() implements Claim {}
   }
 
-  /** A registry of the processes of {@code system}. */
   public UniqueRegistry(ProcessSystem system) {
     this.system = system;
     own = new HeldKeys<>(system, this::clear);
-    announcer = new Announcer<>(system);
+    announcer = new RegistryListeners<>(system);
     locks = new KeyLocks<>(system);
     waiters = new KeyWaiters<>(system);
   }
 
   /**
-   * The registry that was {@link #named} so on this node. The caller vouches for its keys and
-   * values.
+   * Finds a {@link #named} registry. The key and value types are not checked.
    *
-   * @throws IllegalArgumentException if there is none of this kind
+   * @throws IllegalArgumentException if no registry of this kind has the name
    */
-  @SuppressWarnings("unchecked") // as the caller says
+  @SuppressWarnings("unchecked") // documented as unchecked
   public static <K, V> UniqueRegistry<K, V> of(ProcessSystem system, String name) {
     return NamedRegistries.find(system, name, UniqueRegistry.class);
   }
 
-  /**
-   * Gives this registry a name to be found by, for as long as the system runs.
-   *
-   * @throws IllegalStateException if another registry has it
-   */
+  /** Names this registry until the system closes. Throws if the name is taken. */
   public UniqueRegistry<K, V> named(String name) {
     return NamedRegistries.add(system, name, this);
   }
 
-  /** Tells {@code listener} of every registration and every end of one from now on. */
   public UniqueRegistry<K, V> listen(RegistryListener<K, V> listener) {
     announcer.listen(listener);
     return this;
   }
 
-  /** Claims {@code key} for {@code pid}, a process of this node. */
+  /** Registers {@code key} for a local process. */
   public Claim register(K key, Pid pid, V value) {
     if (!own.add(key, pid)) {
       return new Claim.NotAlive();
@@ -116,11 +94,11 @@ public final class UniqueRegistry<K, V> {
     }
   }
 
-  /** Enters a claim that is noted; empty if a dead holder is in the way. */
+  /** Returns empty if a dead process still holds the key. */
   private Optional<Claim> enter(K key, Entry<V> mine) {
     Entry<V> holder = entries.putIfAbsent(key, mine);
     if (holder == null) {
-      // Another claim that failed meanwhile may have taken the note away.
+      // A concurrent failed registration may have removed the key from the index.
       if (!own.add(key, mine.pid)) {
         entries.remove(key, mine);
         return Optional.of(new Claim.NotAlive());
@@ -140,8 +118,8 @@ public final class UniqueRegistry<K, V> {
   }
 
   /**
-   * Notes {@code key} if it is the process's and forgets it if not. Whoever has noted or changed a
-   * key ends with it, so the last of them leaves note and entry in agreement.
+   * Makes the index by pid agree with the entry. Every change calls this last, so the two agree
+   * after concurrent changes.
    */
   private void settle(K key, Pid pid) {
     boolean holds;
@@ -160,7 +138,7 @@ public final class UniqueRegistry<K, V> {
     return present != null && present.pid.equals(pid);
   }
 
-  /** The end of a dead holder is under way and would free exactly this entry in a moment. */
+  /** Removes the entry of a process that is exiting, without waiting for its cleanup. */
   private void dropDead(K key) {
     Entry<V> holder = entries.get(key);
     if (holder != null && !system.isAlive(holder.pid)) {
@@ -168,20 +146,12 @@ public final class UniqueRegistry<K, V> {
     }
   }
 
-  /**
-   * Gives {@code key} up if {@code pid} holds it.
-   *
-   * @return whether it did
-   */
+  /** Releases {@code key}. Returns false if {@code pid} does not hold it. */
   public boolean unregister(K key, Pid pid) {
     return unregister(key, pid, _ -> true);
   }
 
-  /**
-   * Gives {@code key} up if {@code pid} holds it with a value that {@code unwanted} accepts.
-   *
-   * @return whether it did
-   */
+  /** Releases {@code key} only if its value matches. */
   public boolean unregister(K key, Pid pid, Predicate<? super V> unwanted) {
     for (Entry<V> holder = entries.get(key);
         holder != null && holder.pid.equals(pid) && unwanted.test(holder.value);
@@ -209,18 +179,17 @@ public final class UniqueRegistry<K, V> {
   private void clear(K key, Pid dead) {
     boolean isFree = false;
     while (!isFree) {
-      // Its value may change between the look and the removal.
+      // The value may change between the read and the removal.
       Entry<V> holder = entries.get(key);
       isFree = holder == null || !holder.pid.equals(dead) || drop(key, holder);
     }
   }
 
   /**
-   * Hands {@code key} and its value from {@code from} to {@code to} in one step; nobody else can
-   * have it in between.
+   * Transfers {@code key} and its value atomically. If {@code to} exits meanwhile, the key is
+   * released.
    *
-   * @return false if {@code from} does not hold it, or {@code to} is dead; if {@code to} dies
-   *     meanwhile nobody holds it
+   * @return false if {@code from} does not hold the key or {@code to} is dead
    */
   public boolean giveAway(K key, Pid from, Pid to) {
     if (!holds(key, from) || from.equals(to) || !own.add(key, to)) {
@@ -228,7 +197,7 @@ public final class UniqueRegistry<K, V> {
     }
     boolean given = handOver(key, from, to);
     settle(key, from);
-    // It may have ended before the entry was there for its end to find.
+    // The new holder's exit may have missed the entry.
     settle(key, to);
     if (given) {
       waiters.claimed(key);
@@ -261,11 +230,7 @@ public final class UniqueRegistry<K, V> {
     return false;
   }
 
-  /**
-   * Waits until a process holds {@code key}.
-   *
-   * @return the holder; empty if nobody has it within {@code timeout}
-   */
+  /** Waits until a process holds {@code key}. Returns empty on timeout. */
   public Optional<Entry<V>> await(K key, Duration timeout) {
     return waiters.await(key, () -> living(key), timeout);
   }
@@ -274,35 +239,32 @@ public final class UniqueRegistry<K, V> {
     return lookup(key).filter(entry -> system.isAlive(entry.pid));
   }
 
-  /** Who holds {@code key}; it may have died a moment ago. */
+  /** The entry for {@code key}. Its process may just have exited. */
   public Optional<Entry<V>> lookup(K key) {
     Carriers.step();
     return Optional.ofNullable(entries.get(key));
   }
 
-  /** The living process that holds {@code key}. */
+  /** The live process that holds {@code key}. */
   public Optional<Pid> whereis(K key) {
     return lookup(key).map(Entry::pid).filter(system::isAlive);
   }
 
-  /** The keys that {@code pid} holds. */
   public Set<K> keys(Pid pid) {
     return own.of(pid);
   }
 
-  /** How many keys are held. */
   public int size() {
     return entries.size();
   }
 
   /**
-   * Replaces the value of a key that {@code pid} holds. {@code change} runs again if another thread
-   * has changed the value meanwhile.
+   * Updates a value. {@code change} is retried after a concurrent update.
    *
-   * @return the new value; empty if the key is not its
+   * @return the new value, or empty if {@code pid} does not hold the key
    */
   public Optional<V> updateValue(K key, Pid pid, UnaryOperator<V> change) {
-    // Not within a step of the map: that would hold up keys that lie beside this one.
+    // Not compute(): user code would block other keys in the same bin.
     for (Entry<V> held = entries.get(key);
         held != null && held.pid.equals(pid);
         held = entries.get(key)) {
@@ -314,7 +276,7 @@ public final class UniqueRegistry<K, V> {
     return Optional.empty();
   }
 
-  /** The keys and holders that {@code wanted} accepts, in no order. */
+  /** The matching entries, unordered. */
   public List<Match<K, V>> select(BiPredicate<? super K, ? super V> wanted) {
     var found = new ArrayList<Match<K, V>>();
     entries.forEach(
@@ -327,35 +289,31 @@ public final class UniqueRegistry<K, V> {
   }
 
   /**
-   * Runs {@code action} while no other holder of this lock of {@code key} runs. Other keys are not
-   * disturbed; a holder that throws lets go, as does one that is killed, by its interruption: if
-   * its code ignores that, it keeps the lock until the code ends. Whoever waits may be killed.
+   * Runs {@code action} under a lock for {@code key}. Killing the holder interrupts it; the lock is
+   * released when the action returns or throws.
    */
   public <T> T locked(K key, Supplier<T> action) {
     return locks.locked(key, action);
   }
 
-  /** What the registry knows about itself. */
   public Metadata metadata() {
     return metadata;
   }
 
-  /** Keys that somebody waits for. */
   int waiting() {
     return waiters.size();
   }
 
-  /** Locks that somebody holds or waits for. */
   int locksInUse() {
     return locks.size();
   }
 
-  /** This registry as one of names, each of which stands for the key that {@code keyOf} gives. */
+  /** A view of this registry that maps each name to a key. */
   public NameRegistry asNames(Function<ProcessName, K> keyOf, V value) {
     return new RegistryNames<>(this, keyOf, value);
   }
 
-  /** A registry whose keys are names, to be used by {@link Via}. */
+  /** Creates a registry of names for use with {@link Via}. */
   public static NameRegistry ofNames(ProcessSystem system) {
     return new UniqueRegistry<ProcessName, Boolean>(system).asNames(name -> name, true);
   }

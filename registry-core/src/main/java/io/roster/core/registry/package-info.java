@@ -1,8 +1,4 @@
-/**
- * Names and topics of one node: registries with unique and with duplicate keys.
- *
- * <p>Begin with {@link io.roster.core.registry.UniqueRegistry}.
- */
+/** Node-local registries with unique or duplicate keys. */
 @NullMarked
 package io.roster.core.registry;
 

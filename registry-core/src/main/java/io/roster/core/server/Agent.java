@@ -18,10 +18,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that does nothing but keep a value, which may be null. For this node: functions do not
- * cross the wire. A function that throws crashes the agent.
+ * A process that holds a value, which may be null. Its functions run in the agent and crash it if
+ * they throw. Node-local, because functions cannot be sent to other nodes.
  *
- * @param <S> the value
  * @see <a href="https://hexdocs.pm/elixir/Agent.html">Agent</a>
  */
 public final class Agent<S extends @Nullable Object> implements Startable<Agent.Handle<S>> {
@@ -32,7 +31,6 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
     this.initial = initial;
   }
 
-  /** An agent that begins with what {@code initial} gives; it runs in the agent's process. */
   public static <S extends @Nullable Object> Agent<S> of(Supplier<S> initial) {
     return new Agent<>(initial);
   }
@@ -42,25 +40,16 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
     return new Keeper<>(initial).begin(system, options).map(Handle::new);
   }
 
-  /**
-   * What an agent answers and what it keeps from then on.
-   *
-   * @param answer the answer
-   * @param value the value
-   * @param <R> the answer's type
-   * @param <S> the value's type
-   */
+  /** The reply and the new value of {@link Handle#getAndUpdate}. */
   public record Step<R extends @Nullable Object, S extends @Nullable Object>(R answer, S value) {}
 
-  /** What an agent does with its value. */
   @FunctionalInterface
   private interface Op<S extends @Nullable Object> {
 
-    /** Returns the next value. */
     S run(S value);
   }
 
-  /** Stands for null, which no server's state may be. */
+  /** Replaces null, which is not a valid server state. */
   private enum Nothing {
     NULL;
 
@@ -87,7 +76,7 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
       return value == null ? Nothing.NULL : value;
     }
 
-    @SuppressWarnings({"unchecked", "NullAway"}) // made by state(…) of a value
+    @SuppressWarnings({"unchecked", "NullAway"}) // the inverse of state()
     private S value(Object state) {
       return (S) (state == Nothing.NULL ? null : state);
     }
@@ -99,9 +88,8 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
   }
 
   /**
-   * How an agent is talked to. Immutable, thread-safe.
-   *
-   * @param <S> the value
+   * A reference to an agent. Thread-safe. Names are resolved at each use; the value type is not
+   * checked.
    */
   public static final class Handle<S extends @Nullable Object> {
 
@@ -111,32 +99,22 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
       this.ref = ref;
     }
 
-    /** The agent at {@code pid}, of this node. The caller vouches for its value. */
     public static <S extends @Nullable Object> Handle<S> of(ProcessSystem system, Pid pid) {
       return new Handle<>(ServerRef.of(system, pid));
     }
 
-    /**
-     * The agent that goes by a name on this node, whoever has it at each use. The caller vouches
-     * for its value.
-     */
     public static <S extends @Nullable Object> Handle<S> of(ProcessSystem system, String name) {
       return new Handle<>(ServerRef.of(system, name));
     }
 
-    /** As {@link #of(ProcessSystem, String)}. */
     public static <S extends @Nullable Object> Handle<S> of(ProcessSystem system, Named name) {
       return new Handle<>(ServerRef.of(system, name));
     }
 
-    /**
-     * The agent that goes by a name in a registry, on this node. The caller vouches for its value.
-     */
     public static <S extends @Nullable Object> Handle<S> of(ProcessSystem system, Via via) {
       return new Handle<>(ServerRef.of(system, via));
     }
 
-    /** What {@code look} makes of the value; it runs in the agent. */
     public <R extends @Nullable Object> CallResult<R> get(
         Function<? super S, ? extends R> look, Duration timeout) {
       return ref.call(
@@ -148,7 +126,7 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
           timeout);
     }
 
-    /** Replaces the value and returns the new one. */
+    /** Updates the value and returns the new one. */
     public CallResult<S> update(UnaryOperator<S> change, Duration timeout) {
       return getAndUpdate(
           value -> {
@@ -158,7 +136,6 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
           timeout);
     }
 
-    /** Replaces the value and returns an answer of its own, in one step. */
     public <R extends @Nullable Object> CallResult<R> getAndUpdate(
         Function<? super S, Step<R, S>> change, Duration timeout) {
       return ref.call(
@@ -171,22 +148,16 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
           timeout);
     }
 
-    /** Replaces the value some time later. */
+    /** Updates the value asynchronously. */
     public void cast(UnaryOperator<S> change) {
       ref.cast(change::apply);
     }
 
-    /**
-     * Asks the agent to end and waits until it has.
-     *
-     * @return the reason it ended with; {@code NoProcess} if it was not there; empty if it still
-     *     runs after {@code timeout}
-     */
+    /** See {@link ServerRef#stop}. */
     public Optional<ExitReason> stop(Duration timeout) {
       return ref.stop(ExitReason.normal(), timeout);
     }
 
-    /** The process, as a server of its own. */
     public ServerRef<?> ref() {
       return ref;
     }

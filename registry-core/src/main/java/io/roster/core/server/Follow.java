@@ -2,22 +2,16 @@ package io.roster.core.server;
 
 import java.time.Duration;
 
-/** What a server does after {@code init} or a handler. Immutable. */
+/** What a server does after {@code init} or a handler returns. */
 public sealed interface Follow {
 
-  /** Waits. */
   Follow NOTHING = new Nothing();
 
-  /** Waits. */
+  /** Waits for the next message. */
   record Nothing() implements Follow {}
 
-  /**
-   * Waits, and gets {@code IdleTimeout} if nothing comes for so long.
-   *
-   * @param timeout how long, zero or more
-   */
+  /** Sends {@code IdleTimeout} if no message arrives in time. */
   record IdleAfter(Duration timeout) implements Follow {
-    /** Checks the time. */
     public IdleAfter {
       if (timeout.isNegative()) {
         throw new IllegalArgumentException(
@@ -26,10 +20,6 @@ public sealed interface Follow {
     }
   }
 
-  /**
-   * Handles a message of its own before anything of the mailbox.
-   *
-   * @param message one of the server's messages
-   */
+  /** Handles {@code message} before any message in the mailbox. */
   record Continue(Object message) implements Follow {}
 }

@@ -5,14 +5,13 @@ import io.roster.core.time.Timers.Scheduled;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The idle time-out of one server. Confined to its process. */
+/** The idle timeout of one server. Confined to its process. */
 final class IdleTimer {
 
   private final ProcessContext self;
   private long armed;
   private @Nullable Scheduled running;
 
-  /** The message that the timer sends. */
   record Fired(IdleTimer of, long armed) {}
 
   IdleTimer(ProcessContext self) {
@@ -24,7 +23,7 @@ final class IdleTimer {
     running = self.sendAfter(timeout, self.pid(), new Fired(this, armed));
   }
 
-  /** Something came: what the timer may have sent already counts no more. */
+  /** Also invalidates a timeout that is already in the mailbox. */
   void cancel() {
     armed++;
     if (running != null) {

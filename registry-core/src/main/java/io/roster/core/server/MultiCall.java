@@ -3,29 +3,25 @@ package io.roster.core.server;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
 /**
- * One question to many servers at once. Immutable.
+ * The results of one call to several servers, in the order of the servers.
  *
- * @param replies who answered, and what
- * @param failures who did not, and why
- * @param <M> what the servers take
- * @param <R> the replies
  * @see <a href="https://www.erlang.org/doc/apps/stdlib/gen_server.html#multi_call/4">multi_call</a>
  */
 public record MultiCall<M, R>(
     Map<ServerRef<M>, R> replies, Map<ServerRef<M>, CallFailure> failures) {
 
-  /** Keeps the order in which the servers were given. */
   public MultiCall {
-    replies = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(replies));
-    failures = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(failures));
+    replies = Collections.unmodifiableMap(new LinkedHashMap<>(replies));
+    failures = Collections.unmodifiableMap(new LinkedHashMap<>(failures));
   }
 
-  /** Asks all of {@code servers} and waits for each until {@code timeout} has passed in all. */
+  /** Calls all servers concurrently, with a shared deadline. */
   public static <M, R> MultiCall<M, R> call(
       Collection<ServerRef<M>> servers,
       Function<ReplyTo<R>, ? extends M> request,

@@ -9,11 +9,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Questions that wait for their answers, taken in the order in which these come. Confined to the
- * one who asks.
+ * Collects the replies to labelled requests in order of arrival. Not thread-safe.
  *
- * @param <L> what tells one question from another
- * @param <R> the answers
  * @see <a href="https://www.erlang.org/doc/apps/stdlib/gen_server.html#reqids_add/3">request
  *     collections</a>
  */
@@ -23,26 +20,14 @@ public final class PendingReplies<L, R> {
   private final LinkedBlockingQueue<Answer<L, R>> answers = new LinkedBlockingQueue<>();
   private final Map<L, PendingReply<R>> open = new HashMap<>();
 
-  /**
-   * An answer.
-   *
-   * @param label which question's
-   * @param result the answer
-   * @param <L> the label's type
-   * @param <R> the reply's type
-   */
+  /** The result of one request. */
   public record Answer<L, R>(L label, CallResult<R> result) {}
 
-  /** No questions yet. */
   public PendingReplies(ProcessSystem system) {
     this.system = system;
   }
 
-  /**
-   * Adds a question.
-   *
-   * @throws IllegalArgumentException if one with this label is open
-   */
+  /** Adds a request. Throws if a pending request has the same label. */
   public void add(L label, PendingReply<R> reply) {
     if (open.putIfAbsent(label, reply) != null) {
       throw new IllegalArgumentException("expected labels that differ, got twice: " + label);
@@ -50,15 +35,13 @@ public final class PendingReplies<L, R> {
     reply.whenDone(result -> answers.add(new Answer<>(label, result)));
   }
 
-  /** How many questions are open, their answer not taken. */
+  /** The number of results not yet taken. */
   public int size() {
     return open.size();
   }
 
   /**
-   * Takes the next answer, waiting for it.
-   *
-   * @return empty if none came within {@code timeout}, or nothing is open; the questions stay open
+   * Waits for the next result. Returns empty on timeout or if nothing is pending; cancels nothing.
    */
   public Optional<Answer<L, R>> next(Duration timeout) {
     if (open.isEmpty()) {
@@ -75,7 +58,7 @@ public final class PendingReplies<L, R> {
     }
   }
 
-  /** Gives up whatever is open. */
+  /** Cancels all pending requests. */
   public void cancel() {
     open.values().forEach(PendingReply::cancel);
     open.clear();

@@ -7,9 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a question that may not have come yet. Thread-safe.
+ * The future result of {@link ServerRef#ask}. Thread-safe.
  *
- * @param <R> the answer
  * @see <a
  *     href="https://www.erlang.org/doc/apps/stdlib/gen_server.html#send_request/2">send_request</a>
  */
@@ -32,19 +31,19 @@ public final class PendingReply<R> {
     return new PendingReply<>(request, failure);
   }
 
-  /** Waits for the answer; when the time is over the question is given up. */
+  /** Waits for the result. A timeout cancels the request. */
   public CallResult<R> await(Duration timeout) {
     return early == null ? CallResult.of(request.await(timeout)) : CallResult.failed(early);
   }
 
-  /** The answer, if it is there. */
+  /** The result, if it has arrived. */
   public Optional<CallResult<R>> poll() {
     return early == null
         ? request.outcome().map(CallResult::of)
         : Optional.of(CallResult.failed(early));
   }
 
-  /** Calls {@code action} once with the answer, on the thread that has it; it must not block. */
+  /** Calls {@code action} once, on the thread that completes the request. It must not block. */
   public void whenDone(Consumer<CallResult<R>> action) {
     if (early == null) {
       request.whenDone(outcome -> action.accept(CallResult.of(outcome)));
@@ -53,7 +52,7 @@ public final class PendingReply<R> {
     }
   }
 
-  /** Gives the question up: an answer that comes later is dropped. */
+  /** Cancels the request. A late reply is dropped. */
   public void cancel() {
     request.cancel();
   }

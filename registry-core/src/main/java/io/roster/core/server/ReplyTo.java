@@ -7,10 +7,9 @@ import io.roster.core.process.SendResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an answer goes. Travels inside the message that asks. Immutable, thread-safe: any process
- * may answer, now or later; the first answer counts.
+ * The reply address in a request message. Any process may reply, now or later; only the first reply
+ * counts. Thread-safe.
  *
- * @param <R> the answer
  * @see <a
  *     href="https://www.erlang.org/doc/apps/stdlib/gen_server.html#reply/2">gen_server:reply</a>
  */
@@ -26,17 +25,16 @@ public final class ReplyTo<R extends @Nullable Object> {
     this.alias = alias;
   }
 
-  /** Answers {@code request}. */
   static <R extends @Nullable Object> ReplyTo<R> of(ProcessSystem system, Request request) {
     return new ReplyTo<>(system, request, null);
   }
 
-  /** Answers to an address, of this node or another: how a handle is made again from the wire. */
+  /** Recreates a reply address from its wire form. */
   public static <R extends @Nullable Object> ReplyTo<R> of(ProcessSystem system, Alias alias) {
     return new ReplyTo<>(system, null, alias);
   }
 
-  /** The address, for the wire. It is active until the one who asked has an answer or gives up. */
+  /** The wire form. It is valid until the caller gets a reply or stops waiting. */
   public Alias alias() {
     if (alias != null) {
       return alias;
@@ -48,15 +46,12 @@ public final class ReplyTo<R extends @Nullable Object> {
   }
 
   /**
-   * Answers. Does not wait. Null is an answer like any other on this node; it has no form on the
-   * wire, so one who waits on another node is told that the answer cannot be sent. Nor is it a
-   * message: a plain process that gave an alias of its own gets none, and this returns {@code
-   * NotEncodable}.
+   * Sends the reply without waiting. Null works only for a local call: a remote caller gets a
+   * failure, and a reply to a plain alias returns {@code NotEncodable}.
    *
-   * @return {@code Delivered}, or {@code NoSuchProcess} if nobody of this node waits any more or an
-   *     answer was given before; for another node what became of the send
+   * @return the result of the send; {@code NoSuchProcess} if a local caller no longer waits
    */
-  @SuppressWarnings("NullAway") // of a null that cannot be sent, the one who waits is told
+  @SuppressWarnings("NullAway") // send() reports a null to the caller
   public SendResult reply(R value) {
     return request == null ? system.send(alias(), value) : request.answer(value);
   }

@@ -24,10 +24,10 @@ final class ServerReactor<S, M> implements Reactor {
   private final Class<?> messageType;
   private final StartName name;
 
-  /** Whom to tell how the start ended; null once told. */
+  /** Null once the start is complete. */
   private @Nullable StartPromise<ServerRef<M>> starting;
 
-  /** How the start ended if it did not succeed; told when the process is gone. */
+  /** The result of an unsuccessful start. Reported only after the process has exited. */
   private @Nullable StartResult<ServerRef<M>> refusal;
 
   private @Nullable ProcessContext self;
@@ -76,7 +76,7 @@ final class ServerReactor<S, M> implements Reactor {
         if (answerStart(new StartResult.Started<>(context.pid(), ref(context)))) {
           yield follow(follow);
         }
-        // Killed or overdue, and init swallowed the interrupt: the end completes the start.
+        // Killed or timed out, and init swallowed the interrupt. The exit completes the start.
         context.system().exit(context.pid(), ExitReason.killed());
         yield Reaction.CONTINUE;
       }
@@ -121,7 +121,7 @@ final class ServerReactor<S, M> implements Reactor {
     };
   }
 
-  @SuppressWarnings("unchecked") // checked against the message type as far as it is known
+  @SuppressWarnings("unchecked") // checked against messageType
   private M message(Object item) {
     return (M) item;
   }
@@ -161,14 +161,12 @@ final class ServerReactor<S, M> implements Reactor {
         timer.arm(timeout);
         yield Reaction.CONTINUE;
       }
-      case Follow.Continue(Object message) -> goOnWith(message);
+      case Follow.Continue(Object message) -> continueWith(message);
     };
   }
 
-  /**
-   * A loop, for a server may go on so for as long as it likes; a kill ends it between two steps.
-   */
-  private Reaction goOnWith(Object first) throws Exception {
+  /** Iterative, because a server may continue indefinitely. A kill stops it between steps. */
+  private Reaction continueWith(Object first) throws Exception {
     Object message = first;
     while (context().system().isAlive(context().pid())) {
       Next<S> next = server.handle(message(message), held());

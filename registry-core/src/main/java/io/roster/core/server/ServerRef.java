@@ -17,10 +17,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A typed handle of a server: by pid, by a name on a node, or by a name in a registry. Names are
- * resolved at each use. Immutable, thread-safe; says nothing about whether the server lives.
+ * A reference to a local or remote server, by pid or by name. Names are resolved at each use.
+ * Thread-safe.
  *
- * @param <M> what the server takes
+ * @param <M> the server's messages; the factory methods do not check this type
  */
 public final class ServerRef<M> {
 
@@ -38,27 +38,24 @@ public final class ServerRef<M> {
     this.target = target;
   }
 
-  /** The server at {@code pid}, of this node or another. The caller vouches for its messages. */
   public static <M> ServerRef<M> of(ProcessSystem system, Pid pid) {
     return new ServerRef<>(system, new Target.At(pid));
   }
 
-  /** The server that has {@code name} on this node. The caller vouches for its messages. */
+  /** The server with this name on the local node. */
   public static <M> ServerRef<M> of(ProcessSystem system, String name) {
     return of(system, new Named(new ProcessName(name), system.node().name()));
   }
 
-  /** The server that goes by a name on a node. The caller vouches for its messages. */
   public static <M> ServerRef<M> of(ProcessSystem system, Named name) {
     return new ServerRef<>(system, new Target.At(name));
   }
 
-  /** The server that goes by a name in a registry. The caller vouches for its messages. */
   public static <M> ServerRef<M> of(ProcessSystem system, Via via) {
     return new ServerRef<>(system, new Target.InRegistry(via));
   }
 
-  /** Where a message would go now; empty if nobody has the name in the registry. */
+  /** The current destination, or empty if the registry does not have the name. */
   public Optional<Destination> destination() {
     return switch (target) {
       case Target.At(Destination destination) -> Optional.of(destination);
@@ -66,7 +63,7 @@ public final class ServerRef<M> {
     };
   }
 
-  /** The process, as far as this node knows. */
+  /** The pid, if this node knows it. */
   public Optional<Pid> pid() {
     return destination()
         .flatMap(
@@ -79,10 +76,7 @@ public final class ServerRef<M> {
                 });
   }
 
-  /**
-   * Has {@code self} monitor the server. A server that is known by a name is monitored where it
-   * moves to, see {@link ProcessContext#monitor(Destination)}.
-   */
+  /** Monitors the server from {@code self}. A monitor by name follows the server when it moves. */
   public Ref monitor(ProcessContext self) {
     return switch (target) {
       case Target.At(Destination destination) -> self.monitor(destination);
@@ -90,7 +84,7 @@ public final class ServerRef<M> {
     };
   }
 
-  /** Sends {@code message} and waits for nothing. The result may be ignored, as OTP's is. */
+  /** Sends {@code message} without waiting. The result may be ignored. */
   public SendResult cast(M message) {
     return switch (target) {
       case Target.At(Destination to) -> system.send(to, message);
@@ -103,11 +97,11 @@ public final class ServerRef<M> {
   }
 
   /**
-   * Asks and waits for the answer.
+   * Sends a request and waits for the reply.
    *
-   * @param request makes the message of the handle that the answer comes by, as {@code Get::new}
-   * @param timeout how long to wait; afterwards the outcome is unknown and a late answer is
-   *     dropped. A server that has not come to the call by then drops it unhandled
+   * @param request builds the message from the reply address, for example {@code Get::new}
+   * @param timeout after it the outcome is unknown: a request that is still queued is dropped, and
+   *     so is a late reply
    */
   public <R extends @Nullable Object> CallResult<R> call(
       Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
@@ -124,21 +118,14 @@ public final class ServerRef<M> {
   }
 
   /**
-   * Asks and does not wait. The question has no deadline. A server drops it unhandled if it was
-   * given up before, by {@link PendingReply#cancel} or a time-out of {@link PendingReply#await}.
-   *
-   * @return the pending answer, to be awaited or collected
+   * Sends a request without waiting and without a deadline. The server drops it if it is cancelled
+   * while queued.
    */
   public <R> PendingReply<R> ask(Function<ReplyTo<R>, ? extends M> request) {
     return ask(Request.of(system), request);
   }
 
-  /**
-   * Asks and does not wait. When {@code timeout} is over the answer is {@code TimedOut}, whoever
-   * waits for it, and a server that has not come to the question by then drops it unhandled.
-   *
-   * @return the pending answer, to be awaited or collected
-   */
+  /** Sends a request without waiting. The timeout applies as in {@link #call}. */
   public <R> PendingReply<R> ask(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     return ask(Request.of(system).expiringAfter(timeout), request);
   }
@@ -160,12 +147,12 @@ public final class ServerRef<M> {
   }
 
   /**
-   * Asks the server to stop with {@code reason} and waits until it has. It handles what came before
-   * and runs its {@code terminate}, on this node as on another.
+   * Stops the server and waits for its exit. It first handles earlier messages and runs {@code
+   * terminate}.
    *
-   * @return the reason it ended with; {@code NoProcess} if it was not there, {@code NoConnection}
-   *     if its node cannot be reached; empty if it still runs after {@code timeout}
-   * @throws IllegalStateException if the server itself calls this; it ends with {@link Next#stop}
+   * @return the exit reason ({@code NoProcess} or {@code NoConnection} if it was not reached), or
+   *     empty on timeout
+   * @throws IllegalStateException if the server itself calls this; use {@link Next#stop}
    */
   public Optional<ExitReason> stop(ExitReason reason, Duration timeout) {
     Optional<Destination> to = destination();

@@ -1,9 +1,4 @@
-/**
- * Servers: a state, a handler, typed messages that carry their own reply handle.
- *
- * <p>Begin with {@link io.roster.core.server.GenServer}; talk to one by its {@link
- * io.roster.core.server.ServerRef}.
- */
+/** Servers and calls. Start with {@link io.roster.core.server.GenServer}. */
 @NullMarked
 package io.roster.core.server;
 

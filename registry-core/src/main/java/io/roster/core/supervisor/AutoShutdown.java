@@ -1,25 +1,19 @@
 package io.roster.core.supervisor;
 
 /**
- * Whether a supervisor ends with its significant children.
+ * Whether a supervisor exits with its significant children.
  *
  * @see <a href="https://www.erlang.org/doc/apps/stdlib/supervisor.html#t:auto_shutdown/0">auto
  *     shutdown</a>
  */
 public enum AutoShutdown {
-  /** No. There may be no significant child. */
+  /** Never. Significant children are not allowed. */
   NEVER,
-  /** When one of them has ended by itself and is not started again. */
+  /** When one significant child exits by itself and is not restarted. */
   ANY_SIGNIFICANT,
-  /** When the last of them has. */
+  /** When the last significant child does so. */
   ALL_SIGNIFICANT;
 
-  /**
-   * Whether the supervisor ends with a child that ended by itself and is not restarted. Pure.
-   *
-   * @param ended how that child is treated
-   * @param significantLeft whether another significant child has not ended for good
-   */
   boolean isDue(ChildPolicy ended, boolean significantLeft) {
     return ended.significant()
         && switch (this) {

@@ -13,57 +13,56 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** One child and where it stands. Confined to its supervisor. */
+/** The state of one child. Confined to its supervisor. */
 final class Child {
 
   private final ChildSpec spec;
 
-  /** Its neighbours in the order of starts; {@link Children} alone changes them. */
+  /** Links of the list in {@link Children}. */
   @Nullable Child earlier;
 
   @Nullable Child later;
 
-  /** Invariant: a process is known at most while it starts, runs or stops. */
+  /** Set only while the child starts, runs or stops. */
   private @Nullable Pid pid;
 
   private ChildInfo.Status status = ChildInfo.Status.DOWN;
 
-  /** Its last start, and the watch on the end of the process that it made. */
   private @Nullable PendingStart<?> start;
 
   private @Nullable ExitWatch watch;
 
-  /** The process that ran last, by which it is known while it waits for a restart. */
+  /** The last pid that ran. It identifies the child during a restart. */
   private @Nullable Pid former;
 
-  /** Attempts to restart it that have failed since it last ran. */
+  /** Consecutive failed restarts. */
   private int failures;
 
-  /** Whether the present start follows an end that is to be made good. */
+  /** Whether the current start is a restart, which is retried on failure. */
   private boolean restarted;
 
   /** Whether a request has already waited for the present start. */
   private boolean awaited;
 
-  /** Whether its first start has not ended yet: only with that is it a child to stay. */
+  /** True until the first start completes. A new child that fails to start is removed. */
   private boolean isNew = true;
 
-  /** How the process ended whose start has not been told yet. */
-  private @Nullable ExitReason earlyEnd;
+  /** The exit reason, if the exit arrived before the result of the start. */
+  private @Nullable ExitReason earlyExit;
 
-  /** Tells this start, stop or pause from earlier ones of the same child. */
+  /** Incremented at each status change, to detect stale messages. */
   private long turn;
 
-  /** Who hears of the end of the present start or stop. */
+  /** Callers that wait for the current start or stop. */
   private List<ReplyTo<ChildResult>> waiting = List.of();
 
   private @Nullable Scheduled timer;
 
-  /** Who had the name that it waits for; known until it runs. */
+  /** The holder of the name that a standby child waits for. */
   private Optional<Pid> holder = Optional.empty();
 
-  /** Done when it stands by for this holder no more. */
-  private @Nullable Runnable letGo;
+  /** Removes the monitor on the holder. */
+  private @Nullable Runnable releaseHolder;
 
   Child(ChildSpec spec) {
     this.spec = spec;
@@ -106,14 +105,14 @@ final class Child {
   }
 
   void starting(PendingStart<?> begun, ExitWatch end) {
-    earlyEnd = null;
+    earlyExit = null;
     awaited = false;
     start = begun;
     watch = end;
     become(ChildInfo.Status.STARTING, begun.pid());
   }
 
-  /** The process, if it is noted as starting and has started. */
+  /** The pid, if the status is still STARTING but the start has succeeded. */
   @Nullable Pid startedMeanwhile() {
     return status == ChildInfo.Status.STARTING
             && start != null
@@ -122,11 +121,7 @@ final class Child {
         : null;
   }
 
-  /**
-   * Waits until {@code endNanos} for a restart in progress, but only once for each restart.
-   *
-   * @return false if it waited in vain
-   */
+  /** Waits for a restart in progress, at most once per restart. Returns false on timeout. */
   boolean awaitRestart(long endNanos) {
     PendingStart<?> begun = start;
     if (!restarted || awaited || status != ChildInfo.Status.STARTING || begun == null) {
@@ -136,10 +131,8 @@ final class Child {
     return begun.await(Duration.ofNanos(endNanos - System.nanoTime())).isPresent();
   }
 
-  /**
-   * How its restart ended, if that was without a process and the supervisor has not been told yet.
-   */
-  Optional<StartResult<?>> restartInVain() {
+  /** The result of an unsuccessful restart that the supervisor has not handled yet. */
+  Optional<StartResult<?>> failedRestart() {
     PendingStart<?> begun = start;
     return restarted && status == ChildInfo.Status.STARTING && begun != null
         ? begun
@@ -149,9 +142,9 @@ final class Child {
         : Optional.empty();
   }
 
-  /** Its start failed before there was a process; that is about to be told. */
-  void startingInVain(PendingStart<?> failed) {
-    earlyEnd = null;
+  /** Records a start that failed before a process existed. */
+  void startFailed(PendingStart<?> failed) {
+    earlyExit = null;
     awaited = false;
     start = failed;
     watch = null;
@@ -175,10 +168,9 @@ final class Child {
     become(ChildInfo.Status.RESTARTING, null);
   }
 
-  /** It waits for its name, which {@code process} has as far as is known. */
   void standingBy(Optional<Pid> process) {
     if (!process.equals(holder)) {
-      letGo();
+      releaseHolder();
     }
     restarted = false;
     failures = 0;
@@ -191,12 +183,12 @@ final class Child {
   }
 
   void whenNoLongerStandingBy(Runnable action) {
-    letGo = action;
+    releaseHolder = action;
   }
 
-  private void letGo() {
-    Runnable action = letGo;
-    letGo = null;
+  private void releaseHolder() {
+    Runnable action = releaseHolder;
+    releaseHolder = null;
     if (action != null) {
       action.run();
     }
@@ -213,12 +205,10 @@ final class Child {
     return isNew;
   }
 
-  /** It is not tried again: the next start is a first attempt. */
   void giveUpRestarting() {
     failures = 0;
   }
 
-  /** The next start is a restart: if it fails it is tried again. */
   void restarted() {
     restarted = true;
   }
@@ -231,14 +221,12 @@ final class Child {
     failures++;
   }
 
-  /** Its process has ended before its start was told; the first reason counts. */
-  void endedEarly(ExitReason reason) {
-    if (earlyEnd == null) {
-      earlyEnd = reason;
+  void exitedEarly(ExitReason reason) {
+    if (earlyExit == null) {
+      earlyExit = reason;
     }
   }
 
-  /** Waits for the end of its process. */
   ExitWatch watch() {
     ExitWatch present = watch;
     if (present == null) {
@@ -248,19 +236,19 @@ final class Child {
   }
 
   /**
-   * Why its process has ended, if it has. Of a process that was gone when the watch began only the
-   * link knows why, and its news is still to come.
+   * The exit reason, if known. If the process exited before the watch began, the reason arrives
+   * later through the link.
    */
   Optional<ExitReason> end() {
-    Optional<ExitReason> early = takeEarlyEnd();
+    Optional<ExitReason> early = takeEarlyExit();
     return early.isPresent()
         ? early
         : watch().reason().filter(reason -> !(reason instanceof ExitReason.NoProcess));
   }
 
-  Optional<ExitReason> takeEarlyEnd() {
-    Optional<ExitReason> taken = Optional.ofNullable(earlyEnd);
-    earlyEnd = null;
+  Optional<ExitReason> takeEarlyExit() {
+    Optional<ExitReason> taken = Optional.ofNullable(earlyExit);
+    earlyExit = null;
     return taken;
   }
 
@@ -273,11 +261,11 @@ final class Child {
       timer = null;
     }
     if (next != ChildInfo.Status.STANDING_BY) {
-      letGo();
+      releaseHolder();
     }
   }
 
-  /** A timer that ends with the present status. */
+  /** Sets a timer that the next status change cancels. */
   void timed(Scheduled running) {
     timer = running;
   }
@@ -288,15 +276,11 @@ final class Child {
     waiting = more;
   }
 
-  /**
-   * Who hears of the end of the present start. Nobody is added to this list afterwards; whoever
-   * tells them empties it, for the supervisor may not look at the child for long.
-   */
+  /** Shared with the child's thread, which replies to the callers and clears the list. */
   List<ReplyTo<ChildResult>> waiting() {
     return waiting;
   }
 
-  /** Whoever waits has been told by another. */
   void answered() {
     waiting = List.of();
   }

@@ -4,89 +4,47 @@ import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
 import java.util.Optional;
 
-/** What a supervisor made of a request about a child. Immutable. */
+/** A supervisor's reply to a request about a child. */
 public sealed interface ChildResult {
 
-  /**
-   * It runs now.
-   *
-   * @param pid the process
-   */
   record Started(Pid pid) implements ChildResult {}
 
-  /** Its {@code init} chose not to run. */
+  /** The child's {@code init} chose not to run. */
   record Ignored() implements ChildResult {}
 
-  /**
-   * It waits for its name and starts when that is free.
-   *
-   * @param holder who has the name, if that is known
-   */
+  /** The child starts when its name is free. */
   record StandingBy(Optional<Pid> holder) implements ChildResult {}
 
-  /**
-   * It could not be started.
-   *
-   * @param reason why
-   */
   record Failed(ExitReason reason) implements ChildResult {}
 
-  /**
-   * Its id, or its name, is that of a process which runs.
-   *
-   * @param pid that process
-   */
+  /** A running process has the child's id or name. */
   record AlreadyStarted(Pid pid) implements ChildResult {}
 
-  /** Its id is that of a child which is down. */
+  /** A stopped child has the same id. */
   record AlreadyPresent() implements ChildResult {}
 
-  /** It was terminated, or its specification deleted, as asked. */
+  /** The child was terminated or deleted. */
   record Done() implements ChildResult {}
 
-  /** It runs, so it can be neither restarted nor deleted. */
+  /** A running child cannot be restarted or deleted. */
   record Running() implements ChildResult {}
 
-  /** It is about to be restarted, or stands by, so it can be neither restarted nor deleted. */
+  /** A restarting or standby child cannot be restarted or deleted. */
   record Restarting() implements ChildResult {}
 
-  /** There is no such child. */
   record NotFound() implements ChildResult {}
 
-  /**
-   * The supervisor takes no more children.
-   *
-   * @param childrenMax its limit
-   */
+  /** The supervisor is full. */
   record MaxChildren(int childrenMax) implements ChildResult {}
 
-  /**
-   * The child does not go with the supervisor.
-   *
-   * @param detail what was expected and what came
-   */
+  /** The specification is not valid for this supervisor. */
   record BadSpec(String detail) implements ChildResult {}
 
-  /**
-   * The process, where one was started.
-   *
-   * @throws IllegalStateException otherwise
-   */
+  /** The pid of the started child. Throws {@link IllegalStateException} for any other result. */
   default Pid orElseThrow() {
-    return switch (this) {
-      case Started(Pid pid) -> pid;
-      case Ignored _,
-          StandingBy _,
-          Failed _,
-          AlreadyStarted _,
-          AlreadyPresent _,
-          Done _,
-          Running _,
-          Restarting _,
-          NotFound _,
-          MaxChildren _,
-          BadSpec _ ->
-          throw new IllegalStateException("expected a child to be started, got: " + this);
-    };
+    if (this instanceof Started(Pid pid)) {
+      return pid;
+    }
+    throw new IllegalStateException("expected a child to be started, got: " + this);
   }
 }

@@ -2,40 +2,42 @@ package io.roster.core.supervisor;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Via;
+import io.roster.core.process.PendingStart;
 import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessBody;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
 import io.roster.core.process.Startable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child of a supervisor: how to start it, and what to do when it ends. Immutable.
+ * How a supervisor starts, restarts and stops a child. The child is always linked to it.
  *
- * @param id tells it from its siblings; dynamic supervisors ignore it
- * @param start makes a fresh object for each start, as {@code Counter::new}; runs in the supervisor
- * @param options how it is started; a link to the supervisor is always added
- * @param policy what to do when it ends
+ * @param id unique among siblings; dynamic supervisors ignore it
+ * @param start creates a new instance for each start, for example {@code Counter::new}; runs in the
+ *     supervisor
  * @see <a
  *     href="https://www.erlang.org/doc/apps/stdlib/supervisor.html#t:child_spec/0">child_spec</a>
  */
 public record ChildSpec(
     String id, Supplier<? extends Startable<?>> start, StartOptions options, ChildPolicy policy) {
 
-  /** Checks the id. */
   public ChildSpec {
     if (id.isEmpty()) {
       throw new IllegalArgumentException("expected a child id of one character or more, got none");
     }
   }
 
-  /** A worker: always restarted, given five seconds to stop. */
+  /** A permanent child with five seconds to stop. */
   public static ChildSpec worker(String id, Supplier<? extends Startable<?>> start) {
     return new ChildSpec(id, start, StartOptions.DEFAULT, ChildPolicy.WORKER);
   }
 
-  /** A supervisor: always restarted, given as long as its own children need. */
+  /** A permanent child with unlimited time to stop. */
   public static ChildSpec supervisor(String id, Supplier<? extends Startable<?>> start) {
     return new ChildSpec(id, start, StartOptions.DEFAULT, ChildPolicy.SUPERVISOR);
   }
@@ -52,13 +54,13 @@ public record ChildSpec(
    * creates the object for the first start. If that throws, the start will fail with the same
    * error.
    */
-  static ChildSpec of(String id, Supplier<? extends Startable<?>> start) {
+  public static ChildSpec of(String id, Supplier<? extends Startable<?>> start) {
     Startable<?> first;
     boolean supervises;
     try {
       first = start.get();
       supervises = first.isSupervisor();
-    } catch (Throwable _) { // whatever the user's code throws: the start reports it
+    } catch (Throwable _) { // the start reports it
       return worker(id, start);
     }
     var unused = new AtomicReference<@Nullable Startable<?>>(first);
@@ -70,56 +72,90 @@ public record ChildSpec(
     return supervises ? supervisor(id, makes) : worker(id, makes);
   }
 
-  /** This child with another id. */
   public ChildSpec withId(String id) {
     return new ChildSpec(id, start, options, policy);
   }
 
-  /** This child with another restart value. */
   public ChildSpec withRestart(Restart restart) {
     return withPolicy(policy.withRestart(restart));
   }
 
-  /** This child, stopped in another way. */
   public ChildSpec withShutdown(Shutdown shutdown) {
     return withPolicy(policy.withShutdown(shutdown));
   }
 
-  /** This child as a significant one with that restart value. */
+  /** See {@link AutoShutdown}. */
   public ChildSpec significant(Restart restart) {
     return withPolicy(policy.asSignificant(restart));
   }
 
   /**
-   * This child, waiting where another process has its name, at its start or because it lost the
-   * name in a conflict, until the name is free. Needs a name; attempts that find the name taken
-   * count against no limit.
+   * Makes a named child wait while another process has its name, at its start or after a name
+   * conflict. Waiting does not count towards the restart limit.
    */
   public ChildSpec standingBy() {
     return withPolicy(policy.asStandby());
   }
 
-  /** This child with other start options. */
   public ChildSpec withOptions(StartOptions options) {
     return new ChildSpec(id, start, options, policy);
   }
 
-  /** This child with a name on its node. */
+  /** Registers the child under a local name. */
   public ChildSpec named(String name) {
     return withOptions(options.withName(new ProcessName(name)));
   }
 
-  /** This child with a name in a registry. */
   public ChildSpec named(Via via) {
     return withOptions(options.withName(via));
   }
 
-  /** This child with a limit for its mailbox, see {@link StartOptions#mailboxMax}. */
+  /** See {@link StartOptions#mailboxMax}. */
   public ChildSpec withMailboxMax(int mailboxMax) {
     return withOptions(options.withMailboxMax(mailboxMax));
   }
 
   private ChildSpec withPolicy(ChildPolicy changed) {
     return new ChildSpec(id, start, options, changed);
+  }
+
+  /**
+   * Captures the handle of a child's first start, because a supervisor replies with the pid only.
+   */
+  record WithHandle<H>(Startable<H> child, AtomicReference<@Nullable H> handle)
+      implements Startable<H> {
+
+    static <H> H start(
+        Function<ChildSpec, ChildResult> supervisor,
+        String id,
+        Supplier<? extends Startable<H>> child,
+        UnaryOperator<ChildSpec> change) {
+      var handle = new AtomicReference<@Nullable H>();
+      ChildSpec spec = ChildSpec.of(id, () -> new WithHandle<>(child.get(), handle));
+      Object started = supervisor.apply(change.apply(spec)).orElseThrow();
+      H kept = handle.get();
+      if (kept == null) {
+        throw new IllegalStateException(
+            "expected the start of child " + id + " to be left as it was, got another: " + started);
+      }
+      return kept;
+    }
+
+    /** Stores the handle before the caller gets its reply. */
+    @Override
+    public PendingStart<H> begin(ProcessSystem system, StartOptions options) {
+      return child
+          .begin(system, options)
+          .map(
+              started -> {
+                handle.compareAndSet(null, started);
+                return started;
+              });
+    }
+
+    @Override
+    public boolean isSupervisor() {
+      return child.isSupervisor();
+    }
   }
 }

@@ -1,9 +1,7 @@
 package io.roster.core.supervisor;
 
-/** What a child is, for counts and listings. */
+/** The kind of a child, for counts and listings. */
 public enum ChildType {
-  /** It works. */
   WORKER,
-  /** It supervises. */
   SUPERVISOR
 }

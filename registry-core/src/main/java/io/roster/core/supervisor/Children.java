@@ -14,57 +14,49 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The children of one supervisor in the order of their start. Confined to it. */
+/** The children of one supervisor in start order. Confined to the supervisor. */
 final class Children {
 
   /*
-   * A start that succeeds sends the supervisor no message. It is seen here, by whoever looks for the child:
-   * nothing leaves this class that is noted as starting and runs.
+   * A successful start sends the supervisor no message. Every lookup checks for it instead, so
+   * callers never see a running child as STARTING.
    */
 
   /** How long a request waits for restarts in progress, in total. */
-  static final Duration LOOK_WAITS = Duration.ofMillis(100);
+  static final Duration RESTART_WAIT = Duration.ofMillis(100);
 
-  /** How long no request waits after one that waited in vain. */
+  /** After such a wait times out, requests do not wait for this long. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private final boolean idsCount;
+  private final boolean hasUniqueIds;
   private final Map<String, Child> byId = new HashMap<>();
   private final Map<Pid, Child> byPid = new HashMap<>();
 
-  /** Children that wait for a restart, by the process that ran last. */
+  /** Restarting children by their last pid. */
   private final Map<Pid, Child> restarting = new HashMap<>();
 
-  /** Children that wait for a name, by the monitor on its holder. */
+  /** Standby children by the monitor on their name's holder. */
   private final Map<Ref, Child> standingBy = new HashMap<>();
 
-  /** Those whose end can end the supervisor, few or none. */
   private final Set<Child> significant = new HashSet<>();
 
   private @Nullable Child first;
   private @Nullable Child last;
   private int size;
 
-  /** How many children all walks have passed: what grows with them, so that a test can count it. */
+  /** Children visited by all scans, so that tests can check the complexity. */
   private long walked;
 
-  /** From when on requests wait for restarts. */
   private long waitsFromNanos = System.nanoTime();
 
-  /** The restarts so far. */
-  private RestartHistory history = RestartHistory.EMPTY;
+  private final RestartRule.History history = new RestartRule.History();
 
-  /**
-   * No children.
-   *
-   * @param idsCount whether their ids tell them apart
-   */
-  Children(boolean idsCount) {
-    this.idsCount = idsCount;
+  Children(boolean hasUniqueIds) {
+    this.hasUniqueIds = hasUniqueIds;
   }
 
   void add(Child child) {
-    if (idsCount) {
+    if (hasUniqueIds) {
       byId.put(child.id(), child);
     }
     if (child.policy().significant()) {
@@ -87,7 +79,7 @@ final class Children {
     byId.remove(child.id(), child);
     child.pid().ifPresent(byPid::remove);
     significant.remove(child);
-    restartsNoMore(child);
+    removeRestarting(child);
     if (child.earlier == null) {
       first = child.later;
     } else {
@@ -108,29 +100,25 @@ final class Children {
   }
 
   Optional<Child> byId(String id) {
-    return seen(byId.get(id));
+    return refresh(byId.get(id));
   }
 
   Optional<Child> byPid(Pid pid) {
-    return seen(byPid.get(pid));
+    return refresh(byPid.get(pid));
   }
 
-  /**
-   * Finds a child by its pid or, while it is being restarted, by its last pid.
-   *
-   * @param inVain as in {@link #awaitRestarts}
-   */
-  Optional<Child> byLastPid(Pid pid, Consumer<Child> inVain) {
+  /** Finds a child by its pid or, during a restart, by its last pid. */
+  Optional<Child> byLastPid(Pid pid, Consumer<Child> onFailure) {
     Optional<Child> found = byPid(pid);
     Child restarted = restarting.get(pid);
     if (found.isPresent() || restarted == null) {
       return found;
     }
-    awaitRestart(restarted, inVain);
-    return seen(restarted).filter(child -> child.equals(restarting.get(pid)));
+    awaitRestart(restarted, onFailure);
+    return refresh(restarted).filter(child -> child.equals(restarting.get(pid)));
   }
 
-  private Optional<Child> seen(@Nullable Child child) {
+  private Optional<Child> refresh(@Nullable Child child) {
     if (child != null) {
       Pid started = child.startedMeanwhile();
       if (started != null) {
@@ -142,16 +130,16 @@ final class Children {
   }
 
   void runs(Child child, Pid pid) {
-    restartsNoMore(child);
-    processIs(child, pid);
+    removeRestarting(child);
+    indexByPid(child, pid);
     child.running(pid);
   }
 
-  void processIs(Child child, Pid pid) {
+  void indexByPid(Child child, Pid pid) {
     byPid.put(pid, child);
   }
 
-  void processGone(Pid pid) {
+  void removePid(Pid pid) {
     byPid.remove(pid);
   }
 
@@ -159,7 +147,7 @@ final class Children {
     child.former().ifPresent(pid -> restarting.put(pid, child));
   }
 
-  void restartsNoMore(Child child) {
+  void removeRestarting(Child child) {
     if (!restarting.isEmpty()) {
       child.former().ifPresent(restarting::remove);
     }
@@ -169,7 +157,7 @@ final class Children {
     standingBy.put(holder, child);
   }
 
-  void standsByNoMore(Ref holder) {
+  void removeStandby(Ref holder) {
     standingBy.remove(holder);
   }
 
@@ -185,40 +173,37 @@ final class Children {
     var all = new ArrayList<Child>(size);
     for (Child at = first; at != null; at = at.later) {
       walked++;
-      seen(at).ifPresent(all::add);
+      refresh(at).ifPresent(all::add);
     }
     return all;
   }
 
   /**
-   * Waits a short time for restarts in progress, unless that was in vain just before.
-   *
-   * @param inVain is given each child whose restart ended without a process; it may remove the
-   *     child
+   * Waits briefly for restarts in progress. The callback gets each child that did not start, and
+   * may remove it.
    */
-  void awaitRestarts(Consumer<Child> inVain) {
+  void awaitRestarts(Consumer<Child> onFailure) {
     if (!restarting.isEmpty()) {
-      await(List.copyOf(restarting.values()), inVain);
+      await(List.copyOf(restarting.values()), onFailure);
     }
   }
 
-  /** As {@link #awaitRestarts}, for one child. */
-  void awaitRestart(Child child, Consumer<Child> inVain) {
-    await(List.of(child), inVain);
+  void awaitRestart(Child child, Consumer<Child> onFailure) {
+    await(List.of(child), onFailure);
   }
 
-  private void await(List<Child> restarts, Consumer<Child> inVain) {
+  private void await(List<Child> restarts, Consumer<Child> onFailure) {
     long now = System.nanoTime();
     boolean waits = now - waitsFromNanos >= 0;
-    long end = waits ? now + LOOK_WAITS.toNanos() : now;
+    long end = waits ? now + RESTART_WAIT.toNanos() : now;
     for (Child child : restarts) {
       if (!child.awaitRestart(end) && waits) {
         waitsFromNanos = end + PAUSE.toNanos();
       }
-      if (child.restartInVain().isPresent()) {
-        inVain.accept(child);
+      if (child.failedRestart().isPresent()) {
+        onFailure.accept(child);
       } else {
-        var _ = seen(child);
+        var _ = refresh(child);
       }
     }
   }
@@ -231,12 +216,10 @@ final class Children {
     return inOrder().reversed();
   }
 
-  /** Whether a significant child has not ended for good. */
   boolean isSignificantLeft() {
     return significant.stream().anyMatch(child -> !child.is(ChildInfo.Status.DOWN));
   }
 
-  /** How many there are, of those that run only the living as active. */
   ChildCounts counts(ProcessSystem system) {
     int active = 0;
     int supervisors = 0;
@@ -248,9 +231,8 @@ final class Children {
     return new ChildCounts(size, active, supervisors, size - supervisors);
   }
 
-  /** Notes a restart; false if that is one too many. */
+  /** Records a restart. Returns false if it exceeds the limit. */
   boolean mayRestart(long now, RestartLimit limit) {
-    history = history.restartedAt(now, limit);
-    return !history.exceeds(limit);
+    return history.add(now, limit);
   }
 }

@@ -7,8 +7,8 @@ import io.roster.core.process.Startable;
 import java.util.List;
 
 /**
- * Supervises children that come and go, all independent. A slow start or stop of one holds up no
- * other. Immutable: a description, good for any number of starts.
+ * Supervises independent children that are added at runtime. A slow start or stop does not delay
+ * other children. This immutable specification can be started many times.
  *
  * @see <a href="https://hexdocs.pm/elixir/DynamicSupervisor.html">DynamicSupervisor</a>
  */
@@ -22,17 +22,15 @@ public final class DynamicSupervisor implements Startable<DynamicSupervisorRef> 
             RestartStrategy.ONE_FOR_ONE, limit, AutoShutdown.NEVER, true, childrenMax);
   }
 
-  /** A supervisor without children, with the default limit of restarts. */
   public static DynamicSupervisor create() {
     return new DynamicSupervisor(RestartLimit.DEFAULT, Integer.MAX_VALUE);
   }
 
-  /** This supervisor with another limit of restarts. */
   public DynamicSupervisor withLimit(RestartLimit limit) {
     return new DynamicSupervisor(limit, config.childrenMax());
   }
 
-  /** This supervisor with a limit of children; those that wait for a restart count. */
+  /** Limits the number of children, including those that are restarting. */
   public DynamicSupervisor withChildrenMax(int childrenMax) {
     return new DynamicSupervisor(config.limit(), childrenMax);
   }

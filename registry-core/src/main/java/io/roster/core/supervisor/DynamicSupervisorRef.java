@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A handle of a {@link DynamicSupervisor}. Immutable, thread-safe. Requests wait for their answer;
- * a supervisor that is gone makes them throw {@code CallException}.
+ * A reference to a local {@link DynamicSupervisor}. Thread-safe. Names are resolved at each use.
+ * Requests block, and throw {@code CallException} if the supervisor has exited.
  */
 public final class DynamicSupervisorRef {
 
@@ -30,22 +30,18 @@ public final class DynamicSupervisorRef {
     this.server = server;
   }
 
-  /** The supervisor at {@code pid}, of this node. */
   public static DynamicSupervisorRef of(ProcessSystem system, Pid pid) {
     return new DynamicSupervisorRef(ServerRef.of(system, pid));
   }
 
-  /** The supervisor with this name on this node. The name is resolved at each use. */
   public static DynamicSupervisorRef of(ProcessSystem system, String name) {
     return new DynamicSupervisorRef(ServerRef.of(system, name));
   }
 
-  /** The supervisor that goes by a name on this node. */
   public static DynamicSupervisorRef of(ProcessSystem system, Named name) {
     return new DynamicSupervisorRef(ServerRef.of(system, name));
   }
 
-  /** The supervisor that goes by a name in a registry, on this node. */
   public static DynamicSupervisorRef of(ProcessSystem system, Via via) {
     return new DynamicSupervisorRef(ServerRef.of(system, via));
   }
@@ -80,7 +76,7 @@ public final class DynamicSupervisorRef {
    */
   public <H> H startChild(
       String id, Supplier<? extends Startable<H>> start, UnaryOperator<ChildSpec> change) {
-    return WithHandle.start(this::startChild, id, start, change);
+    return ChildSpec.WithHandle.start(this::startChild, id, start, change);
   }
 
   /** Starts a child, waiting no longer than {@code timeout}; it may still start afterwards. */
@@ -102,26 +98,22 @@ public final class DynamicSupervisorRef {
     return ask(replyTo -> new Op.TerminateProcess(pid, replyTo));
   }
 
-  /** The children in the order of their start. */
+  /** The children in start order. */
   public List<ChildInfo> children() {
     return ask(Op.ListChildren::new);
   }
 
-  /** How many there are. */
   public ChildCounts counts() {
     return ask(Op.CountChildren::new);
   }
 
-  /** The supervisor's process, as far as this node knows. */
   public Optional<Pid> pid() {
     return server.pid();
   }
 
   /**
-   * Stops the supervisor and, all at once, its children. It ends with {@code Normal}, so linked
-   * processes keep running.
-   *
-   * @return the reason it ended with; empty if it still runs after {@code timeout}
+   * Stops all children concurrently, then exits normally. Returns the exit reason, or empty on
+   * timeout.
    */
   public Optional<ExitReason> stop(Duration timeout) {
     return server.stop(ExitReason.normal(), timeout);

@@ -4,9 +4,8 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.StartResult;
 import io.roster.core.server.ReplyTo;
 import java.util.List;
-import java.util.Optional;
 
-/** What a supervisor is asked, and what it tells itself. Immutable. */
+/** The messages of a supervisor. One whose {@code turn} differs from the child's is stale. */
 sealed interface Op {
 
   record StartChild(ChildSpec spec, ReplyTo<ChildResult> replyTo) implements Op {}
@@ -23,17 +22,15 @@ sealed interface Op {
 
   record CountChildren(ReplyTo<ChildCounts> replyTo) implements Op {}
 
-  record FindPartitions(ReplyTo<Optional<Partitions>> replyTo) implements Op {}
+  record InitialChildren(ReplyTo<List<ChildSpec>> replyTo) implements Op {}
 
-  /** The start of a child has ended; {@code turn} tells which start. */
   record StartEnded(Child child, long turn, StartResult<?> result) implements Op {}
 
-  /** The pause before the next attempt is over. */
+  /** The restart back-off has expired. */
   record TryAgain(Child child, long turn) implements Op {}
 
-  /** A child that stands by is to see whether its name is free. */
-  record LookAtName(Child child, long turn) implements Op {}
+  /** A standby child should check whether its name is free. */
+  record CheckName(Child child, long turn) implements Op {}
 
-  /** A child has had its time to stop. */
-  record KillLate(Child child, long turn) implements Op {}
+  record ShutdownTimeout(Child child, long turn) implements Op {}
 }

@@ -3,19 +3,14 @@ package io.roster.core.supervisor;
 import java.time.Duration;
 
 /**
- * How often children may restart before the supervisor gives up. Immutable.
- *
- * @param restarts restarts tolerated inside {@code window}, counted over all children; one more
- *     ends the supervisor. Raise it for children that depend on flaky peers; lower it to fail over
- *     sooner
- * @param window sliding period over which restarts are counted, to the nanosecond
+ * How often children may restart within a sliding window, counted over all children. One more
+ * restart makes the supervisor exit.
  */
 public record RestartLimit(int restarts, Duration window) {
 
   /** Three restarts in five seconds, as in Elixir (OTP itself defaults to one in five). */
   public static final RestartLimit DEFAULT = new RestartLimit(3, Duration.ofSeconds(5));
 
-  /** Checks both bounds. */
   public RestartLimit {
     if (restarts < 0) {
       throw new IllegalArgumentException("expected restarts to be zero or more, got: " + restarts);
@@ -25,15 +20,13 @@ public record RestartLimit(int restarts, Duration window) {
     }
   }
 
-  /** So many restarts in so long. */
   public static RestartLimit of(int restarts, Duration window) {
     return new RestartLimit(restarts, window);
   }
 
   /**
-   * How long to wait before the next attempt after {@code failures} failed ones in a row. Grows,
-   * but stays so short that one attempt more than the limit fits into the window: a child that
-   * cannot start always makes its supervisor give up.
+   * The delay after consecutive failed starts. It is capped so that a child that cannot start
+   * always exceeds the limit.
    */
   public Duration backoffAfter(int failures) {
     if (failures <= 1) {

@@ -1,37 +1,27 @@
 package io.roster.core.supervisor;
 
 import io.roster.core.signal.ExitReason;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Predicate;
 
-/** What becomes of a child that has ended by itself. Pure. */
+/** Decides what happens when a child exits by itself. */
 final class RestartRule {
 
   private RestartRule() {}
 
-  /** What becomes of it. */
   enum Verdict {
-    /** It is started again, which counts. */
     RESTART,
-    /** It waits for the name that it lost; that counts for nothing. */
+    /** Waits for the name that it lost. Does not count as a restart. */
     STANDS_BY,
-    /** It stays down; its specification stays. */
+    /** Keeps its specification. */
     STAYS_DOWN,
-    /** It and its specification are gone. */
+    /** Its specification is removed. */
     FORGOTTEN
   }
 
-  /**
-   * What an end comes to.
-   *
-   * @param verdict what becomes of the child
-   * @param endsSupervisor whether the supervisor ends with it
-   */
   record Decision(Verdict verdict, boolean endsSupervisor) {}
 
-  /**
-   * What the end of a child comes to.
-   *
-   * @param significantLeft whether another significant child has not ended for good
-   */
   static Decision decision(
       SupervisorConfig config, ChildPolicy policy, ExitReason reason, boolean significantLeft) {
     Verdict verdict = verdict(policy, reason);
@@ -73,5 +63,41 @@ final class RestartRule {
           ExitReason.StateUnreachable _ ->
           false;
     };
+  }
+
+  /**
+   * The steps of a group restart. If a start fails, later children stay down until the next
+   * attempt.
+   *
+   * @param stopped the group in reverse start order
+   * @param forgotten temporary siblings, which are removed
+   * @param started the others in start order
+   * @see <a href="https://www.erlang.org/doc/apps/stdlib/supervisor.html#t:strategy/0">strategy</a>
+   */
+  record Plan<T>(List<T> stopped, List<T> forgotten, List<T> started) {
+
+    static <T> Plan<T> of(
+        RestartStrategy strategy, List<T> inOrder, T failed, Predicate<T> isTemporary) {
+      List<T> group = strategy.group(inOrder, failed);
+      Predicate<T> isRemoved = each -> !each.equals(failed) && isTemporary.test(each);
+      return new Plan<>(
+          group.reversed(),
+          group.stream().filter(isRemoved).toList(),
+          group.stream().filter(isRemoved.negate()).toList());
+    }
+  }
+
+  /** The times of the restarts within the limit's window. */
+  static final class History {
+    private final ArrayDeque<Long> nanos = new ArrayDeque<>(0);
+
+    /** Records a restart. Returns false if it exceeds the limit. */
+    boolean add(long now, RestartLimit limit) {
+      while (!nanos.isEmpty() && now - nanos.getFirst() > limit.window().toNanos()) {
+        nanos.removeFirst();
+      }
+      nanos.addLast(now);
+      return nanos.size() <= limit.restarts();
+    }
   }
 }

@@ -3,22 +3,17 @@ package io.roster.core.supervisor;
 import java.time.Duration;
 
 /**
- * How a supervisor stops a child. Immutable.
+ * How a supervisor stops a child.
  *
  * @see <a href="https://www.erlang.org/doc/apps/stdlib/supervisor.html#t:shutdown/0">shutdown</a>
  */
 public sealed interface Shutdown {
 
-  /** By a kill. */
+  /** Kills it. */
   record Brutal() implements Shutdown {}
 
-  /**
-   * By asking, and by a kill if it still runs after a time.
-   *
-   * @param time how long it has; with zero it is asked and then killed at once
-   */
+  /** Sends a shutdown signal, and kills it after {@code time}. */
   record Within(Duration time) implements Shutdown {
-    /** Checks the time. */
     public Within {
       if (time.isNegative()) {
         throw new IllegalArgumentException(
@@ -27,6 +22,6 @@ public sealed interface Shutdown {
     }
   }
 
-  /** By asking, and by waiting as long as it takes. */
+  /** Sends a shutdown signal and waits without a limit. */
   record Unbounded() implements Shutdown {}
 }

@@ -11,17 +11,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Stops children and waits until they have: what a supervisor does when it ends itself. */
+/** Stops children synchronously. */
 record Stopper(ProcessContext self, Children children) {
 
-  /** Enough for a process that is dead by the time that the kill returns. */
   private static final Duration AFTER_KILL = Duration.ofSeconds(30);
 
-  /**
-   * A child that was asked to stop.
-   *
-   * @param allowed how long it has from {@code askedNanos} on
-   */
   private record Asked(Child child, Pid pid, Duration allowed, long askedNanos) {
 
     Duration left(long nowNanos) {
@@ -29,15 +23,15 @@ record Stopper(ProcessContext self, Children children) {
     }
   }
 
-  /** One by one, the last started first. */
-  void stopInTurn() {
+  /** Stops the children one by one in reverse start order. */
+  void stopSequentially() {
     for (Child child : children.reversed()) {
       stopAndForget(child);
     }
   }
 
-  /** All at once, each with its own time: no wait for one goes past the end of another's time. */
-  void stopTogether() {
+  /** Stops all children concurrently. Waits in deadline order, so that each is killed on time. */
+  void stopConcurrently() {
     List<Asked> asked = new ArrayList<>();
     for (Child child : children.inOrder()) {
       child.pid().ifPresent(pid -> asked.add(ask(child, pid)));
@@ -56,7 +50,7 @@ record Stopper(ProcessContext self, Children children) {
   }
 
   private void gone(Child child) {
-    child.pid().ifPresent(children::processGone);
+    child.pid().ifPresent(children::removePid);
     child.answer(new ChildResult.Failed(ExitReason.shutdown()));
     child.down();
   }
@@ -66,7 +60,7 @@ record Stopper(ProcessContext self, Children children) {
     return new Asked(child, pid, allowed(child), System.nanoTime());
   }
 
-  /** A child that is still in its {@code init} is in no state to be asked. */
+  /** A child in {@code init} cannot handle a shutdown signal. */
   private static boolean isBrutal(Child child) {
     return child.is(ChildInfo.Status.STARTING)
         || child.policy().shutdown() instanceof Shutdown.Brutal;
@@ -82,7 +76,6 @@ record Stopper(ProcessContext self, Children children) {
     reason.ifPresent(ended -> reportIfBad(asked.child, asked.pid, ended));
   }
 
-  /** One that is killed has no time left: it is waited for as after any kill. */
   private static Duration allowed(Child child) {
     if (isBrutal(child)) {
       return Duration.ZERO;
@@ -94,7 +87,6 @@ record Stopper(ProcessContext self, Children children) {
     };
   }
 
-  /** A child that was asked to stop is to end so, or as it would have anyway. */
   void reportIfBad(Child child, Pid pid, ExitReason reason) {
     boolean asExpected =
         reason.isExpected()

@@ -1,39 +1,464 @@
 package io.roster.core.supervisor;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.StartPromise;
+import io.roster.core.process.ExitWatch;
+import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
-import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.StartName.NameNotTaken;
+import io.roster.core.process.StartOptions;
+import io.roster.core.process.StartResult;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
-/** The children of one supervisor and what is done with them. Confined to it. */
+/**
+ * Starts, restarts and terminates the children of one supervisor. Confined to its process. A method
+ * that returns an exit reason tells the supervisor to exit.
+ *
+ * <p>Independent children start and stop asynchronously, so a slow child delays only its own
+ * requests. Groups restart synchronously, as in OTP. Unlike OTP, failed restarts back off, and a
+ * relinquished child stays down without counting as a restart.
+ */
 record Supervision(
-    ProcessContext self,
-    Children children,
-    Starter starter,
-    Stopper stopper,
-    Restarts restarts,
-    Ends ends,
-    Starts starts) {
+    SupervisorConfig config, ProcessContext self, Children children, Stopper stopper) {
+  /** A standby child polls its name, because the holder may release it without exiting. */
+  private static final Duration STANDBY_POLL = Duration.ofSeconds(1);
 
-  ProcessSystem system() {
-    return self.system();
+  static Supervision of(SupervisorConfig config, ProcessContext self) {
+    var children = new Children(!config.dynamic());
+    return new Supervision(config, self, children, new Stopper(self, children));
+  }
+
+  /** A supervisor that was started outside any process treats all such code as its parent. */
+  boolean isOutsideParent(Pid from) {
+    return self.parent().isEmpty() && from.equals(Pid.outside(self.system().node()));
+  }
+
+  // Starts
+
+  Optional<ExitReason> startChild(ChildSpec spec, ReplyTo<ChildResult> replyTo) {
+    if (children.size() >= config.childrenMax()) {
+      awaitRestarts();
+    }
+    Optional<ChildResult> refusal = config.refusalToStart(spec, find(spec.id()), children.size());
+    if (refusal.isPresent()) {
+      replyTo.reply(refusal.get());
+      return Optional.empty();
+    }
+    var child = new Child(spec);
+    children.add(child);
+    child.answerLater(replyTo);
+    return start(child);
+  }
+
+  Optional<ExitReason> restartChild(String id, ReplyTo<ChildResult> replyTo) {
+    Optional<Child> found = find(id);
+    Optional<ChildResult> refusal = SupervisorConfig.refusalUnlessDown(found.map(Child::status));
+    if (refusal.isPresent()) {
+      replyTo.reply(refusal.get());
+      return Optional.empty();
+    }
+    Child child = found.orElseThrow();
+    child.answerLater(replyTo);
+    return start(child);
+  }
+
+  void deleteChild(String id, ReplyTo<ChildResult> replyTo) {
+    Optional<Child> found = find(id);
+    Optional<ChildResult> refusal = SupervisorConfig.refusalUnlessDown(found.map(Child::status));
+    if (refusal.isEmpty()) {
+      children.remove(found.orElseThrow());
+    }
+    replyTo.reply(refusal.orElseGet(ChildResult.Done::new));
   }
 
   /**
-   * Whether {@code from} is the parent of a supervisor that was started outside any process. {@code
-   * Pid.outside} stands for all code there.
+   * Waits briefly for restarts in progress. As in OTP, a caller that has seen a child exit then
+   * sees the result of its restart.
    */
-  boolean isOutsideParent(Pid from) {
-    return self.parent().isEmpty() && from.equals(Pid.outside(system().node()));
+  void awaitRestarts() {
+    children.awaitRestarts(this::applyFailedRestart);
   }
 
-  /** No children yet. */
-  static Supervision of(SupervisorConfig config, ProcessContext self) {
-    var children = new Children(!config.dynamic());
-    var starter = new Starter(config, self, children);
-    var stopper = new Stopper(self, children);
-    var restarts = new Restarts(config, self, children, starter, stopper);
-    var ends = new Ends(config, self, children, stopper, restarts);
-    var starts = new Starts(config, self, children, starter, restarts, ends);
-    return new Supervision(self, children, starter, stopper, restarts, ends, starts);
+  private Optional<Child> find(String id) {
+    children.byId(id).ifPresent(child -> children.awaitRestart(child, this::applyFailedRestart));
+    return children.byId(id);
+  }
+
+  Optional<Child> find(Pid pid) {
+    return children.byLastPid(pid, this::applyFailedRestart);
+  }
+
+  /** The message with this result is still in the mailbox and will be stale. */
+  private void applyFailedRestart(Child child) {
+    child.failedRestart().ifPresent(result -> startCompleted(child, child.turn(), result));
+  }
+
+  Optional<ExitReason> checkName(Child child) {
+    var holder = child.spec().options().name().holder(self.system());
+    if (holder.isEmpty()) {
+      return takeName(child);
+    }
+    standBy(child, holder);
+    return Optional.empty();
+  }
+
+  Optional<ExitReason> holderExited(Child child, ExitReason reason) {
+    // An unreachable holder may be alive: keep polling.
+    return reason instanceof ExitReason.NoConnection ? Optional.empty() : takeName(child);
+  }
+
+  private Optional<ExitReason> takeName(Child child) {
+    child.restarted();
+    return start(child);
+  }
+
+  private Optional<ExitReason> start(Child child) {
+    if (config.independent()) {
+      startAsync(child);
+      return Optional.empty();
+    }
+    StartResult<?> result = startNow(child);
+    return startCompleted(child, child.turn(), result);
+  }
+
+  Optional<ExitReason> startCompleted(Child child, long turn, StartResult<?> result) {
+    if (child.is(ChildInfo.Status.STARTING) && child.turn() == turn) {
+      Optional<ExitReason> failure = failureOf(child, result);
+      boolean again = child.failures() > 0 || child.wasRestarted();
+      if (failure.isPresent() && again) {
+        restartFailed(child, failure.get());
+        return Optional.empty();
+      }
+      boolean isNew = child.isNew();
+      recordStart(child, result);
+      if (failure.isPresent() && isNew) {
+        children.remove(child);
+      }
+      child.answer(resultOf(child, result));
+    }
+    return exitedEarly(child);
+  }
+
+  /** Handles an exit that arrived before the result of the start. */
+  private Optional<ExitReason> exitedEarly(Child child) {
+    if (!child.is(ChildInfo.Status.RUNNING)) {
+      return Optional.empty();
+    }
+    Optional<ExitReason> reason = child.takeEarlyExit();
+    return reason.isPresent() ? exited(child.pid().orElseThrow(), reason.get()) : Optional.empty();
+  }
+
+  StartResult<?> startNow(Child child) {
+    return begin(child, child.spec().options().awaited()).await();
+  }
+
+  /**
+   * Starts a child without waiting. On success the child's thread replies to the callers; otherwise
+   * the supervisor gets a message.
+   */
+  void startAsync(Child child) {
+    PendingStart<?> pending = begin(child, child.spec().options());
+    tell(pending, new Begun(self, child, child.turn(), child.waiting()));
+  }
+
+  private static <H> void tell(PendingStart<H> pending, Begun begun) {
+    pending.whenDone(begun::ended);
+  }
+
+  /** Completes a start on the child's thread. */
+  private record Begun(
+      ProcessContext self, Child child, long turn, List<ReplyTo<ChildResult>> waiting) {
+
+    private void ended(StartResult<?> result) {
+      if (result instanceof StartResult.Started<?>(Pid pid, _)) {
+        var started = new ChildResult.Started(pid);
+        if (!waiting.isEmpty()) {
+          waiting.forEach(replyTo -> replyTo.reply(started));
+          waiting.clear();
+        }
+        if (self.system().isAlive(pid)) {
+          return;
+        }
+        // The supervisor may have received the exit before it saw the start.
+      }
+      self.send(self.pid(), new Op.StartEnded(child, turn, result));
+    }
+  }
+
+  private PendingStart<?> begin(Child child, StartOptions options) {
+    PendingStart<?> pending;
+    try {
+      pending = child.spec().start().get().begin(self.system(), options.withLink());
+    } catch (Throwable thrown) { // user code may throw an Error too
+      pending = StartPromise.failed(self.system(), self.pid(), thrown);
+      child.startFailed(pending);
+      return pending;
+    }
+    ExitWatch watch = self.system().watchExit(pending.pid());
+    watch.notifyOnExit(self.pid());
+    child.starting(pending, watch);
+    children.indexByPid(child, pending.pid());
+    return pending;
+  }
+
+  void recordStart(Child child, StartResult<?> result) {
+    child
+        .pid()
+        .filter(_ -> !(result instanceof StartResult.Started))
+        .ifPresent(children::removePid);
+    switch (result) {
+      case StartResult.Started<?>(Pid pid, _) -> children.runs(child, pid);
+      case StartResult.Ignored<?>() -> {
+        child.down();
+        child.giveUpRestarting();
+        if (config.forgets(child.policy())) {
+          children.remove(child);
+        }
+      }
+      case StartResult.AlreadyStarted<?> _, StartResult.Failed<?> _, StartResult.TimedOut<?> _ -> {
+        if (waitsForName(child, result)) {
+          standBy(child, holder(result));
+        } else {
+          child.down();
+        }
+      }
+    }
+  }
+
+  private static boolean waitsForName(Child child, StartResult<?> result) {
+    return child.policy().standsBy()
+        && switch (result) {
+          case StartResult.AlreadyStarted<?> _ -> true;
+          case StartResult.Failed<?>(ExitReason.Crashed crashed) ->
+              crashed.detail() instanceof NameNotTaken;
+          case StartResult.Started<?> _,
+              StartResult.Ignored<?> _,
+              StartResult.Failed<?> _,
+              StartResult.TimedOut<?> _ ->
+              false;
+        };
+  }
+
+  private static Optional<Pid> holder(StartResult<?> result) {
+    return result instanceof StartResult.AlreadyStarted<?>(Pid pid)
+        ? Optional.of(pid)
+        : Optional.empty();
+  }
+
+  static Optional<ExitReason> failureOf(Child child, StartResult<?> result) {
+    return switch (result) {
+      case StartResult.Started<?> _, StartResult.Ignored<?> _ -> Optional.empty();
+      case StartResult.AlreadyStarted<?> _, StartResult.Failed<?> _, StartResult.TimedOut<?> _ ->
+          waitsForName(child, result) ? Optional.empty() : Optional.of(result.reason());
+    };
+  }
+
+  static ChildResult resultOf(Child child, StartResult<?> result) {
+    if (waitsForName(child, result)) {
+      return new ChildResult.StandingBy(holder(result));
+    }
+    return switch (result) {
+      case StartResult.Started<?>(Pid pid, _) -> new ChildResult.Started(pid);
+      case StartResult.Ignored<?>() -> new ChildResult.Ignored();
+      case StartResult.AlreadyStarted<?>(Pid pid) -> new ChildResult.AlreadyStarted(pid);
+      case StartResult.Failed<?> _, StartResult.TimedOut<?> _ ->
+          new ChildResult.Failed(result.reason());
+    };
+  }
+
+  // Exits
+
+  void terminate(Optional<Child> found, ReplyTo<ChildResult> replyTo) {
+    if (found.isEmpty()) {
+      replyTo.reply(new ChildResult.NotFound());
+      return;
+    }
+    Child child = found.get();
+    switch (child.status()) {
+      case DOWN -> replyTo.reply(new ChildResult.Done());
+      case RESTARTING, STANDING_BY -> {
+        child.answer(new ChildResult.Failed(ExitReason.shutdown()));
+        stopPermanently(child);
+        replyTo.reply(new ChildResult.Done());
+      }
+      case STARTING -> {
+        child.answer(new ChildResult.Failed(ExitReason.shutdown()));
+        stop(child, replyTo, new Shutdown.Brutal());
+      }
+      case RUNNING -> stop(child, replyTo, child.policy().shutdown());
+      case STOPPING -> child.answerLater(replyTo);
+    }
+  }
+
+  private void stop(Child child, ReplyTo<ChildResult> replyTo, Shutdown shutdown) {
+    Pid pid = child.pid().orElse(null);
+    if (pid == null) {
+      stopPermanently(child);
+      replyTo.reply(new ChildResult.Done());
+      return;
+    }
+    child.stopping(pid);
+    boolean brutal = shutdown instanceof Shutdown.Brutal;
+    self.exit(pid, brutal ? ExitReason.killed() : ExitReason.shutdown());
+    // A child that does not trap exits is already dead.
+    Optional<ExitReason> ended = child.end();
+    if (ended.isPresent()) {
+      stopped(child, pid, ended.get());
+      replyTo.reply(new ChildResult.Done());
+      return;
+    }
+    child.answerLater(replyTo);
+    if (shutdown instanceof Shutdown.Within(Duration time)) {
+      var late = new Op.ShutdownTimeout(child, child.turn());
+      child.timed(self.sendAfter(time, self.pid(), late));
+    }
+  }
+
+  void kill(Child child) {
+    child.pid().ifPresent(pid -> self.exit(pid, ExitReason.killed()));
+  }
+
+  private void stopped(Child child, Pid pid, ExitReason reason) {
+    children.removePid(pid);
+    stopper.reportIfBad(child, pid, reason);
+    stopPermanently(child);
+    child.answer(new ChildResult.Done());
+  }
+
+  private void stopPermanently(Child child) {
+    child.down();
+    child.giveUpRestarting();
+    if (config.forgets(child.policy())) {
+      children.remove(child);
+    }
+  }
+
+  /** Handles the exit of a process that may be a child. */
+  Optional<ExitReason> exited(Pid pid, ExitReason reason) {
+    Optional<Child> found = children.byPid(pid);
+    return found.isPresent() ? exited(found.get(), pid, reason) : Optional.empty();
+  }
+
+  private Optional<ExitReason> exited(Child child, Pid pid, ExitReason reason) {
+    if (child.is(ChildInfo.Status.STARTING)) {
+      child.exitedEarly(reason);
+      return Optional.empty();
+    }
+    if (child.is(ChildInfo.Status.STOPPING)) {
+      stopped(child, pid, reason);
+      return Optional.empty();
+    }
+    children.removePid(pid);
+    return exitedByItself(child, pid, reason);
+  }
+
+  private Optional<ExitReason> exitedByItself(Child child, Pid pid, ExitReason reason) {
+    child.down();
+    boolean left = child.policy().significant() && children.isSignificantLeft();
+    RestartRule.Decision decision = RestartRule.decision(config, child.policy(), reason, left);
+    boolean restarted = decision.verdict() == RestartRule.Verdict.RESTART;
+    if (restarted || !reason.isExpected()) {
+      var report = new SupervisorReport.ChildEnded(self.pid(), child.id(), pid, reason, restarted);
+      self.system().report(report);
+    }
+    return switch (decision.verdict()) {
+      case RESTART -> restart(child);
+      case STANDS_BY -> {
+        standBy(child, winner(reason));
+        yield Optional.empty();
+      }
+      case STAYS_DOWN -> endOf(decision);
+      case FORGOTTEN -> {
+        children.remove(child);
+        yield endOf(decision);
+      }
+    };
+  }
+
+  private static Optional<ExitReason> endOf(RestartRule.Decision decision) {
+    return decision.endsSupervisor() ? Optional.of(ExitReason.shutdown()) : Optional.empty();
+  }
+
+  // Restarts
+
+  /** Restarts a child and, depending on the strategy, its siblings. */
+  Optional<ExitReason> restart(Child child) {
+    if (!children.mayRestart(self.system().ticker().nowNanos(), config.limit())) {
+      self.system().report(new SupervisorReport.GaveUp(self.pid(), child.id(), config.limit()));
+      children.remove(child);
+      return Optional.of(new ExitReason.Shutdown("reached the restart limit"));
+    }
+    child.restarted();
+    children.restarts(child);
+    if (config.independent()) {
+      startAsync(child);
+    } else {
+      restartGroup(
+          RestartRule.Plan.of(
+              config.strategy(),
+              children.inOrder(),
+              child,
+              each -> each.policy().restart() == Restart.TEMPORARY));
+    }
+    return Optional.empty();
+  }
+
+  private void restartGroup(RestartRule.Plan<Child> plan) {
+    plan.stopped().forEach(stopper::stopAndForget);
+    plan.forgotten().forEach(children::remove);
+    for (Child child : plan.started()) {
+      StartResult<?> result = startNow(child);
+      recordStart(child, result);
+      Optional<ExitReason> failure = failureOf(child, result);
+      if (failure.isPresent()) {
+        restartFailed(child, failure.get());
+        return;
+      }
+    }
+  }
+
+  /** Retries through the mailbox, so that requests are served between attempts. */
+  void restartFailed(Child child, ExitReason reason) {
+    self.system().report(new SupervisorReport.ChildNotStarted(self.pid(), child.id(), reason));
+    child.pid().ifPresent(children::removePid);
+    child.failedToRestart();
+    child.restarting();
+    Duration wait = config.limit().backoffAfter(child.failures());
+    var again = new Op.TryAgain(child, child.turn());
+    if (wait.isZero()) {
+      self.send(self.pid(), again);
+    } else {
+      child.timed(self.sendAfter(wait, self.pid(), again));
+    }
+  }
+
+  static Optional<Pid> winner(ExitReason reason) {
+    return reason instanceof ExitReason.NameConflict(_, Pid winner)
+        ? Optional.of(winner)
+        : Optional.empty();
+  }
+
+  /**
+   * Monitors each holder only once. A dead holder that still has the name would otherwise cause a
+   * busy loop.
+   */
+  private void standBy(Child child, Optional<Pid> holder) {
+    boolean another = holder.isPresent() && !holder.equals(child.holder());
+    child.standingBy(holder);
+    if (another) {
+      Ref monitor = self.monitor(holder.get());
+      children.standsBy(monitor, child);
+      child.whenNoLongerStandingBy(
+          () -> {
+            children.removeStandby(monitor);
+            self.demonitorAndFlush(monitor);
+          });
+    }
+    child.timed(self.sendAfter(STANDBY_POLL, self.pid(), new Op.CheckName(child, child.turn())));
   }
 }

@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Starts children in order, restarts them by rule and stops them in reverse. Immutable: a
- * description, good for any number of starts.
+ * Starts children in order, restarts them when they fail, and stops them in reverse order. This
+ * immutable specification can be started many times.
  *
  * <pre>{@code
  * SupervisorRef tree = system.start(
@@ -37,7 +37,6 @@ public final class Supervisor implements Startable<SupervisorRef> {
     }
   }
 
-  /** A supervisor of {@code children} with a strategy. */
   public static Supervisor of(RestartStrategy strategy, List<ChildSpec> children) {
     return new Supervisor(
         new SupervisorConfig(
@@ -45,22 +44,18 @@ public final class Supervisor implements Startable<SupervisorRef> {
         children);
   }
 
-  /** A supervisor of independent children. */
   public static Supervisor oneForOne(ChildSpec... children) {
     return of(RestartStrategy.ONE_FOR_ONE, List.of(children));
   }
 
-  /** A supervisor of children that restart together. */
   public static Supervisor oneForAll(ChildSpec... children) {
     return of(RestartStrategy.ONE_FOR_ALL, List.of(children));
   }
 
-  /** A supervisor of children that restart with those before them. */
   public static Supervisor restForOne(ChildSpec... children) {
     return of(RestartStrategy.REST_FOR_ONE, List.of(children));
   }
 
-  /** This supervisor with another limit of restarts. */
   public Supervisor withLimit(RestartLimit limit) {
     return new Supervisor(
         new SupervisorConfig(
@@ -68,7 +63,6 @@ public final class Supervisor implements Startable<SupervisorRef> {
         children);
   }
 
-  /** This supervisor, ending with its significant children. */
   public Supervisor withAutoShutdown(AutoShutdown autoShutdown) {
     return new Supervisor(
         new SupervisorConfig(
@@ -76,11 +70,7 @@ public final class Supervisor implements Startable<SupervisorRef> {
         children);
   }
 
-  /**
-   * Starts it.
-   *
-   * @throws IllegalArgumentException if a child does not go with the supervisor
-   */
+  /** Throws {@link IllegalArgumentException} if a child is not valid for this supervisor. */
   @Override
   public PendingStart<SupervisorRef> begin(ProcessSystem system, StartOptions options) {
     for (ChildSpec child : children) {

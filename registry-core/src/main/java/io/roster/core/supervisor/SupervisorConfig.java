@@ -1,16 +1,9 @@
 package io.roster.core.supervisor;
 
 import io.roster.core.process.StartName;
+import java.util.Optional;
 
-/**
- * What a supervisor goes by. Immutable.
- *
- * @param strategy who restarts with a failed child
- * @param limit how often children may restart
- * @param autoShutdown whether it ends with significant children
- * @param dynamic whether children come and go, without ids and without an order
- * @param childrenMax how many it takes
- */
+/** The settings of a supervisor. A dynamic supervisor ignores the ids and order of its children. */
 record SupervisorConfig(
     RestartStrategy strategy,
     RestartLimit limit,
@@ -25,17 +18,16 @@ record SupervisorConfig(
     }
   }
 
-  /** Whether a child starts, stops and restarts without its siblings. */
   boolean independent() {
     return strategy == RestartStrategy.ONE_FOR_ONE;
   }
 
-  /** Whether a child that is down for good is gone, its specification with it. */
+  /** Whether a child's specification is removed when it stops permanently. */
   boolean forgets(ChildPolicy policy) {
     return dynamic || policy.restart() == Restart.TEMPORARY;
   }
 
-  /** What is wrong with {@code spec} under this supervisor, or nothing. */
+  /** Why {@code spec} is not valid here, or the empty string. */
   String problemWith(ChildSpec spec) {
     if (spec.policy().significant() && autoShutdown == AutoShutdown.NEVER) {
       return "expected no significant child under a supervisor with auto shutdown NEVER, got: "
@@ -50,5 +42,33 @@ record SupervisorConfig(
           + spec.id();
     }
     return "";
+  }
+
+  /** Why a child cannot be added, if it cannot. {@code present} is the child with the same id. */
+  Optional<ChildResult> refusalToStart(ChildSpec spec, Optional<Child> present, int size) {
+    String problem = problemWith(spec);
+    if (!problem.isEmpty()) {
+      return Optional.of(new ChildResult.BadSpec(problem));
+    }
+    if (present.isPresent()) {
+      return present
+          .flatMap(Child::pid)
+          .<ChildResult>map(ChildResult.AlreadyStarted::new)
+          .or(() -> Optional.of(new ChildResult.AlreadyPresent()));
+    }
+    return size < childrenMax()
+        ? Optional.empty()
+        : Optional.of(new ChildResult.MaxChildren(childrenMax()));
+  }
+
+  /** Only a stopped child can be restarted or deleted. */
+  static Optional<ChildResult> refusalUnlessDown(Optional<ChildInfo.Status> present) {
+    return present.isEmpty()
+        ? Optional.of(new ChildResult.NotFound())
+        : switch (present.get()) {
+          case DOWN -> Optional.empty();
+          case RUNNING, STARTING, STOPPING -> Optional.of(new ChildResult.Running());
+          case RESTARTING, STANDING_BY -> Optional.of(new ChildResult.Restarting());
+        };
   }
 }

@@ -17,9 +17,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A handle of a {@link Supervisor}. Immutable, thread-safe. Requests wait for their answer; a
- * supervisor that is gone makes them throw {@code CallException}. A supervisor that is waiting for
- * the caller to start could never answer; the request then throws {@code IllegalStateException}.
+ * A reference to a local {@link Supervisor}. Thread-safe. Names are resolved at each use.
+ *
+ * <p>Requests block. They throw {@code CallException} if the supervisor has exited, and {@code
+ * IllegalStateException} if it is waiting for the caller to start.
  */
 public final class SupervisorRef {
 
@@ -31,22 +32,18 @@ public final class SupervisorRef {
     this.server = server;
   }
 
-  /** The supervisor at {@code pid}, of this node. */
   public static SupervisorRef of(ProcessSystem system, Pid pid) {
     return new SupervisorRef(system, ServerRef.of(system, pid));
   }
 
-  /** The supervisor with this name on this node. The name is resolved at each use. */
   public static SupervisorRef of(ProcessSystem system, String name) {
     return new SupervisorRef(system, ServerRef.of(system, name));
   }
 
-  /** The supervisor that goes by a name on this node. */
   public static SupervisorRef of(ProcessSystem system, Named name) {
     return new SupervisorRef(system, ServerRef.of(system, name));
   }
 
-  /** The supervisor that goes by a name in a registry, on this node. */
   public static SupervisorRef of(ProcessSystem system, Via via) {
     return new SupervisorRef(system, ServerRef.of(system, via));
   }
@@ -80,7 +77,7 @@ public final class SupervisorRef {
    */
   public <H> H startChild(
       String id, Supplier<? extends Startable<H>> start, UnaryOperator<ChildSpec> change) {
-    return WithHandle.start(this::startChild, id, start, change);
+    return ChildSpec.WithHandle.start(this::startChild, id, start, change);
   }
 
   /**
@@ -111,36 +108,31 @@ public final class SupervisorRef {
     return ask(replyTo -> new Op.DeleteChild(id, replyTo));
   }
 
-  /** The children in the order of their start. */
+  /** The children in start order. */
   public List<ChildInfo> children() {
     return ask(Op.ListChildren::new);
   }
 
-  /** The child with {@code id}. */
   public Optional<ChildInfo> child(String id) {
     return children().stream().filter(child -> child.id().equals(id)).findFirst();
   }
 
-  /** How many there are. */
   public ChildCounts counts() {
     return ask(Op.CountChildren::new);
   }
 
-  /** What its children are partitions of, if it is a partition supervisor. */
-  Optional<Partitions> partitions() {
-    return ask(Op.FindPartitions::new);
+  /** The specifications that the supervisor was started with. */
+  public List<ChildSpec> initialChildren() {
+    return ask(Op.InitialChildren::new);
   }
 
-  /** The supervisor's process, as far as this node knows. */
   public Optional<Pid> pid() {
     return server.pid();
   }
 
   /**
-   * Stops the supervisor and, in reverse order, its children. It ends with {@code Normal}, so
-   * linked processes keep running.
-   *
-   * @return the reason it ended with; empty if it still runs after {@code timeout}
+   * Stops the children in reverse order, then exits normally. Returns the exit reason, or empty on
+   * timeout.
    */
   public Optional<ExitReason> stop(Duration timeout) {
     return server.stop(ExitReason.normal(), timeout);

@@ -4,18 +4,10 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.Report;
 import io.roster.core.signal.ExitReason;
 
-/** What supervisors report. Immutable. */
+/** Events that supervisors log. */
 public sealed interface SupervisorReport extends Report {
 
-  /**
-   * A child ended otherwise than expected.
-   *
-   * @param supervisor its supervisor
-   * @param childId its id
-   * @param pid its process
-   * @param reason why
-   * @param restarted whether it is started again
-   */
+  /** A child exited unexpectedly or is restarted. */
   record ChildEnded(Pid supervisor, String childId, Pid pid, ExitReason reason, boolean restarted)
       implements SupervisorReport {
     @Override
@@ -24,13 +16,6 @@ public sealed interface SupervisorReport extends Report {
     }
   }
 
-  /**
-   * A child could not be started.
-   *
-   * @param supervisor its supervisor
-   * @param childId its id
-   * @param reason why
-   */
   record ChildNotStarted(Pid supervisor, String childId, ExitReason reason)
       implements SupervisorReport {
     @Override
@@ -39,14 +24,7 @@ public sealed interface SupervisorReport extends Report {
     }
   }
 
-  /**
-   * A child was asked to stop and ended in another way.
-   *
-   * @param supervisor its supervisor
-   * @param childId its id
-   * @param pid its process
-   * @param reason how it ended
-   */
+  /** A child exited with an unexpected reason during its shutdown. */
   record ChildStoppedBadly(Pid supervisor, String childId, Pid pid, ExitReason reason)
       implements SupervisorReport {
     @Override
@@ -55,13 +33,7 @@ public sealed interface SupervisorReport extends Report {
     }
   }
 
-  /**
-   * Children restarted too often; the supervisor ends.
-   *
-   * @param supervisor the supervisor
-   * @param childId the last child to end
-   * @param limit what was exceeded
-   */
+  /** The restart limit was exceeded, so the supervisor exits. */
   record GaveUp(Pid supervisor, String childId, RestartLimit limit) implements SupervisorReport {
     @Override
     public Severity severity() {

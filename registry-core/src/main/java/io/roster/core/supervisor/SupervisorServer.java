@@ -13,33 +13,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Supervises. Confined to its process.
+ * The process of a supervisor. Dispatches its messages to {@link Supervision}.
  *
  * @see <a href="https://www.erlang.org/doc/apps/stdlib/supervisor.html">supervisor</a>
  */
 final class SupervisorServer implements GenServer<Supervision, Op> {
 
   /*
-   * Where children are independent (one_for_one, dynamic) nothing here waits: a child that starts or stops
-   * slowly holds up its own requests alone. A start is begun. If it succeeds the child answers whoever
-   * asked, and the supervisor sees it when it next looks for the child (Children); if it does not it ends
-   * as a message. A turn number tells the message of the present start from one of a start that was given
-   * up. A stop is over at once, by the signal, or ends as a message.
-   *
-   * Where children depend on each other (one_for_all, rest_for_one) a restart stops and starts them one by
-   * one and waits, as OTP does, for nothing else may happen in between. Between failed attempts the
-   * supervisor is back at its mailbox in either case.
-   *
-   * A child's end is told twice, by its link and by a watch. The link comes first and knows the true reason
-   * even of a child that dies in its first moment; the watch is for a child that has unlinked itself. The
-   * second finds the process unknown and means nothing.
-   *
-   * A child that stands by waits for its name. It is told by a monitor on the holder, and looks from time to
-   * time as well, for a holder may give the name up and live on. Attempts that find the name taken count for
-   * nothing.
-   *
-   * Differences from OTP: failed attempts are spaced (RestartLimit), windows are exact, and a child that was
-   * relinquished (ExitReason) stays down without counting.
+   * Each exit arrives twice: through the link, which has the true reason even if the child exits
+   * at once, and through a watch, which covers children that unlink themselves. The second is
+   * ignored.
    */
 
   private final SupervisorConfig config;
@@ -53,19 +36,19 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
   @Override
   public Init<Supervision> init(ProcessContext self) {
     self.trapExits(true);
-    Supervision all = Supervision.of(config, self);
+    Supervision state = Supervision.of(config, self);
     for (ChildSpec spec : specs) {
       var child = new Child(spec);
-      all.children().add(child);
-      StartResult<?> result = all.starter().startNow(child);
-      all.starter().settle(child, result);
-      Optional<ExitReason> failure = Starter.failureOf(child, result);
+      state.children().add(child);
+      StartResult<?> result = state.startNow(child);
+      state.recordStart(child, result);
+      Optional<ExitReason> failure = Supervision.failureOf(child, result);
       if (failure.isPresent()) {
-        all.stopper().stopInTurn();
+        state.stopper().stopSequentially();
         return Init.stop(failedToStart(spec, failure.get()));
       }
     }
-    return Init.ok(all);
+    return Init.ok(state);
   }
 
   private static ExitReason failedToStart(ChildSpec spec, ExitReason reason) {
@@ -73,75 +56,71 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
   }
 
   @Override
-  public Next<Supervision> handle(Op op, Supervision all) {
+  public Next<Supervision> handle(Op op, Supervision state) {
     Optional<ExitReason> end = Optional.empty();
     switch (op) {
-      case Op.StartChild(ChildSpec spec, var replyTo) ->
-          end = all.starts().startChild(spec, replyTo);
+      case Op.StartChild(ChildSpec spec, var replyTo) -> end = state.startChild(spec, replyTo);
       case Op.TerminateChild(String id, var replyTo) ->
-          all.ends().terminate(all.children().byId(id), replyTo);
-      case Op.TerminateProcess(Pid pid, var replyTo) ->
-          all.ends().terminate(all.starts().settled(pid), replyTo);
-      case Op.RestartChild(String id, var replyTo) -> end = all.starts().restartChild(id, replyTo);
-      case Op.DeleteChild(String id, var replyTo) -> all.starts().deleteChild(id, replyTo);
+          state.terminate(state.children().byId(id), replyTo);
+      case Op.TerminateProcess(Pid pid, var replyTo) -> state.terminate(state.find(pid), replyTo);
+      case Op.RestartChild(String id, var replyTo) -> end = state.restartChild(id, replyTo);
+      case Op.DeleteChild(String id, var replyTo) -> state.deleteChild(id, replyTo);
       case Op.ListChildren(var replyTo) -> {
-        all.starts().settle();
-        replyTo.reply(all.children().inOrder().stream().map(Child::info).toList());
+        state.awaitRestarts();
+        replyTo.reply(state.children().inOrder().stream().map(Child::info).toList());
       }
       case Op.CountChildren(var replyTo) -> {
-        all.starts().settle();
-        replyTo.reply(all.children().counts(all.system()));
+        state.awaitRestarts();
+        replyTo.reply(state.children().counts(state.self().system()));
       }
-      case Op.FindPartitions(var replyTo) -> replyTo.reply(Partitions.of(specs));
+      case Op.InitialChildren(var replyTo) -> replyTo.reply(specs);
       case Op.StartEnded(Child child, long turn, var result) ->
-          end = all.starts().ended(child, turn, result);
+          end = state.startCompleted(child, turn, result);
       case Op.TryAgain(Child child, long turn) -> {
-        if (child.turn() == turn && all.children().holds(child)) {
-          end = all.restarts().restart(child);
+        if (child.turn() == turn && state.children().holds(child)) {
+          end = state.restart(child);
         }
       }
-      case Op.LookAtName(Child child, long turn) -> {
+      case Op.CheckName(Child child, long turn) -> {
         if (child.turn() == turn) {
-          end = all.starts().lookAtName(child);
+          end = state.checkName(child);
         }
       }
-      case Op.KillLate(Child child, long turn) -> {
+      case Op.ShutdownTimeout(Child child, long turn) -> {
         if (child.turn() == turn) {
-          all.ends().killLate(child);
+          state.kill(child);
         }
       }
     }
-    return next(end, all);
+    return next(end, state);
   }
 
   @Override
-  public Next<Supervision> handleSignal(ServerSignal signal, Supervision all) {
+  public Next<Supervision> handleSignal(ServerSignal signal, Supervision state) {
     return switch (signal) {
-      case ServerSignal.Exit(Pid from, ExitReason reason) when all.isOutsideParent(from) ->
-          Next.stop(reason, all);
+      case ServerSignal.Exit(Pid from, ExitReason reason) when state.isOutsideParent(from) ->
+          Next.stop(reason, state);
       case ServerSignal.Exit(Pid from, ExitReason reason) ->
-          next(all.ends().ended(from, reason), all);
+          next(state.exited(from, reason), state);
       case ServerSignal.Down(Ref ref, Pid _, ExitReason reason) ->
           next(
-              all.children()
-                  .standingBy(ref)
-                  .flatMap(child -> all.starts().holderEnded(child, reason)),
-              all);
-      case ServerSignal.Down _, ServerSignal.IdleTimeout _ -> Next.proceed(all);
-      case ServerSignal.Stray _ -> Next.unhandled(all);
+              state.children().standingBy(ref).flatMap(child -> state.holderExited(child, reason)),
+              state);
+      case ServerSignal.Down _, ServerSignal.IdleTimeout _ -> Next.proceed(state);
+      case ServerSignal.Stray _ -> Next.unhandled(state);
     };
   }
 
-  private static Next<Supervision> next(Optional<ExitReason> end, Supervision all) {
-    return end.isPresent() ? Next.stop(end.get(), all) : Next.proceed(all);
+  private static Next<Supervision> next(Optional<ExitReason> end, Supervision state) {
+    return end.isPresent() ? Next.stop(end.get(), state) : Next.proceed(state);
   }
 
   @Override
-  public void terminate(ExitReason reason, Supervision all) {
+  public void terminate(ExitReason reason, Supervision state) {
     if (config.dynamic()) {
-      all.stopper().stopTogether();
+      state.stopper().stopConcurrently();
     } else {
-      all.stopper().stopInTurn();
+      state.stopper().stopSequentially();
     }
   }
 }

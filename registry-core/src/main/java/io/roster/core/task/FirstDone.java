@@ -8,21 +8,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Which of several tasks were done first. Confined to their owner. */
 final class FirstDone {
 
   private FirstDone() {}
 
-  /**
-   * Waits until {@code count} of {@code tasks} are done, or the time is over. Those that have been
-   * given up never are.
-   */
+  /** Waits until {@code count} tasks are done or the timeout expires. Skips abandoned tasks. */
   static <T extends @Nullable Object> Set<Task<T>> await(
       Collection<Task<T>> tasks, int count, Duration timeout) {
     var ended = new LinkedBlockingQueue<Task<T>>();
     var open = new HashSet<Task<T>>();
     for (Task<T> task : tasks) {
-      if (!task.isGivenUp() && open.add(task)) {
+      if (!task.isAbandoned() && open.add(task)) {
         task.request().whenDone(_ -> ended.add(task));
       }
     }

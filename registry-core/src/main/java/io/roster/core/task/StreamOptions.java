@@ -3,13 +3,11 @@ package io.roster.core.task;
 import java.time.Duration;
 
 /**
- * How a stream of tasks runs. Immutable.
+ * Options of a {@link TaskStream}.
  *
- * @param concurrencyMax tasks that run at one time
- * @param ordered whether results come in the order of the inputs; otherwise as they are done
- * @param timeout how long each task may take; then it is killed, and its result says so
- * @param linked whether a task that fails ends the one who reads the stream, unless that traps
- *     exits; the failure is a result in any case
+ * @param ordered whether results keep the order of the inputs
+ * @param timeout the time after which each task is killed
+ * @param linked whether a failed task also stops a reader that does not trap exits
  */
 public record StreamOptions(int concurrencyMax, boolean ordered, Duration timeout, boolean linked) {
 
@@ -19,7 +17,6 @@ public record StreamOptions(int concurrencyMax, boolean ordered, Duration timeou
         Runtime.getRuntime().availableProcessors(), true, Duration.ofSeconds(5), true);
   }
 
-  /** Checks the bounds. */
   public StreamOptions {
     if (concurrencyMax <= 0) {
       throw new IllegalArgumentException(
@@ -30,22 +27,18 @@ public record StreamOptions(int concurrencyMax, boolean ordered, Duration timeou
     }
   }
 
-  /** These options with so many tasks at one time. */
   public StreamOptions withConcurrencyMax(int concurrencyMax) {
     return new StreamOptions(concurrencyMax, ordered, timeout, linked);
   }
 
-  /** These options with results as they are done. */
   public StreamOptions unordered() {
     return new StreamOptions(concurrencyMax, false, timeout, linked);
   }
 
-  /** These options with another time for each task. */
   public StreamOptions withTimeout(Duration timeout) {
     return new StreamOptions(concurrencyMax, ordered, timeout, linked);
   }
 
-  /** These options with failures as results only. */
   public StreamOptions nolink() {
     return new StreamOptions(concurrencyMax, ordered, timeout, false);
   }

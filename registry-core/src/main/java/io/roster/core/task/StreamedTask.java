@@ -10,19 +10,12 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One task of a stream: it ends when its time is over and when its reader ends, whatever the reader
- * does meanwhile. Thread-safe.
- *
- * @param <I> the input
- */
+/** A task of a stream. It is killed on timeout or when its reader exits. Thread-safe. */
 final class StreamedTask<I> implements ExitHook {
 
   /*
-   * The request decides, once: an answer, the task's end, the timer, or the reader's end or will. Whoever
-   * decides it clears away, and kills the task where it goes on in vain. The task first makes its ties and
-   * notes its process, then looks whether it is decided; who decides does that first, then looks for those.
-   * So one of the two always sees the other, also where the reader ended before its task began.
+   * The request completes once. The task publishes its timer and pid and then checks the request;
+   * the completing thread completes it and then reads them. So at least one of them cleans up.
    */
 
   private final ProcessSystem system;
@@ -30,12 +23,11 @@ final class StreamedTask<I> implements ExitHook {
   private final Duration timeout;
   private final Request request;
 
-  /** Written by the task's own process alone, as is the timer. */
+  /** Written only by the task's process, like the timer. */
   private volatile @Nullable Pid pid;
 
   private volatile @Nullable Scheduled timer;
 
-  /** A task of the calling process, not begun. */
   StreamedTask(ProcessSystem system, I input, Duration timeout) {
     this.system = system;
     this.input = input;
@@ -51,24 +43,24 @@ final class StreamedTask<I> implements ExitHook {
     return request;
   }
 
-  /** Calls {@code told} when it has ended. To be called before it is started. */
+  /** Sets the completion callback. Call it before the task starts. */
   void whenEnded(Consumer<StreamedTask<I>> told) {
     request.whenDone(
         outcome -> {
-          clearAway(outcome);
+          cleanUp(outcome);
           told.accept(this);
         });
   }
 
-  private void clearAway(Request.Outcome outcome) {
-    untie();
+  private void cleanUp(Request.Outcome outcome) {
+    cancelTimerAndHook();
     Pid begun = pid;
-    if (begun != null && goesOnInVain(outcome)) {
+    if (begun != null && isAbandoned(outcome)) {
       request.stopTask(begun, ExitReason.killed());
     }
   }
 
-  private static boolean goesOnInVain(Request.Outcome outcome) {
+  private static boolean isAbandoned(Request.Outcome outcome) {
     return switch (outcome) {
       case Request.Outcome.TimedOut _, Request.Outcome.Cancelled _ -> true;
       case Request.Outcome.Replied _, Request.Outcome.ServerEnded _, Request.Outcome.Refused _ ->
@@ -76,7 +68,7 @@ final class StreamedTask<I> implements ExitHook {
     };
   }
 
-  /** Its time begins. To be called in its process; ends that if it is not wanted any more. */
+  /** Starts the timeout, or exits if the task is already cancelled. Runs in the task's process. */
   void begin() {
     var self = system.current().orElseThrow();
     timer = system.timers().after(timeout, () -> request.timeOut(timeout));
@@ -87,12 +79,12 @@ final class StreamedTask<I> implements ExitHook {
     }
     pid = self.pid();
     if (request.isDone()) {
-      untie();
+      cancelTimerAndHook();
       self.exit(ExitReason.normal());
     }
   }
 
-  private void untie() {
+  private void cancelTimerAndHook() {
     Scheduled running = timer;
     if (running != null) {
       running.cancel();
@@ -100,7 +92,6 @@ final class StreamedTask<I> implements ExitHook {
     system.removeOnExit(request.from(), this);
   }
 
-  /** The reader has ended. */
   @Override
   public void onExit(Pid reader, ExitReason reason) {
     request.cancel();

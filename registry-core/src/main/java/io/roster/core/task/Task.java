@@ -15,13 +15,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that computes one value for the one who started it. The owner alone may wait for it:
- * the process, or, outside any process, any thread.
+ * A process that computes one value, which may be null. Only its owner may wait for it or stop it;
+ * others get an {@link IllegalStateException}. Outside a process, every thread is the owner.
  *
- * <p>A task is linked to its owner: where one fails, the other ends. Tasks that must not do that
- * come from {@link TaskSupervisorRef#asyncNolink}.
+ * <p>A task is linked to its owner. For a task without a link, use {@link
+ * TaskSupervisorRef#asyncNolink}.
  *
- * @param <T> the value, which may be null
  * @see <a href="https://hexdocs.pm/elixir/Task.html">Task</a>
  */
 public final class Task<T extends @Nullable Object> {
@@ -34,7 +33,6 @@ public final class Task<T extends @Nullable Object> {
   private final Pid pid;
   private final Request request;
 
-  /** Whether its owner has let go of it, and so cannot get its result any more. */
   private volatile boolean isIgnored;
 
   Task(ProcessSystem system, Pid pid, Request request) {
@@ -44,28 +42,27 @@ public final class Task<T extends @Nullable Object> {
     this.request = request;
   }
 
-  /** Starts {@code work} in a process of its own. */
+  /** Runs {@code work} in a new process. */
   public static <T extends @Nullable Object> Task<T> async(
       ProcessSystem system, Callable<? extends T> work) {
     Request request = Request.of(system);
-    return new Task<>(system, request.spawn(Answering.of(request, work), true), request);
+    return new Task<>(system, request.spawn(TaskProcess.of(request, work), true), request);
   }
 
-  /** Starts {@code work}, which is given the context of its process. */
   public static <T extends @Nullable Object> Task<T> async(
       ProcessSystem system, TaskBody<? extends T> work) {
     Request request = Request.of(system);
-    return new Task<>(system, request.spawn(Answering.of(request, work), true), request);
+    return new Task<>(system, request.spawn(TaskProcess.of(request, work), true), request);
   }
 
-  /** A task that is done: nothing runs, and its pid is nobody's. */
+  /** A task that already has its value and no process. */
   public static <T extends @Nullable Object> Task<T> completed(ProcessSystem system, T value) {
     Request request = Request.of(system);
     request.reply(value);
     return new Task<>(system, Pid.outside(system.node()), request);
   }
 
-  /** Applies {@code work} to every input, each in a task of its own. */
+  /** Applies {@code work} to each input in a separate task. */
   public static <I, T extends @Nullable Object> TaskStream<I, T> stream(
       ProcessSystem system,
       Iterable<? extends I> inputs,
@@ -79,39 +76,25 @@ public final class Task<T extends @Nullable Object> {
         (request, body, linked) -> request.spawn(body, linked));
   }
 
-  /** The process that computes. */
   public Pid pid() {
     return pid;
   }
 
   /**
-   * Waits for the value. When the time is over the task is given up: it runs on, and a late value
-   * is dropped.
-   *
-   * @throws IllegalStateException if called by another than the owner
+   * Waits for the result. A timeout abandons the task: it keeps running, but its value is dropped.
    */
   public TaskResult<T> await(Duration timeout) {
     requireOwner();
     return isIgnored ? new TaskResult.TimedOut<>(timeout) : TaskResult.of(request.await(timeout));
   }
 
-  /**
-   * Waits for the value. When the time is over the task goes on, and can be waited for again.
-   *
-   * @return empty if there is no result yet
-   */
+  /** Waits for the result. Returns empty on timeout; the task can then be awaited again. */
   public Optional<TaskResult<T>> poll(Duration timeout) {
     requireOwner();
     return isIgnored ? Optional.empty() : request.awaitFor(timeout).map(TaskResult::of);
   }
 
-  /**
-   * Waits for all of {@code tasks}, no longer than {@code timeout} in all; those that are not done
-   * by then are given up. {@link #pollAll(List, int, Duration, OnTimeout)} waits for some of them,
-   * and ends the late ones if asked.
-   *
-   * @return one result for each, in their order
-   */
+  /** Calls {@link #await} for each task, with a shared deadline. */
   public static <T extends @Nullable Object> List<TaskResult<T>> awaitAll(
       List<Task<T>> tasks, Duration timeout) {
     tasks.forEach(Task::requireOwner);
@@ -119,12 +102,7 @@ public final class Task<T extends @Nullable Object> {
     return tasks.stream().map(task -> task.await(left(timeout, begun))).toList();
   }
 
-  /**
-   * Waits for all of {@code tasks}, no longer than {@code timeout} in all; those that are not done
-   * by then go on.
-   *
-   * @return one result for each, in their order; empty where there is none yet
-   */
+  /** Calls {@link #poll} for each task, with a shared deadline. */
   public static <T extends @Nullable Object> List<Optional<TaskResult<T>>> pollAll(
       List<Task<T>> tasks, Duration timeout) {
     tasks.forEach(Task::requireOwner);
@@ -133,12 +111,10 @@ public final class Task<T extends @Nullable Object> {
   }
 
   /**
-   * Waits until {@code limit} of {@code tasks} are done, no longer than {@code timeout} in all.
+   * Waits until {@code limit} tasks are done. The others keep running, unless the timeout expires
+   * first and {@code onTimeout} says otherwise.
    *
-   * @param limit how many results are wanted; when they have come, the other tasks go on
-   * @param onTimeout what becomes of those that are not done when the time is over, also of those
-   *     that had been given up before
-   * @return one result for each, in their order; empty where there is none yet, or more than wanted
+   * @return one element per task, empty if it is not done or beyond the limit
    * @see <a href="https://hexdocs.pm/elixir/Task.html#yield_many/2">yield_many</a>
    */
   public static <T extends @Nullable Object> List<Optional<TaskResult<T>>> pollAll(
@@ -171,13 +147,7 @@ public final class Task<T extends @Nullable Object> {
     return left.isNegative() ? Duration.ZERO : left;
   }
 
-  /**
-   * Has the result sent to a server when it comes, for owners that must not wait, such as the
-   * server itself. Nobody else may wait for the task then.
-   *
-   * @param to who gets it
-   * @param message makes a message of it; must not block
-   */
+  /** Sends the result to a server instead of waiting for it. {@code message} must not block. */
   public <M> void thenCast(ServerRef<M> to, Function<TaskResult<T>, ? extends M> message) {
     requireOwner();
     request.whenDone(
@@ -188,24 +158,22 @@ public final class Task<T extends @Nullable Object> {
   }
 
   /**
-   * Lets go of the task: it goes on without a link to its owner, and a value that comes later is
-   * dropped. Who waits for it afterwards is told that it has timed out.
+   * Unlinks the task and drops its future value; {@link #await} then reports a timeout.
    *
-   * @return its result, if that had come already
+   * @return the result, if it had already arrived
    */
   public Optional<TaskResult<T>> ignore() {
     requireOwner();
     system.current().ifPresent(self -> self.unlink(pid));
-    request.whenDone(_ -> {}); // a server that was to hear of it does not
+    request.whenDone(_ -> {}); // replaces the callback of thenCast
     request.timeOut(Duration.ZERO);
     Optional<TaskResult<T>> result =
-        isGivenUp() ? Optional.empty() : request.outcome().map(TaskResult::of);
+        isAbandoned() ? Optional.empty() : request.outcome().map(TaskResult::of);
     isIgnored = true;
     return result;
   }
 
-  /** Whether its owner cannot get its result any more. */
-  boolean isGivenUp() {
+  boolean isAbandoned() {
     return isIgnored
         || request.outcome().filter(Request.Outcome.TimedOut.class::isInstance).isPresent();
   }
@@ -216,9 +184,9 @@ public final class Task<T extends @Nullable Object> {
   }
 
   /**
-   * Stops the task, by a kill if it takes longer than {@code within}; also one that was given up.
+   * Stops the task, and kills it after {@code within}.
    *
-   * @return its value if that had come already; empty if it stopped as asked; else why it ended
+   * @return its value or an unexpected exit reason; empty if it stopped as requested
    */
   public Optional<TaskResult<T>> shutdown(Duration within) {
     requireOwner();
@@ -231,10 +199,7 @@ public final class Task<T extends @Nullable Object> {
         .filter(result -> !result.equals(new TaskResult.Exited<T>(ExitReason.shutdown())));
   }
 
-  /**
-   * Kills the task, also one that was given up; its value if that had come already, else why it
-   * ended.
-   */
+  /** Kills the task. Returns its value if it had finished, otherwise its exit reason. */
   public Optional<TaskResult<T>> kill() {
     requireOwner();
     ExitWatch end = system.watchExit(pid);
@@ -242,14 +207,13 @@ public final class Task<T extends @Nullable Object> {
     return Optional.of(resultAt(end));
   }
 
-  /** What became of it in the end, whether or not somebody had given it up before. */
   private TaskResult<T> resultAt(ExitWatch end) {
-    // Another thread may be ending it at this moment, and tells one who waits after the other.
+    // Another thread may be running the exit, which completes the watch and the request in turn.
     ExitReason reason = end.await(STOP_WITHIN).orElse(KILLED);
     Request.Outcome outcome = request.await(STOP_WITHIN);
-    boolean wasGivenUp =
+    boolean wasAbandoned =
         outcome instanceof Request.Outcome.TimedOut || outcome instanceof Request.Outcome.Cancelled;
-    return wasGivenUp ? new TaskResult.Exited<>(reason) : TaskResult.of(outcome);
+    return wasAbandoned ? new TaskResult.Exited<>(reason) : TaskResult.of(outcome);
   }
 
   ProcessSystem system() {

@@ -1,6 +1,6 @@
 package io.roster.core.task;
 
-/** A task whose value was required has none. */
+/** Thrown by {@link TaskResult#orElseThrow}. */
 public final class TaskException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,7 +12,6 @@ public final class TaskException extends RuntimeException {
     this.result = result;
   }
 
-  /** What became of the task. */
   public TaskResult<?> result() {
     return result;
   }

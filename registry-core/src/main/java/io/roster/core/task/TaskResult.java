@@ -5,42 +5,17 @@ import io.roster.core.signal.ExitReason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What became of a task. Immutable.
- *
- * @param <T> the value
- */
+/** The result of a task. */
 public sealed interface TaskResult<T extends @Nullable Object> {
 
-  /**
-   * It is done.
-   *
-   * @param value what it computed
-   * @param <T> the value's type
-   */
   record Done<T extends @Nullable Object>(T value) implements TaskResult<T> {}
 
-  /**
-   * It ended without a value.
-   *
-   * @param reason why
-   * @param <T> the value's type
-   */
+  /** The task exited without a value. */
   record Exited<T extends @Nullable Object>(ExitReason reason) implements TaskResult<T> {}
 
-  /**
-   * It took too long; a late value is dropped.
-   *
-   * @param waited how long it was waited for
-   * @param <T> the value's type
-   */
   record TimedOut<T extends @Nullable Object>(Duration waited) implements TaskResult<T> {}
 
-  /**
-   * The value.
-   *
-   * @throws TaskException if there is none
-   */
+  /** Returns the value or throws {@link TaskException}. */
   default T orElseThrow() {
     return switch (this) {
       case Done<T>(T value) -> value;
@@ -48,8 +23,7 @@ public sealed interface TaskResult<T extends @Nullable Object> {
     };
   }
 
-  /** How a request to a task ended. */
-  @SuppressWarnings({"unchecked", "NullAway"}) // the task's body fixed the type
+  @SuppressWarnings({"unchecked", "NullAway"}) // the task's body determines the type
   static <T extends @Nullable Object> TaskResult<T> of(Request.Outcome outcome) {
     return switch (outcome) {
       case Request.Outcome.Replied(Object value) -> new Done<>((T) value);

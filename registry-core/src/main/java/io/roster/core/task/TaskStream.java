@@ -17,12 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks for the elements of an input, a bounded number at one time, started as results are taken.
- * Each is killed when its time is over, also while nobody waits for it, and when the process ends
- * that reads the stream. Confined to that one. Close it to stop what still runs.
+ * Runs a task per input with bounded concurrency, starting tasks as results are read. A task is
+ * killed on timeout, when the reader exits, or when the stream is closed. Not thread-safe.
  *
- * @param <I> the inputs
- * @param <T> the values
  * @see <a href="https://hexdocs.pm/elixir/Task.html#async_stream/3">async_stream</a>
  */
 public final class TaskStream<I, T extends @Nullable Object>
@@ -34,38 +31,23 @@ public final class TaskStream<I, T extends @Nullable Object>
   private final StreamOptions options;
   private final Starter starter;
 
-  /**
-   * Tasks whose results have not been taken, the oldest first, and their processes. The reader's
-   * alone.
-   */
+  /** Tasks whose results have not been read, oldest first. */
   private final LinkedHashMap<StreamedTask<I>, Pid> running = new LinkedHashMap<>();
 
-  /**
-   * Tasks of an unordered stream in the order of their end, told by whoever ends them; also those
-   * that the reader has given up.
-   */
+  /** Tasks of an unordered stream in completion order, including cancelled ones. */
   private final LinkedBlockingQueue<StreamedTask<I>> ended = new LinkedBlockingQueue<>();
 
   /**
-   * Whether tasks are linked to the reader, decided when it begins to read. To one that traps exits
-   * a link would bring a message for each task; it has their results.
+   * Whether tasks are linked, decided at the first read. A reader that traps exits gets no links,
+   * which would only duplicate the results.
    */
-  private @Nullable Boolean mayEndReader;
+  private @Nullable Boolean isLinked;
 
-  /** Starts one task that answers a request. */
   @FunctionalInterface
   interface Starter {
     Pid start(Request request, ProcessBody body, boolean linked);
   }
 
-  /**
-   * A result and what it is the result of.
-   *
-   * @param input the input
-   * @param result what became of its task
-   * @param <I> the input's type
-   * @param <T> the value's type
-   */
   public record Item<I, T extends @Nullable Object>(I input, TaskResult<T> result) {}
 
   TaskStream(
@@ -100,7 +82,7 @@ public final class TaskStream<I, T extends @Nullable Object>
     return take();
   }
 
-  /** Takes all results that are left. */
+  /** Reads all remaining results. */
   public List<Item<I, T>> toList() {
     var items = new ArrayList<Item<I, T>>();
     forEachRemaining(items::add);
@@ -108,9 +90,8 @@ public final class TaskStream<I, T extends @Nullable Object>
   }
 
   private void fill() {
-    if (mayEndReader == null) {
-      mayEndReader =
-          options.linked() && system.current().filter(ProcessContext::trapsExits).isEmpty();
+    if (isLinked == null) {
+      isLinked = options.linked() && system.current().filter(ProcessContext::trapsExits).isEmpty();
     }
     while (running.size() < options.concurrencyMax() && inputs.hasNext()) {
       I input = inputs.next();
@@ -122,10 +103,10 @@ public final class TaskStream<I, T extends @Nullable Object>
 
   private Pid start(StreamedTask<I> task) {
     try {
-      var body = new Answering(task.request(), _ -> run(task), work);
-      return starter.start(task.request(), body, Boolean.TRUE.equals(mayEndReader));
+      var body = new TaskProcess(task.request(), _ -> run(task), work);
+      return starter.start(task.request(), body, Boolean.TRUE.equals(isLinked));
     } catch (RuntimeException thrown) {
-      // Whoever was interrupted does not know whether it will start yet.
+      // After an interrupt the task may still start.
       task.request().cancel();
       throw thrown;
     }
@@ -138,7 +119,7 @@ public final class TaskStream<I, T extends @Nullable Object>
 
   private Item<I, T> take() {
     StreamedTask<I> task = options.ordered() ? running.sequencedKeySet().getFirst() : takeEnded();
-    // Without a limit: the task has its own.
+    // The task has its own timeout.
     Request.Outcome outcome = task.request().await(StartOptions.UNLIMITED);
     unlink(outcome, running.remove(task));
     return new Item<>(task.input(), TaskResult.of(outcome));
@@ -156,7 +137,6 @@ public final class TaskStream<I, T extends @Nullable Object>
     }
   }
 
-  /** Stops the tasks that still run. */
   @Override
   public void close() {
     running.forEach(
@@ -167,15 +147,12 @@ public final class TaskStream<I, T extends @Nullable Object>
     running.clear();
   }
 
-  /**
-   * Removes the reader's link to a task whose result it has taken or given up. A task that failed
-   * keeps the link, which ends the reader.
-   */
+  /** A failed task keeps its link, which stops the reader. */
   private void unlink(Request.Outcome outcome, @Nullable Pid process) {
     boolean hasFailed =
         outcome instanceof Request.Outcome.ServerEnded(_, ExitReason reason)
             && !(reason instanceof ExitReason.Normal);
-    if (process != null && Boolean.TRUE.equals(mayEndReader) && !hasFailed) {
+    if (process != null && Boolean.TRUE.equals(isLinked) && !hasFailed) {
       system.current().ifPresent(self -> self.unlink(process));
     }
   }

@@ -7,8 +7,7 @@ import io.roster.core.process.Startable;
 import io.roster.core.supervisor.DynamicSupervisor;
 
 /**
- * Supervises tasks: they end with it, and it knows how many there are. Immutable: a description,
- * good for any number of starts.
+ * Supervises tasks, which exit with it. This immutable specification can be started many times.
  *
  * @see <a href="https://hexdocs.pm/elixir/Task.Supervisor.html">Task.Supervisor</a>
  */
@@ -20,12 +19,11 @@ public final class TaskSupervisor implements Startable<TaskSupervisorRef> {
     this.tasksMax = tasksMax;
   }
 
-  /** A supervisor without tasks and without a limit. */
   public static TaskSupervisor create() {
     return new TaskSupervisor(Integer.MAX_VALUE);
   }
 
-  /** This supervisor with a limit of tasks at one time. */
+  /** Limits the number of concurrent tasks. */
   public TaskSupervisor withTasksMax(int tasksMax) {
     return new TaskSupervisor(tasksMax);
   }

@@ -20,7 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A handle of a {@link TaskSupervisor}. Immutable, thread-safe.
+ * A reference to a local {@link TaskSupervisor}. Thread-safe. Names are resolved at each use.
+ * Starting a task throws {@link IllegalStateException} if the supervisor is full.
  *
  * @see <a href="https://hexdocs.pm/elixir/Task.Supervisor.html">Task.Supervisor</a>
  */
@@ -41,74 +42,60 @@ public final class TaskSupervisorRef {
     this.shutdown = shutdown;
   }
 
-  /** The task supervisor at {@code pid}, of this node. */
   public static TaskSupervisorRef of(ProcessSystem system, Pid pid) {
     return new TaskSupervisorRef(system, DynamicSupervisorRef.of(system, pid));
   }
 
-  /** The task supervisor that goes by a name on this node, whoever has it at each use. */
   public static TaskSupervisorRef of(ProcessSystem system, String name) {
     return new TaskSupervisorRef(system, DynamicSupervisorRef.of(system, name));
   }
 
-  /** As {@link #of(ProcessSystem, String)}. */
   public static TaskSupervisorRef of(ProcessSystem system, Named name) {
     return new TaskSupervisorRef(system, DynamicSupervisorRef.of(system, name));
   }
 
-  /** The task supervisor that goes by a name in a registry, on this node. */
   public static TaskSupervisorRef of(ProcessSystem system, Via via) {
     return new TaskSupervisorRef(system, DynamicSupervisorRef.of(system, via));
   }
 
-  /** A handle whose tasks are stopped as {@code shutdown} says. */
+  /** A reference whose new tasks use this shutdown policy. */
   public TaskSupervisorRef withShutdown(Shutdown shutdown) {
     return new TaskSupervisorRef(system, supervisor, shutdown);
   }
 
-  /**
-   * Starts a task that is linked to its owner.
-   *
-   * @throws IllegalStateException if the supervisor takes no more tasks
-   */
+  /** Starts a task that is linked to the caller. */
   public <T extends @Nullable Object> Task<T> async(Callable<? extends T> work) {
     Request request = Request.of(system);
-    return new Task<>(system, start(request, Answering.of(request, work), true), request);
+    return new Task<>(system, start(request, TaskProcess.of(request, work), true), request);
   }
 
-  /** As {@link #async(Callable)}; {@code work} is given the context of its process. */
   public <T extends @Nullable Object> Task<T> async(TaskBody<? extends T> work) {
     Request request = Request.of(system);
-    return new Task<>(system, start(request, Answering.of(request, work), true), request);
+    return new Task<>(system, start(request, TaskProcess.of(request, work), true), request);
   }
 
-  /**
-   * Starts a task whose failure is a result and nothing more.
-   *
-   * @throws IllegalStateException if the supervisor takes no more tasks
-   */
+  /** Starts a task whose failure does not stop the caller. */
   public <T extends @Nullable Object> Task<T> asyncNolink(Callable<? extends T> work) {
     Request request = Request.of(system);
-    return new Task<>(system, start(request, Answering.of(request, work), false), request);
+    return new Task<>(system, start(request, TaskProcess.of(request, work), false), request);
   }
 
-  /** As {@link #asyncNolink(Callable)}; {@code work} is given the context of its process. */
   public <T extends @Nullable Object> Task<T> asyncNolink(TaskBody<? extends T> work) {
     Request request = Request.of(system);
-    return new Task<>(system, start(request, Answering.of(request, work), false), request);
+    return new Task<>(system, start(request, TaskProcess.of(request, work), false), request);
   }
 
-  /** Starts a process that nobody waits for; it is restarted by {@code restart}. */
+  /** Starts a process without a result. */
   public ChildResult startChild(ProcessBody work, Restart restart) {
     return startChild(Request.of(system).detachedTask(work), restart);
   }
 
-  /** Starts a process that nobody waits for; it is not restarted. */
+  /** Starts a temporary process without a result. */
   public ChildResult startChild(ProcessBody work) {
     return startChild(work, Restart.TEMPORARY);
   }
 
-  /** Applies {@code work} to every input, each in a task of its own. */
+  /** Applies {@code work} to each input in a separate task. */
   public <I, T extends @Nullable Object> TaskStream<I, T> stream(
       Iterable<? extends I> inputs, Function<? super I, ? extends T> work, StreamOptions options) {
     return new TaskStream<>(system, inputs.iterator(), work, options, this::start);
@@ -124,26 +111,20 @@ public final class TaskSupervisorRef {
         ChildSpec.worker("task", process).withRestart(restart).withShutdown(shutdown));
   }
 
-  /** The processes that run under it, in the order of their start. */
+  /** The running tasks in start order. */
   public List<Pid> children() {
     return supervisor.children().stream().flatMap(child -> child.pid().stream()).toList();
   }
 
-  /**
-   * Stops a process that runs under it.
-   *
-   * @return {@code Done} or {@code NotFound}
-   */
+  /** Stops a task. Returns {@code Done} or {@code NotFound}. */
   public ChildResult terminateChild(Pid pid) {
     return supervisor.terminateChild(pid);
   }
 
-  /** How many tasks run. */
   public int active() {
     return supervisor.counts().active();
   }
 
-  /** The supervisor itself. */
   public DynamicSupervisorRef supervisor() {
     return supervisor;
   }

@@ -1,9 +1,4 @@
-/**
- * Tasks: processes that compute one value.
- *
- * <p>Begin with {@link io.roster.core.task.Task}; supervise them with {@link
- * io.roster.core.task.TaskSupervisor}.
- */
+/** Processes that compute one value. Start with {@link io.roster.core.task.Task}. */
 @NullMarked
 package io.roster.core.task;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.Request;
+import io.roster.core.partition.PartitionSupervisor;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions;
 import io.roster.core.supervisor.ChildSpec;
-import io.roster.core.supervisor.PartitionSupervisor;
 import io.roster.core.supervisor.Supervisor;
 import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;

@@ -100,7 +100,7 @@ class DynamicRestartsTest extends SupervisorCase {
 
   /** Whether the machine was so busy that the supervisor may not have waited for the restart. */
   private static boolean tookLong(long begunNanos) {
-    return System.nanoTime() - begunNanos > Children.LOOK_WAITS.toNanos();
+    return System.nanoTime() - begunNanos > Children.RESTART_WAIT.toNanos();
   }
 
   @Test
@@ -263,7 +263,7 @@ class DynamicRestartsTest extends SupervisorCase {
     }
 
     assertThat(Duration.ofNanos(System.nanoTime() - begun))
-        .isLessThan(Children.LOOK_WAITS.multipliedBy(count));
+        .isLessThan(Children.RESTART_WAIT.multipliedBy(count));
     go.countDown();
   }
 

@@ -7,6 +7,8 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Via;
+import io.roster.core.partition.PartitionSupervisor;
+import io.roster.core.partition.PartitionSupervisorRef;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
 import io.roster.core.process.StartResult;

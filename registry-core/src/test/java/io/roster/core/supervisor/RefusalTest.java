@@ -38,7 +38,7 @@ class RefusalTest {
       case RUNNING -> child.running(PID);
       case STARTING -> {
         try (var system = ProcessSystem.local("a")) {
-          child.startingInVain(new StartPromise<>(system));
+          child.startFailed(new StartPromise<>(system));
         }
       }
       case RESTARTING -> child.restarting();
@@ -72,13 +72,17 @@ class RefusalTest {
     "DOWN, none",
   })
   void only_a_child_that_is_down_is_restarted_or_deleted(ChildInfo.Status status, String refusal) {
-    assertThat(Refusal.unlessDown(Optional.of(status)).map(Object::getClass).orElse(null))
+    assertThat(
+            SupervisorConfig.refusalUnlessDown(Optional.of(status))
+                .map(Object::getClass)
+                .orElse(null))
         .isEqualTo(classOf(refusal));
   }
 
   @Test
   void a_child_that_is_unknown_is_neither_restarted_nor_deleted() {
-    assertThat(Refusal.unlessDown(Optional.empty())).contains(new ChildResult.NotFound());
+    assertThat(SupervisorConfig.refusalUnlessDown(Optional.empty()))
+        .contains(new ChildResult.NotFound());
   }
 
   @ParameterizedTest(name = "{0}: {1}")
@@ -93,7 +97,7 @@ class RefusalTest {
   void an_id_is_given_once(ChildInfo.Status status, String refusal) {
     for (int max : new int[] {0, 1, 2}) {
       Optional<ChildResult> told =
-          Refusal.toStart(config(AutoShutdown.NEVER, false, max), SPEC, Optional.of(at(status)), 1);
+          config(AutoShutdown.NEVER, false, max).refusalToStart(SPEC, Optional.of(at(status)), 1);
 
       assertThat(told.map(Object::getClass).orElse(null)).isEqualTo(classOf(refusal));
     }
@@ -109,7 +113,7 @@ class RefusalTest {
   })
   void there_are_no_more_children_than_allowed(int size, int max, String refusal) {
     Optional<ChildResult> told =
-        Refusal.toStart(config(AutoShutdown.NEVER, true, max), SPEC, Optional.empty(), size);
+        config(AutoShutdown.NEVER, true, max).refusalToStart(SPEC, Optional.empty(), size);
 
     assertThat(told.map(Object::getClass).orElse(null)).isEqualTo(classOf(refusal));
   }
@@ -120,11 +124,8 @@ class RefusalTest {
     for (boolean dynamic : new boolean[] {false, true}) {
       for (Restart restart : new Restart[] {Restart.TRANSIENT, Restart.TEMPORARY}) {
         boolean refused =
-            Refusal.toStart(
-                    config(autoShutdown, dynamic, 1),
-                    SPEC.significant(restart),
-                    Optional.empty(),
-                    0)
+            config(autoShutdown, dynamic, 1)
+                .refusalToStart(SPEC.significant(restart), Optional.empty(), 0)
                 .filter(ChildResult.BadSpec.class::isInstance)
                 .isPresent();
 
@@ -140,7 +141,7 @@ class RefusalTest {
     ChildSpec spec = named ? SPEC.named("orders").standingBy() : SPEC.standingBy();
 
     Optional<ChildResult> told =
-        Refusal.toStart(config(AutoShutdown.NEVER, dynamic, 1), spec, Optional.empty(), 0);
+        config(AutoShutdown.NEVER, dynamic, 1).refusalToStart(spec, Optional.empty(), 0);
 
     assertThat(told.filter(ChildResult.BadSpec.class::isInstance).isPresent()).isEqualTo(refused);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -13,24 +14,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RestartLimitTest {
 
+  private static List<Boolean> allowed(RestartLimit limit, long... times) {
+    var history = new RestartRule.History();
+    return Arrays.stream(times).mapToObj(now -> history.add(now, limit)).toList();
+  }
+
   @Test
   void one_restart_more_than_the_limit_inside_the_window_is_too_many() {
-    var limit = RestartLimit.of(2, Duration.ofNanos(100));
-
-    RestartHistory two = RestartHistory.EMPTY.restartedAt(0, limit).restartedAt(50, limit);
-
-    assertThat(two.exceeds(limit)).isFalse();
-    assertThat(two.restartedAt(100, limit).exceeds(limit)).isTrue();
+    assertThat(allowed(RestartLimit.of(2, Duration.ofNanos(100)), 0, 50, 100))
+        .containsExactly(true, true, false);
   }
 
   @Test
   void a_restart_leaves_the_window_to_the_nanosecond() {
     var limit = RestartLimit.of(1, Duration.ofSeconds(5));
     long window = limit.window().toNanos();
-    RestartHistory one = RestartHistory.EMPTY.restartedAt(0, limit);
 
-    assertThat(one.restartedAt(window, limit).exceeds(limit)).isTrue();
-    assertThat(one.restartedAt(window + 1, limit).exceeds(limit)).isFalse();
+    assertThat(allowed(limit, 0, window)).containsExactly(true, false);
+    assertThat(allowed(limit, 0, window + 1)).containsExactly(true, true);
   }
 
   @Test
@@ -57,60 +58,31 @@ class RestartLimitTest {
   }
 
   private static void countsWhatIsInsideTheWindow(List<Long> gaps, RestartLimit limit) {
-    RestartHistory history = RestartHistory.EMPTY;
+    var history = new RestartRule.History();
     var moments = new ArrayList<Long>();
     long now = 0;
     for (long gap : gaps) {
       now += gap;
       moments.add(now);
-      history = history.restartedAt(now, limit);
 
       long newest = now;
       List<Long> counted = moments.stream().filter(then -> newest - then <= 10).toList();
-      assertThat(history.nanos()).isEqualTo(counted);
-      assertThat(history.exceeds(limit)).isEqualTo(counted.size() > limit.restarts());
+      assertThat(history.add(now, limit)).isEqualTo(counted.size() <= limit.restarts());
     }
   }
 
   @Test
   void the_clock_may_wrap_around() {
     var limit = RestartLimit.of(1, Duration.ofSeconds(5));
-    RestartHistory one = RestartHistory.EMPTY.restartedAt(Long.MAX_VALUE, limit);
 
-    assertThat(one.restartedAt(Long.MIN_VALUE, limit).exceeds(limit)).isTrue();
+    assertThat(allowed(limit, Long.MAX_VALUE, Long.MIN_VALUE)).containsExactly(true, false);
   }
 
   @Test
   void with_a_limit_of_zero_the_first_restart_is_too_many() {
     var limit = RestartLimit.of(0, Duration.ofSeconds(5));
 
-    assertThat(RestartHistory.EMPTY.restartedAt(0, limit).exceeds(limit)).isTrue();
-  }
-
-  @Test
-  void the_history_is_no_longer_than_the_limit_asks() {
-    var limit = RestartLimit.of(3, Duration.ofNanos(10));
-    RestartHistory history = RestartHistory.EMPTY;
-
-    for (int i = 0; i < 1_000; i++) {
-      history = history.restartedAt(i * 100L, limit);
-    }
-
-    assertThat(history.nanos()).hasSize(1);
-  }
-
-  @Test
-  void the_history_holds_what_is_inside_the_window_oldest_first() {
-    var limit = RestartLimit.of(100, Duration.ofNanos(30));
-    RestartHistory history = RestartHistory.EMPTY;
-
-    for (int i = 0; i <= 7; i++) {
-      history = history.restartedAt(i * 10L, limit);
-    }
-
-    assertThat(history.nanos()).containsExactly(40L, 50L, 60L, 70L);
-    assertThat(history.restartedAt(95, limit).nanos()).containsExactly(70L, 95L);
-    assertThat(history.restartedAt(80, limit).nanos()).containsExactly(50L, 60L, 70L, 80L);
+    assertThat(allowed(limit, 0)).containsExactly(false);
   }
 
   @ParameterizedTest

@@ -58,16 +58,17 @@ class RestartPlanTest {
     return word.toString();
   }
 
-  private static RestartPlan<Character> plan(
+  private static RestartRule.Plan<Character> plan(
       RestartStrategy strategy, String inOrder, char failed, String temporary) {
-    return RestartPlan.of(strategy, letters(inOrder), failed, each -> temporary.indexOf(each) >= 0);
+    return RestartRule.Plan.of(
+        strategy, letters(inOrder), failed, each -> temporary.indexOf(each) >= 0);
   }
 
   @ParameterizedTest(name = "{0}, {1} fails, temporary: {3}")
   @MethodSource("groups")
   void a_group_stops_in_reverse_and_starts_in_order_without_its_temporary_siblings(
       RestartStrategy strategy, char failed, String group, String temporary) {
-    RestartPlan<Character> plan = plan(strategy, "abcd", failed, temporary);
+    RestartRule.Plan<Character> plan = plan(strategy, "abcd", failed, temporary);
 
     String siblings = temporary.replace(String.valueOf(failed), "");
     assertThat(word(plan.stopped())).isEqualTo(new StringBuilder(group).reverse().toString());
@@ -115,10 +116,10 @@ class RestartPlanTest {
       String runsOn,
       String stopped,
       String started) {
-    RestartPlan<Character> first = plan(strategy, "abcd", failed, "");
+    RestartRule.Plan<Character> first = plan(strategy, "abcd", failed, "");
     assertThat(first.started()).contains(broken);
 
-    RestartPlan<Character> next = plan(strategy, "abcd", broken, "");
+    RestartRule.Plan<Character> next = plan(strategy, "abcd", broken, "");
 
     assertThat(word(next.stopped())).isEqualTo(stopped);
     assertThat(word(next.started())).isEqualTo(started);

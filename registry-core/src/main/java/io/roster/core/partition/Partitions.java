@@ -1,4 +1,4 @@
-package io.roster.core.supervisor;
+package io.roster.core.partition;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -7,6 +7,9 @@ import io.roster.core.naming.Registration;
 import io.roster.core.naming.Via;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartName;
+import io.roster.core.supervisor.ChildResult;
+import io.roster.core.supervisor.ChildSpec;
+import io.roster.core.supervisor.SupervisorRef;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
@@ -14,23 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 
-/**
- * The partitions of one partition supervisor: which process has which, and how many are in use.
- * Thread-safe; one for each start of the supervisor.
- */
+/** The partitions of one run of a partition supervisor. Thread-safe. */
 final class Partitions implements NameRegistry {
 
   private final ProcessSystem system;
   private final ConcurrentHashMap<ProcessName, Pid> holders = new ConcurrentHashMap<>();
   private final int max;
 
-  /** Each partition's, which every look at one needs. */
   private final List<ProcessName> names;
 
-  /** Written under {@link #resizing} alone. */
+  /** Written only under {@link #resizing}. */
   private volatile int count;
 
-  /** Held from the first start or stop of a resize to its last. */
   private final ReentrantLock resizing = new ReentrantLock();
 
   Partitions(ProcessSystem system, int count) {
@@ -41,7 +39,7 @@ final class Partitions implements NameRegistry {
     this.count = count;
   }
 
-  /** Those that children of a supervisor are; empty if it is no partition supervisor. */
+  /** Empty if these are not the children of a partition supervisor. */
   static Optional<Partitions> of(List<ChildSpec> specs) {
     return specs.stream()
         .map(spec -> spec.options().name())
@@ -83,12 +81,11 @@ final class Partitions implements NameRegistry {
     return (int) Math.abs(number % count);
   }
 
-  /** Hash codes of like keys lie side by side; multiplied, their high bits differ. */
+  /** Spreads the adjacent hash codes of similar keys. */
   private static int spread(int hash) {
     return (hash * 0x9E3779B9) >>> 7;
   }
 
-  /** Changes how many there are, after any other who does that. */
   ResizeResult resize(SupervisorRef supervisor, int wanted) {
     if (wanted < 0 || wanted > max) {
       throw new IllegalArgumentException("expected 0 to " + max + " partitions, got: " + wanted);
@@ -99,7 +96,7 @@ final class Partitions implements NameRegistry {
       throw system.interrupted("waiting for another resize");
     }
     try {
-      // Somebody who was ended during a resize may have left children that are not in use.
+      // A caller that was killed during a resize may have left unused children.
       stopUnused(supervisor);
       ResizeResult result = start(supervisor, wanted);
       if (result instanceof ResizeResult.Resized) {
@@ -128,7 +125,7 @@ final class Partitions implements NameRegistry {
     return new ResizeResult.Resized(wanted);
   }
 
-  /** As at the start of the supervisor, a partition may choose not to run. */
+  /** A partition may choose not to run, as at the supervisor's start. */
   private static boolean isThere(ChildResult started) {
     return switch (started) {
       case ChildResult.Started _,
@@ -169,13 +166,11 @@ final class Partitions implements NameRegistry {
     return holders.remove(name, pid);
   }
 
-  /** The process that {@code key} leads to, if there is one. */
   Optional<Pid> holderOf(Object key) {
     int present = count;
     return present == 0 ? Optional.empty() : whereis(partitionOf(key, present));
   }
 
-  /** The process that has a partition, if one runs. */
   Optional<Pid> whereis(int partition) {
     return whereis(names.get(partition));
   }

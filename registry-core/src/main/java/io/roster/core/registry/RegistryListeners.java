@@ -8,13 +8,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Tells listeners what happens to the keys of one registry, in order. Thread-safe. */
-final class Announcer<K, V> {
+/** Notifies the listeners of one registry, in order. Thread-safe. */
+final class RegistryListeners<K, V> {
 
   /*
-   * The thread that registers announces the claim, the one that ends the process its end. Without a lock the
-   * end could overtake the claim, or be told of a claim that never was. So a change and its announcement are
-   * one step for each process; where nobody listens there is nothing to order and no lock.
+   * A registration and the exit of its process run on different threads. A lock per process keeps
+   * the exit's event from overtaking the registration's. Without listeners no lock is taken.
    */
 
   private static final int LOCKS = 64;
@@ -23,7 +22,7 @@ final class Announcer<K, V> {
   private final List<RegistryListener<K, V>> listeners = new CopyOnWriteArrayList<>();
   private final ReentrantLock[] locks = new ReentrantLock[LOCKS];
 
-  Announcer(ProcessSystem system) {
+  RegistryListeners(ProcessSystem system) {
     this.system = system;
     for (int i = 0; i < LOCKS; i++) {
       locks[i] = new ReentrantLock();
@@ -34,7 +33,7 @@ final class Announcer<K, V> {
     listeners.add(listener);
   }
 
-  /** Changes a key of {@code pid} and announces that, in one step. */
+  /** Runs a change and its notification atomically for {@code pid}. */
   <T> T inOrder(Pid pid, Supplier<T> change) {
     if (listeners.isEmpty()) {
       return change.get();
@@ -42,12 +41,11 @@ final class Announcer<K, V> {
     return locked(lockOf(pid), change);
   }
 
-  /** Changes a key of two processes and announces that, in one step. */
   <T> T inOrder(Pid one, Pid other, Supplier<T> change) {
     if (listeners.isEmpty()) {
       return change.get();
     }
-    // Always the lower first, so that two such steps cannot wait for each other.
+    // Lock in ascending order to avoid deadlock.
     int lower = Math.min(lockOf(one), lockOf(other));
     int higher = Math.max(lockOf(one), lockOf(other));
     return locked(lower, () -> locked(higher, change));

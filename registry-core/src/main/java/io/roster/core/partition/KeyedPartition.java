@@ -1,4 +1,4 @@
-package io.roster.core.supervisor;
+package io.roster.core.partition;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;

@@ -1,25 +1,26 @@
-package io.roster.core.supervisor;
+package io.roster.core.partition;
 
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
 import io.roster.core.naming.Via;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerRef;
+import io.roster.core.supervisor.SupervisorRef;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A handle of a {@link PartitionSupervisor}. Thread-safe. One that is not from the start asks the
- * supervisor for its partitions at its first use, and again after a restart; if that is not there,
- * {@code CallException} is thrown. It cannot be used in the {@code init} of a partition while the
- * supervisor itself starts.
+ * A reference to a local {@link PartitionSupervisor}. Thread-safe.
+ *
+ * <p>A reference from {@code of} calls the supervisor at its first use and after each restart, and
+ * throws {@code CallException} if that fails. So a partition cannot use it in {@code init} while
+ * the supervisor starts.
  */
 public final class PartitionSupervisorRef {
 
   private final ProcessSystem system;
   private final SupervisorRef supervisor;
 
-  /** What it has found last. */
   private volatile @Nullable Found found;
 
   private record Found(Pid supervisor, Partitions partitions) {}
@@ -31,34 +32,29 @@ public final class PartitionSupervisorRef {
     this.found = found;
   }
 
-  /** The supervisor that has been started with {@code partitions}. */
   static PartitionSupervisorRef started(
       ProcessSystem system, SupervisorRef supervisor, Partitions partitions) {
     Optional<Pid> pid = supervisor.pid();
     return new PartitionSupervisorRef(system, supervisor, new Found(pid.orElseThrow(), partitions));
   }
 
-  /** The partition supervisor at {@code pid}, of this node. */
   public static PartitionSupervisorRef of(ProcessSystem system, Pid pid) {
     return new PartitionSupervisorRef(system, SupervisorRef.of(system, pid), null);
   }
 
-  /** The partition supervisor with this name on this node. The name is resolved at each use. */
   public static PartitionSupervisorRef of(ProcessSystem system, String name) {
     return new PartitionSupervisorRef(system, SupervisorRef.of(system, name), null);
   }
 
-  /** The partition supervisor that goes by a name on this node, whoever has it at each use. */
   public static PartitionSupervisorRef of(ProcessSystem system, Named name) {
     return new PartitionSupervisorRef(system, SupervisorRef.of(system, name), null);
   }
 
-  /** The partition supervisor that goes by a name in a registry, on this node. */
   public static PartitionSupervisorRef of(ProcessSystem system, Via via) {
     return new PartitionSupervisorRef(system, SupervisorRef.of(system, via), null);
   }
 
-  /** While it is being restarted there is no process, and the former partitions are as good. */
+  /** Keeps the cached partitions while the supervisor restarts. */
   private Found find() {
     Found last = found;
     Optional<Pid> present = supervisor.pid();
@@ -67,8 +63,7 @@ public final class PartitionSupervisorRef {
     }
     SupervisorRef asked = present.map(pid -> SupervisorRef.of(system, pid)).orElse(supervisor);
     Partitions partitions =
-        asked
-            .partitions()
+        Partitions.of(asked.initialChildren())
             .orElseThrow(
                 () -> new IllegalStateException("expected a partition supervisor, got: " + asked));
     return present.map(pid -> remember(new Found(pid, partitions))).orElseGet(this::find);
@@ -80,8 +75,7 @@ public final class PartitionSupervisorRef {
   }
 
   /**
-   * The partition of {@code key}: an integer of any size leads to its absolute value modulo the
-   * number of partitions, anything else to its hash.
+   * Maps an integer by its absolute value modulo the number of partitions, and other keys by hash.
    *
    * @throws IllegalStateException if there are no partitions
    */
@@ -89,12 +83,7 @@ public final class PartitionSupervisorRef {
     return find().partitions.partitionOf(key);
   }
 
-  /**
-   * The server that {@code key} leads to, looked up at each use of the handle. The caller vouches
-   * for its type.
-   *
-   * @throws IllegalStateException if there are no partitions
-   */
+  /** The server for {@code key}, resolved at each use. Throws like {@link #partitionOf}. */
   public <M> ServerRef<M> ref(Object key) {
     var _ = partitionOf(key);
     return ServerRef.of(system, via(key));
@@ -112,7 +101,6 @@ public final class PartitionSupervisorRef {
     return new Via(new KeyedPartition(this, key), KeyedPartition.NAME);
   }
 
-  /** The process that {@code key} leads to, if it runs. */
   public Optional<Pid> whereis(Object key) {
     Partitions present = find().partitions;
     return present.whereis(present.partitionOf(key));
@@ -123,24 +111,21 @@ public final class PartitionSupervisorRef {
     return find().partitions.holderOf(key);
   }
 
-  /** How many partitions there are. */
   public int partitions() {
     return find().partitions.count();
   }
 
   /**
-   * Changes the number of partitions, up to what it was at the start. Keys move; children that are
-   * too many are stopped. New ones are started first, and used when all of them run. Waits for
-   * another who does the same.
+   * Changes the number of partitions, which remaps keys. New partitions are used once all of them
+   * run; surplus ones are stopped. Concurrent calls run one at a time.
    *
-   * @throws IllegalArgumentException if {@code count} is negative or more than at the start
+   * @throws IllegalArgumentException if {@code count} is negative or above the initial number
    */
   public ResizeResult resize(int count) {
     Found now = find();
     return now.partitions.resize(SupervisorRef.of(system, now.supervisor), count);
   }
 
-  /** The supervisor itself. */
   public SupervisorRef supervisor() {
     return supervisor;
   }

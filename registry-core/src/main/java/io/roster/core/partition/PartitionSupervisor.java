@@ -1,17 +1,21 @@
-package io.roster.core.supervisor;
+package io.roster.core.partition;
 
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
 import io.roster.core.process.Startable;
+import io.roster.core.supervisor.ChildSpec;
+import io.roster.core.supervisor.RestartLimit;
+import io.roster.core.supervisor.RestartStrategy;
+import io.roster.core.supervisor.Supervisor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * A number of like children, among which keys are divided: what one process would be too slow for.
- * The same key leads to the same child as long as the number stays. Immutable: a description.
+ * Spreads keys over several identical children. A key maps to the same child while their number
+ * stays the same. This immutable specification can be started many times.
  *
  * @see <a href="https://hexdocs.pm/elixir/PartitionSupervisor.html">PartitionSupervisor</a>
  */
@@ -37,18 +41,12 @@ public final class PartitionSupervisor implements Startable<PartitionSupervisorR
     this.change = change;
   }
 
-  /**
-   * One child for each processor. Children that are supervisors get the defaults of supervisors,
-   * all others those of workers.
-   *
-   * @param child makes the child of a partition, from zero up
-   */
+  /** One child per processor. {@code child} gets the partition number, starting at zero. */
   public static PartitionSupervisor of(IntFunction<? extends Startable<?>> child) {
     return new PartitionSupervisor(
         Runtime.getRuntime().availableProcessors(), child, RestartLimit.DEFAULT, spec -> spec);
   }
 
-  /** This supervisor with so many children. */
   public PartitionSupervisor withPartitions(int partitions) {
     return new PartitionSupervisor(partitions, child, limit, change);
   }
@@ -67,7 +65,6 @@ public final class PartitionSupervisor implements Startable<PartitionSupervisorR
     return withChildren(spec -> spec.withMailboxMax(mailboxMax));
   }
 
-  /** This supervisor with another limit of restarts. */
   public PartitionSupervisor withLimit(RestartLimit limit) {
     return new PartitionSupervisor(partitions, child, limit, change);
   }
