@@ -1,0 +1,61 @@
+package io.roster.core.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.support.LocalNode;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class PartTest {
+  @RegisterExtension final LocalNode node = new LocalNode();
+  private final ProcessSystem system = node.system();
+  private final Part part = Part.start(system, "test");
+  private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+  private Pid pid() {
+    return system.whereis(new ProcessName("roster.test")).orElseThrow();
+  }
+
+  private static void fail() {
+    throw new IllegalStateException("a bug");
+  }
+
+  @Test
+  void a_failed_task_restarts_the_process_and_recovery_precedes_queued_tasks() throws Exception {
+    Pid first = pid();
+    part.onRestart(() -> events.add("recovery"));
+
+    part.execute(PartTest::fail);
+    part.execute(() -> events.add("task"));
+
+    assertThat(events.take()).isEqualTo("recovery");
+    assertThat(events.take()).isEqualTo("task");
+    assertThat(pid()).isNotEqualTo(first);
+    assertThat(node.reports().toString()).contains("a bug");
+  }
+
+  @Test
+  void an_idle_part_recovers_after_a_kill() throws Exception {
+    part.onRestart(() -> events.add("recovery"));
+
+    system.exit(pid(), ExitReason.killed());
+
+    assertThat(events.poll(30, TimeUnit.SECONDS)).isEqualTo("recovery");
+  }
+
+  @Test
+  void a_part_that_keeps_failing_stops_the_supervisor() {
+    part.onRestart(PartTest::fail);
+
+    part.execute(PartTest::fail);
+
+    assertThat(system.awaitExit(Part.supervisor(system), LocalNode.DEADLINE)).isPresent();
+  }
+}
