@@ -21,14 +21,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Project rules for names, logging and state that the compiler does not check. */
+/** Conventions that the compiler does not check. */
 @AnalyzeClasses(packages = "io.roster", importOptions = DoNotIncludeTests.class)
 class HouseRulesTest {
 
-  /** It would shadow java.lang.Process. */
+  /** It would hide java.lang.Process. */
   @ArchTest
   static final ArchRule nothing_is_named_process = noClasses().should().haveSimpleName("Process");
 
+  /** These suffixes carry no information. */
   @ArchTest
   static final ArchRule names_say_what_a_class_does =
       noClasses().should().haveNameMatching(".*(Manager|Helper|Utils?|Impl)$");
@@ -56,7 +57,7 @@ class HouseRulesTest {
           .should()
           .beFinal();
 
-  /** Protocols receive time and randomness as arguments, so that a seed reproduces a simulation. */
+  /** Protocols get time and randomness as arguments, so that a seed replays a whole cluster. */
   @ArchTest
   static final ArchRule decisions_read_no_clock_and_start_nothing =
       noClasses()

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which messages a server class takes, from its declaration: what is of another type is no message
- * of its own, and must not reach its handler.
+ * Reads a server's message type from its declaration, so that other messages never reach its
+ * handler.
  */
 final class MessageClass {
 
@@ -22,7 +22,7 @@ final class MessageClass {
 
   private MessageClass() {}
 
-  /** The message type of {@code server}; {@code Object} where the declaration leaves it open. */
+  /** Returns {@code Object} if the declaration does not fix the type. */
   static Class<?> of(Class<?> server) {
     return BY_SERVER.get(server);
   }

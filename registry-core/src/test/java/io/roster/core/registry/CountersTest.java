@@ -22,7 +22,7 @@ class CountersTest {
   }
 
   @Test
-  void a_counter_that_is_taken_away_leaves_the_sum_and_the_last_one_leaves_nothing() {
+  void removing_a_counter_updates_the_sum_and_removes_an_empty_key() {
     Pid one = forever();
     Pid other = forever();
     counters.add("k", one, 2);
@@ -38,7 +38,7 @@ class CountersTest {
   }
 
   @Test
-  void the_sum_follows_its_parts_and_their_processes() {
+  void the_sum_tracks_additions_and_exits() {
     Pid first = forever();
     Pid second = forever();
     assertThat(counters.add("jobs", first, 2)).isEqualTo(OptionalLong.of(2));

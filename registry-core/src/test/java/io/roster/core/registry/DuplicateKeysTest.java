@@ -13,13 +13,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What keys and values can be, and what is found by them, where keys have many holders. */
+/** Key equality and queries with duplicate keys. */
 @Timeout(60)
 @ParameterizedClass(name = "{0} partitions by pid")
 @ValueSource(ints = {1, 4})
 class DuplicateKeysTest {
 
-  /** Keys that are alike without being equal. */
+  /** Similar but unequal keys. */
   private static final List<Object> ALIKE =
       List.of(1, 1.0, 1L, "1", "_", List.of("_"), Map.of("b", "b"), Map.of("a", "a", "b", "b"));
 
@@ -36,7 +36,7 @@ class DuplicateKeysTest {
   }
 
   @Test
-  void keys_are_told_apart_by_equality_alone() {
+  void keys_are_compared_by_equals() {
     Pid pid = node.forever();
     assertThat(registry.size()).isZero();
     for (Object key : ALIKE) {
@@ -56,7 +56,7 @@ class DuplicateKeysTest {
   }
 
   @Test
-  void a_selection_may_ask_for_key_value_and_holder() {
+  void select_filters_by_key_value_and_pid() {
     Pid one = node.forever();
     Pid other = node.forever();
     assertThat(registry.select((_, _) -> true)).isEmpty();
@@ -75,7 +75,7 @@ class DuplicateKeysTest {
   }
 
   @Test
-  void a_dispatch_gives_each_entry_of_one_key_to_the_thread_that_asks() {
+  void dispatch_runs_on_the_calling_thread() {
     Pid pid = node.forever();
     var seen = new ArrayList<Object>();
     registry.dispatch("free", seen::add);

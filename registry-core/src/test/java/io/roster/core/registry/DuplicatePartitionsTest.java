@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What partitions by pid are for. */
+/** Concurrency of a registry that is partitioned by pid. */
 @Timeout(60)
 class DuplicatePartitionsTest {
 
@@ -53,7 +53,7 @@ class DuplicatePartitionsTest {
     }
   }
 
-  /** All are the same key, one of which holds up whoever compares it: within a step of the key. */
+  /** All instances are equal. One blocks in equals(), inside the map's lock. */
   private record Hot(boolean slow, CountDownLatch compared, CountDownLatch goOn) {
 
     @Override
@@ -72,7 +72,7 @@ class DuplicatePartitionsTest {
   }
 
   @Test
-  void who_joins_a_key_does_not_wait_for_who_joins_it_in_another_partition() {
+  void registrations_in_different_partitions_do_not_block_each_other() {
     var registry = DuplicateRegistry.<Hot, Integer>partitionedByPid(system(), PARTITIONS);
     var key = new Hot(false, new CountDownLatch(1), new CountDownLatch(1));
     var slow = new Hot(true, key.compared, key.goOn);
@@ -104,7 +104,7 @@ class DuplicatePartitionsTest {
   }
 
   @Test
-  void a_parallel_dispatch_runs_the_partitions_side_by_side() {
+  void a_parallel_dispatch_runs_the_partitions_concurrently() {
     var registry = DuplicateRegistry.<String, Integer>partitionedByPid(system(), PARTITIONS);
     IntStream.range(0, PARTITIONS)
         .forEach(i -> registry.register("t", inPartition(registry, i), i));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What holds whatever the number of partitions. */
+/** Rules that hold for any number of partitions. */
 @Timeout(60)
 @ParameterizedClass(name = "{0} partitions by pid")
 @ValueSource(ints = {1, 4})
@@ -42,7 +42,7 @@ class DuplicateRegistryTest {
   }
 
   @Test
-  void many_stand_under_one_key_and_one_may_stand_there_twice() {
+  void a_key_has_many_entries_including_several_of_one_process() {
     Pid first = forever();
     Pid second = forever();
     topics.register("t", first, 1);
@@ -57,7 +57,7 @@ class DuplicateRegistryTest {
   }
 
   @Test
-  void leaving_takes_all_values_of_one_process() {
+  void unregister_removes_all_values_of_one_process() {
     Pid first = forever();
     topics.register("t", first, 1);
     topics.register("t", first, 2);
@@ -70,7 +70,7 @@ class DuplicateRegistryTest {
   }
 
   @Test
-  void a_process_that_ends_leaves_all_its_keys_before_anybody_hears() {
+  void keys_are_removed_before_monitors_fire() {
     node.inProcess(
         self -> {
           Pid other = forever();
@@ -88,7 +88,7 @@ class DuplicateRegistryTest {
   }
 
   @Test
-  void values_are_taken_away_one_by_one_and_the_key_with_the_last() {
+  void removing_the_last_value_removes_the_key() {
     Pid pid = forever();
     topics.register("topic", pid, 1);
     topics.register("topic", pid, 2);
@@ -120,7 +120,7 @@ class DuplicateRegistryTest {
   }
 
   @Test
-  void all_under_a_popular_key_are_found_counted_and_selected() {
+  void lookup_count_and_select_cover_a_key_with_many_entries() {
     List<Pid> pids = Stream.generate(this::forever).limit(50).toList();
     pids.forEach(pid -> topics.register("t", pid, 1));
     topics.register("other", pids.getFirst(), 2);
@@ -137,7 +137,7 @@ class DuplicateRegistryTest {
   }
 
   @Test
-  void a_lock_of_a_key_is_held_by_one_at_a_time() throws InterruptedException {
+  void a_key_lock_is_exclusive() throws InterruptedException {
     var entered = new AtomicBoolean();
     Thread other =
         Thread.ofPlatform()
@@ -163,7 +163,7 @@ class DuplicateRegistryTest {
   }
 
   @Test
-  void a_message_is_published_to_all_under_a_key() {
+  void publish_reaches_every_process_of_a_key() {
     var seen = new Probe<Object>();
     for (int i = 0; i < 3; i++) {
       Pid pid = system().spawn(self -> seen.put(self.receive()));
@@ -176,7 +176,7 @@ class DuplicateRegistryTest {
   }
 
   @Test
-  void a_parallel_dispatch_reaches_all_whatever_one_throws() {
+  void a_parallel_dispatch_continues_after_an_exception() {
     Pid pid = forever();
     for (int i = 0; i < 1_000; i++) {
       topics.register("t", pid, i);

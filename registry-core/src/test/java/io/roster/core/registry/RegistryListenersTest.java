@@ -40,7 +40,7 @@ class RegistryListenersTest {
     }
   }
 
-  /** Notes what it hears as text. */
+  /** Records events as text. */
   private static final class Events implements RegistryListener<String, Integer> {
 
     private final Probe<String> seen = new Probe<>();
@@ -57,7 +57,7 @@ class RegistryListenersTest {
   }
 
   @Test
-  void listeners_hear_of_a_claim_before_its_end() {
+  void listeners_see_a_registration_before_its_removal() {
     var events = new Events();
     registry.listen(events);
     Pid holder = forever();
@@ -69,7 +69,7 @@ class RegistryListenersTest {
   }
 
   @Test
-  void listeners_hear_of_every_claim_once_and_in_order_whatever_dies_meanwhile() {
+  void listeners_see_each_event_once_and_in_order_despite_concurrent_exits() {
     var race = new Race();
     var events = new Events();
     registry.listen(events);
@@ -89,7 +89,7 @@ class RegistryListenersTest {
   }
 
   @Test
-  void an_end_during_an_announcement_is_told_after_it() {
+  void an_exit_during_a_notification_is_reported_after_it() {
     var ending = new Probe<Thread>();
     registry.listen(
         new RegistryListener<>() {
@@ -138,7 +138,7 @@ class RegistryListenersTest {
   }
 
   @Test
-  void a_listener_hears_of_coming_and_going() {
+  void a_listener_sees_registrations_and_removals() {
     var events = new Events();
     topics.listen(events);
     Pid pid = forever();

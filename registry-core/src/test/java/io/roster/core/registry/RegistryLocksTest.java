@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A lock for each key, which is gone when nobody uses it. */
+/** Per-key locks. */
 @Timeout(60)
 class RegistryLocksTest {
 
@@ -28,13 +28,13 @@ class RegistryLocksTest {
     return node.system();
   }
 
-  /** A dead process lets go when its code comes to its end, which may be a moment later. */
+  /** A killed process releases its lock when its code returns, which may be later. */
   @AfterEach
   void no_lock_is_left() {
     LocalNode.eventually("no lock is left", () -> registry.locksInUse() == 0);
   }
 
-  /** A process that has the lock of {@code k} until it is let go. */
+  /** A process that holds the lock of {@code k} until released. */
   private Pid holder(Probe<Boolean> release) {
     var held = new Probe<Boolean>();
     Pid holder =
@@ -78,7 +78,7 @@ class RegistryLocksTest {
   }
 
   @Test
-  void a_lock_is_held_by_one_at_a_time_for_each_key() {
+  void a_lock_is_exclusive_per_key() {
     var inside = new AtomicInteger();
     var done = new Probe<Integer>();
     for (int i = 0; i < 50; i++) {
@@ -109,7 +109,7 @@ class RegistryLocksTest {
   }
 
   @Test
-  void what_a_holder_throws_comes_out_unchanged_and_lets_go() {
+  void an_exception_propagates_and_releases_the_lock() {
     var exception = new IllegalStateException("no");
     var error = new AssertionError("neither");
 
@@ -137,7 +137,7 @@ class RegistryLocksTest {
   }
 
   @Test
-  void who_waits_for_a_holder_that_throws_comes_next() {
+  void a_waiter_gets_the_lock_after_the_holder_throws() {
     var release = new Probe<Boolean>();
     var entered = new Probe<String>();
     var waiting = new CompletableFuture<Thread>();
@@ -165,7 +165,7 @@ class RegistryLocksTest {
   }
 
   @Test
-  void a_lock_is_let_go_by_a_holder_that_is_killed() {
+  void killing_the_holder_releases_the_lock() {
     var entered = new Probe<String>();
     var waiting = new CompletableFuture<Thread>();
     Pid killed = holder(new Probe<>());
@@ -178,7 +178,7 @@ class RegistryLocksTest {
   }
 
   @Test
-  void a_waiter_that_is_killed_never_enters_and_holds_up_nobody() {
+  void a_killed_waiter_neither_gets_the_lock_nor_blocks_others() {
     var release = new Probe<Boolean>();
     var entered = new Probe<String>();
     var waiting = new CompletableFuture<Thread>();
@@ -212,7 +212,7 @@ class RegistryLocksTest {
   }
 
   @Test
-  void a_waiter_may_die_at_the_moment_that_the_lock_is_let_go() {
+  void a_waiter_may_exit_while_the_lock_is_released() {
     var race = new Race();
     for (int i = 0; i < race.rounds(); i++) {
       var release = new Probe<Boolean>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What holds of registries of both kinds, whatever ends meanwhile. */
+/** Races between registration and exit, for both kinds of registry. */
 @Timeout(60)
 class RegistryTest {
 
@@ -29,7 +29,7 @@ class RegistryTest {
     return node.forever();
   }
 
-  /** A key whose holder ends just before it is entered. */
+  /** A key whose holder exits just before the entry is added. */
   private final class Fatal {
 
     private final Pid holder;
@@ -41,7 +41,7 @@ class RegistryTest {
 
     @Override
     public int hashCode() {
-      // A note of a first key is found without a hash: the first look enters it.
+      // The index by pid does not hash a first key, so the first hash is for the entry.
       if (looks.incrementAndGet() == 1) {
         system().exit(holder, ExitReason.killed());
       }
@@ -55,7 +55,7 @@ class RegistryTest {
   }
 
   @Test
-  void a_process_that_ends_between_its_claim_and_the_entry_leaves_no_ghost() {
+  void an_exit_during_registration_leaves_no_stale_entry() {
     var unique = new UniqueRegistry<Fatal, Boolean>(system());
     Pid first = forever();
     assertThat(unique.register(new Fatal(first), first, true)).isEqualTo(new Claim.NotAlive());
@@ -68,7 +68,7 @@ class RegistryTest {
   }
 
   @Test
-  void keys_of_one_process_registered_from_many_threads_all_end_with_it() {
+  void an_exit_removes_keys_registered_by_many_threads() {
     var registry = new UniqueRegistry<Integer, Boolean>(system());
     Pid holder = forever();
     var done = new Probe<Boolean>();

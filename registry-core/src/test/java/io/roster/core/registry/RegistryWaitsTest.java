@@ -32,7 +32,7 @@ class RegistryWaitsTest {
   }
 
   @Test
-  void a_wait_that_is_over_or_killed_leaves_nothing() {
+  void a_timed_out_or_killed_wait_leaks_nothing() {
     assertThat(registry.await("k", Duration.ofNanos(1))).isEmpty();
     var waiting = new Probe<Boolean>();
     Pid waiter =

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What keys and values can be, and what is found by them. */
+/** Key equality and queries with unique keys. */
 @Timeout(60)
 class UniqueKeysTest {
 
-  /** Keys that are alike without being equal. */
+  /** Similar but unequal keys. */
   private static final List<Object> ALIKE =
       List.of(1, 1.0, 1L, "1", "_", List.of("_"), Map.of("b", "b"), Map.of("a", "a", "b", "b"));
 
@@ -37,7 +37,7 @@ class UniqueKeysTest {
   }
 
   @Test
-  void keys_are_told_apart_by_equality_alone() {
+  void keys_are_compared_by_equals() {
     Pid pid = node.forever();
     assertThat(registry.size()).isZero();
     for (Object key : ALIKE) {
@@ -57,7 +57,7 @@ class UniqueKeysTest {
   }
 
   @Test
-  void a_key_is_given_up_only_with_a_value_that_is_unwanted() {
+  void conditional_unregister_checks_the_value() {
     Pid pid = node.forever();
     registry.register("k", pid, 7);
 
@@ -70,7 +70,7 @@ class UniqueKeysTest {
   }
 
   @Test
-  void a_selection_may_ask_for_key_value_and_holder() {
+  void select_filters_by_key_value_and_pid() {
     Pid one = node.forever();
     Pid other = node.forever();
     assertThat(registry.select((_, _) -> true)).isEmpty();
@@ -91,7 +91,7 @@ class UniqueKeysTest {
   }
 
   @Test
-  void a_change_of_a_value_does_not_run_for_who_does_not_hold_the_key() {
+  void update_value_does_not_run_for_a_process_without_the_key() {
     Pid holder = node.forever();
     registry.register("held", holder, 1);
 
@@ -109,7 +109,7 @@ class UniqueKeysTest {
   }
 
   @Test
-  void a_change_of_a_value_holds_up_no_other_key() {
+  void update_value_does_not_block_other_keys() {
     Pid pid = node.forever();
     registry.register("Aa", pid, 1);
     assertThat("BB").as("a key that lies beside the other").hasSameHashCodeAs("Aa");
@@ -127,7 +127,7 @@ class UniqueKeysTest {
   }
 
   @Test
-  void a_refused_claim_is_not_noted_with_the_claimant() {
+  void a_refused_key_is_not_listed_for_the_process() {
     Pid holder = node.forever();
     Pid late = node.forever();
     registry.register("k", holder, 1);
@@ -144,7 +144,7 @@ class UniqueKeysTest {
     Pid holder = node.forever();
     Pid next = node.forever();
     registry.register("k", holder, 1);
-    // Runs within the end of the holder, before that has cleared its keys.
+    // Runs during the holder's exit, before its keys are removed.
     system().onExit(holder, (_, _) -> registry.register("k", next, 2));
 
     system().exit(holder, ExitReason.killed());

@@ -48,7 +48,7 @@ class UniqueRegistryTest {
   }
 
   @Test
-  void a_refused_claim_does_not_cost_the_holder_its_own() {
+  void a_refused_registration_does_not_affect_the_holder() {
     Pid first = forever();
     registry.register("k", first, 1);
     registry.register("k", first, 2);
@@ -59,7 +59,7 @@ class UniqueRegistryTest {
   }
 
   @Test
-  void a_holder_that_ends_frees_its_keys_before_anybody_hears() {
+  void keys_are_released_before_monitors_fire() {
     node.inProcess(
         self -> {
           for (int i = 0; i < 100; i++) {
@@ -83,7 +83,7 @@ class UniqueRegistryTest {
   }
 
   @Test
-  void claims_against_deaths_leave_no_ghost() {
+  void registrations_racing_with_exits_leave_no_stale_entry() {
     for (int i = 0; i < 2_000; i++) {
       Pid pid = forever();
       var both = new CountDownLatch(2);
@@ -105,7 +105,7 @@ class UniqueRegistryTest {
   }
 
   @Test
-  void only_the_holder_gives_a_key_up() {
+  void only_the_holder_can_release_a_key() {
     Pid holder = forever();
     registry.register("k", holder, 1);
 
@@ -126,7 +126,7 @@ class UniqueRegistryTest {
   }
 
   @Test
-  void a_selection_finds_what_it_asks_for() {
+  void select_returns_matching_entries() {
     Pid holder = forever();
     registry.register("a", holder, 1);
     registry.register("b", holder, 2);
@@ -145,7 +145,7 @@ class UniqueRegistryTest {
   }
 
   @Test
-  void a_key_is_given_away_in_one_step() {
+  void a_key_is_transferred_atomically() {
     Pid from = forever();
     Pid to = forever();
     registry.register("k", from, 1);

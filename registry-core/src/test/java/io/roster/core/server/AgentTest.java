@@ -74,7 +74,7 @@ class AgentTest {
 
   @Test
   @SuppressWarnings("NullAway") // it takes the result of a lambda for non-null
-  void a_look_that_finds_nothing_answers_null_and_leaves_the_value_alone() {
+  void get_may_return_null_without_changing_the_value() {
     Agent.Handle<Map<String, String>> agent =
         system().start(Agent.of(() -> Map.of("hello", "world")));
 

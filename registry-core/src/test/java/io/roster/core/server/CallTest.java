@@ -60,7 +60,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_to_a_dead_server_says_so() {
+  void a_call_to_a_dead_server_fails() {
     ServerRef<Tape.Message> server = start();
     Pid pid = server.pid().orElseThrow();
     node.system().exit(pid, ExitReason.killed());
@@ -73,7 +73,7 @@ class CallTest {
   }
 
   @Test
-  void a_crash_during_the_call_is_its_end() {
+  void a_crash_fails_the_current_call() {
     ServerRef<Tape.Message> server = start();
     Pid pid = server.pid().orElseThrow();
 
@@ -92,7 +92,7 @@ class CallTest {
   }
 
   @Test
-  void calls_that_wait_in_the_mailbox_end_with_the_server() {
+  void queued_calls_fail_when_the_server_exits() {
     ServerRef<Tape.Message> server = start();
     Pid pid = server.pid().orElseThrow();
     node.system().suspend(pid);
@@ -105,7 +105,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_to_a_server_that_is_killed_while_it_handles_it_ends_at_once() {
+  void a_kill_fails_the_current_call_immediately() {
     ServerRef<Tape.Message> server = start();
     Pid pid = server.pid().orElseThrow();
     var busy = new Probe<Boolean>();
@@ -132,7 +132,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_to_an_unknown_node_says_so() {
+  void a_call_to_an_unknown_node_fails() {
     var far =
         ServerRef.<Tape.Message>of(
             node.system(), new Named(new ProcessName("x"), new NodeName("nowhere")));
@@ -142,7 +142,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_to_an_earlier_start_of_the_node_finds_nobody() {
+  void a_call_to_an_earlier_incarnation_fails() {
     var earlier = new Pid(new NodeId(new NodeName("a"), 7), 1);
 
     assertThat(ServerRef.<Tape.Message>of(node.system(), earlier).call(Tape.Read::new, LONG))
@@ -150,7 +150,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_to_an_unknown_name_says_so() {
+  void a_call_to_an_unknown_name_fails() {
     var nobody =
         ServerRef.<Tape.Message>of(
             node.system(), new Named(new ProcessName("nobody"), new NodeName("a")));
@@ -160,7 +160,7 @@ class CallTest {
   }
 
   @Test
-  void a_late_reply_is_dropped_and_says_so() {
+  void a_late_reply_is_dropped_and_reported_to_the_server() {
     ServerRef<Tape.Message> server = start();
 
     PendingReply<Object> call = server.ask(Tape.Keep::new);
@@ -216,7 +216,7 @@ class CallTest {
   }
 
   @Test
-  void a_reply_to_a_caller_that_is_gone_disturbs_nobody() {
+  void a_reply_to_a_dead_caller_is_harmless() {
     ServerRef<Tape.Message> server = start();
     Pid caller = node.system().spawn(_ -> server.call(Tape.Keep::new, LONG));
     ReplyTo<Object> replyTo = tape.kept().next();
@@ -266,7 +266,7 @@ class CallTest {
   }
 
   @Test
-  void a_handler_that_goes_on_with_null_crashes_with_a_clear_reason() {
+  void a_handler_that_continues_with_null_crashes_with_a_clear_reason() {
     List<Function<List<Object>, Next<List<Object>>>> ways =
         List.of(Next::proceed, Next::unhandled, state -> Next.stop(ExitReason.normal(), state));
 
@@ -296,7 +296,7 @@ class CallTest {
   }
 
   @Test
-  void a_server_that_calls_itself_is_told_so() {
+  void a_server_cannot_call_itself() {
     ServerRef<Tape.Message> server = start();
 
     CallResult<Object> result =
@@ -327,7 +327,7 @@ class CallTest {
   }
 
   @Test
-  void a_handler_that_blocks_for_ever_can_be_killed_and_replaced() {
+  void a_handler_that_blocks_forever_can_be_killed_and_replaced() {
     var options = StartOptions.named("tape");
     ServerRef<Tape.Message> server = node.system().start(tape, options);
     PendingReply<Object> stuck =
@@ -348,7 +348,7 @@ class CallTest {
   }
 
   @Test
-  void a_handler_that_ignores_interruption_is_reported_and_holds_up_nobody() {
+  void a_handler_that_ignores_interruption_is_reported_and_does_not_block_others() {
     var release = new AtomicBoolean();
     var begun = new Probe<Boolean>();
     ServerRef<Tape.Message> server = start();
@@ -406,7 +406,7 @@ class CallTest {
   }
 
   @Test
-  void a_failed_call_that_must_have_a_reply_throws_the_failure() {
+  void or_else_throw_throws_the_failure() {
     ServerRef<Tape.Message> server = start();
 
     assertThatThrownBy(() -> server.call(Tape.Keep::new, SHORT).orElseThrow())
@@ -435,7 +435,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_that_a_server_took_before_it_moved_may_have_run_though_nobody_is_there() {
+  void a_call_received_before_a_move_is_reported_as_may_have_run() {
     ServerRef<Tape.Message> server = start();
     Pid gone = node.system().spawn(_ -> {});
     node.system().awaitExit(gone, LONG);
@@ -471,7 +471,7 @@ class CallTest {
                     },
                     replyTo));
     busy.next();
-    // Within its end, before its callers are told.
+    // During the exit, before the callers are notified.
     node.system()
         .onExit(
             pid,

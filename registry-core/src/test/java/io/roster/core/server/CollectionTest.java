@@ -20,7 +20,7 @@ class CollectionTest {
   @RegisterExtension final LocalNode node = new LocalNode();
 
   @Test
-  void answers_are_taken_in_the_order_in_which_they_come() {
+  void replies_are_returned_in_order_of_arrival() {
     var first = new Tape();
     var second = new Tape();
     var replies = new PendingReplies<String, Object>(node.system());
@@ -37,7 +37,7 @@ class CollectionTest {
   }
 
   @Test
-  void a_server_that_ends_is_an_answer_too() {
+  void a_server_exit_completes_its_request() {
     ServerRef<Tape.Message> server = node.system().start(new Tape());
     Pid pid = server.pid().orElseThrow();
     var replies = new PendingReplies<String, Object>(node.system());
@@ -49,7 +49,7 @@ class CollectionTest {
   }
 
   @Test
-  void cancelled_questions_leave_nothing_behind() {
+  void cancelled_requests_leak_nothing() {
     ServerRef<Tape.Message> server = node.system().start(new Tape());
     var replies = new PendingReplies<String, Object>(node.system());
     replies.add("only", server.ask(Tape.Keep::new));
@@ -66,7 +66,7 @@ class CollectionTest {
   }
 
   @Test
-  void of_many_servers_those_that_are_gone_are_told_apart() {
+  void a_multi_call_lists_dead_servers_as_failures() {
     List<ServerRef<Tape.Message>> servers =
         List.of(
             node.system().start(new Tape()),

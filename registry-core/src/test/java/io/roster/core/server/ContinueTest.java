@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A server may go on with messages of its own before it takes any of its mailbox. */
+/** Continuations run before mailbox messages. */
 @Timeout(60)
 class ContinueTest {
 
@@ -53,7 +53,7 @@ class ContinueTest {
   }
 
   @Test
-  void a_server_goes_on_as_often_as_it_likes_before_it_takes_what_waits() {
+  void continuations_run_before_mailbox_messages() {
     ServerRef<Message> server = node.system().start(new Steps());
 
     server.cast(new Message.CountTo(1_000_000));
@@ -63,7 +63,7 @@ class ContinueTest {
   }
 
   @Test
-  void a_server_that_goes_on_for_ever_stops_when_it_is_killed() {
+  void a_kill_stops_an_endless_continuation() {
     ServerRef<Message> server = node.system().start(new Steps());
     Pid pid = server.pid().orElseThrow();
     server.cast(new Message.CountTo(-1));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A server does not handle a call of another node's process that has given up. */
+/** A server drops remote calls that have timed out. */
 @Timeout(60)
 class ExpiredRemoteCallTest {
 
@@ -32,8 +32,10 @@ class ExpiredRemoteCallTest {
     return new Tape.Do<>(_ -> Next.proceed(List.of("handled")), replyTo);
   }
 
-  /* The deadline on the other node is later by the time that the call took to get there. A call that
-   * begins there now, with as much time, ends after it. */
+  /*
+   * The remote deadline is later by the transit time. A new call there with the same timeout
+   * expires after it.
+   */
   private List<Object> handledOnB(Duration timeout) {
     ServerRef.<Tape.Message>of(nodes.b(), onB).call(ExpiredRemoteCallTest::note, timeout);
     nodes.b().resume(onB);
@@ -44,7 +46,7 @@ class ExpiredRemoteCallTest {
     return ServerRef.<Tape.Message>of(nodes.b(), onB).call(Tape.Read::new, LONG).orElseThrow();
   }
 
-  /** Ends its server as one that goes on at {@link #onB}. */
+  /** Makes the server exit as moved to {@link #onB}. */
   private Tape.Message moveToB(ProcessSystem from) {
     return new Tape.Do<>(
         _ -> Next.stop(new ExitReason.Moved(onB), List.of()), ReplyTo.of(from, Request.of(from)));

@@ -31,7 +31,7 @@ class GenServerTest {
   @RegisterExtension final LocalNode node = new LocalNode();
 
   @Test
-  void a_server_answers_calls_in_the_order_of_what_it_was_sent() {
+  void a_server_handles_messages_in_order() {
     ServerRef<Counter.Message> counter = node.system().start(new Counter());
 
     counter.cast(new Counter.Add(2));
@@ -70,13 +70,13 @@ class GenServerTest {
     }
 
     @Test
-    void an_init_that_stops_frees_the_name_and_tells_why() {
+    void an_init_that_stops_frees_the_name_and_returns_the_reason() {
       assertThat(start(Init.stop(BOOM))).isEqualTo(new StartResult.Failed<>(BOOM));
       assertThat(node.system().whereis(NAME)).isEmpty();
     }
 
     @Test
-    void an_init_that_fails_tells_its_starter_and_ends_nobody() {
+    void init_fail_returns_the_reason_and_stops_no_linked_process() {
       node.inProcess(
           self -> {
             var result =
@@ -92,7 +92,7 @@ class GenServerTest {
     }
 
     @Test
-    void an_init_that_throws_frees_the_name_and_tells_why() {
+    void an_init_that_throws_frees_the_name_and_returns_the_reason() {
       var result =
           node.system()
               .tryStart(
@@ -147,7 +147,7 @@ class GenServerTest {
     }
 
     @Test
-    void a_failed_start_ends_its_linked_starter_by_the_same_reason() {
+    void a_failed_start_stops_its_linked_starter_by_the_same_reason() {
       var starter = new Probe<Pid>();
       Pid pid =
           node.system()
@@ -173,7 +173,7 @@ class GenServerTest {
     }
 
     @Test
-    void what_init_continues_with_comes_before_any_message() {
+    void a_continuation_from_init_runs_before_any_message() {
       var self = new Probe<Pid>();
       ServerRef<Tape.Message> server =
           node.system()
@@ -194,7 +194,7 @@ class GenServerTest {
   class Signals {
 
     @Test
-    void an_idle_server_is_told_so_once() {
+    void the_idle_timeout_fires_once() {
       var tape = new Tape();
       ServerRef<Tape.Message> server = node.system().start(tape);
 
@@ -218,7 +218,7 @@ class GenServerTest {
     }
 
     @Test
-    void a_server_hears_of_what_it_monitors() {
+    void a_server_receives_down_signals() {
       var tape =
           new Tape(
               self -> {
@@ -232,7 +232,7 @@ class GenServerTest {
     }
 
     @Test
-    void a_server_that_traps_hears_of_who_is_linked() {
+    void a_trapping_server_receives_exit_signals() {
       var tape =
           new Tape(
               self -> {
@@ -261,7 +261,7 @@ class GenServerTest {
     }
 
     @Test
-    void a_stop_handles_what_came_before_and_runs_terminate() {
+    void stop_handles_earlier_messages_and_runs_terminate() {
       var tape = new Tape();
       ServerRef<Tape.Message> server = node.system().start(tape, NAMED);
       server.cast(new Tape.Note(1));
@@ -273,7 +273,7 @@ class GenServerTest {
     }
 
     @Test
-    void stopping_a_dead_server_says_so() {
+    void stopping_a_dead_server_returns_no_process() {
       ServerRef<Tape.Message> server = node.system().start(new Tape());
       server.stop(ExitReason.normal(), LONG);
 

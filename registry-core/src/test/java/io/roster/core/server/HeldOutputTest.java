@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a process sends through an executor that runs it later, or never. */
+/** Output that passes through an executor, which delays or drops it. */
 @Timeout(60)
 class HeldOutputTest {
 
@@ -67,7 +67,7 @@ class HeldOutputTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("kinds")
-  void output_leaves_when_it_is_run(String kind, Sending sending) {
+  void held_output_is_sent_when_released(String kind, Sending sending) {
     Pid other = node.trapping(seen);
     node.inProcess(
         self -> {
@@ -109,7 +109,7 @@ class HeldOutputTest {
   }
 
   @Test
-  void a_link_is_ended_when_that_is_run() {
+  void a_held_unlink_takes_effect_when_released() {
     Pid other = node.trapping(seen);
     node.inProcess(
         self -> {
@@ -125,7 +125,7 @@ class HeldOutputTest {
   }
 
   @Test
-  void what_is_never_run_is_never_sent() {
+  void unreleased_output_is_never_sent() {
     Pid other = node.trapping(seen);
     node.inProcess(
         self -> {
@@ -206,7 +206,7 @@ class HeldOutputTest {
   }
 
   @Test
-  void a_question_stays_open_until_its_answer_is_sent() {
+  void a_request_stays_pending_until_its_reply_is_released() {
     var output = new Probe<Runnable>();
     ServerRef<Counter.Message> counter = node.system().start(new Holding(output));
 
@@ -219,7 +219,7 @@ class HeldOutputTest {
   }
 
   @Test
-  void a_question_whose_answer_is_held_back_ends_with_its_server() {
+  void a_request_with_a_held_reply_fails_when_the_server_exits() {
     var output = new Probe<Runnable>();
     ServerRef<Counter.Message> counter = node.system().start(new Holding(output));
     PendingReply<Long> reply = counter.ask(Counter.Get::new);
@@ -234,7 +234,7 @@ class HeldOutputTest {
   }
 
   @Test
-  void a_caller_does_not_wait_longer_for_an_answer_that_is_held_back() {
+  void a_held_reply_does_not_extend_the_timeout() {
     var output = new Probe<Runnable>();
     ServerRef<Counter.Message> counter = node.system().start(new Holding(output));
     var soon = Duration.ofMillis(20);

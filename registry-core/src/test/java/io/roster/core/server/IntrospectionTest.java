@@ -38,14 +38,14 @@ class IntrospectionTest {
   }
 
   @Test
-  void who_has_no_state_shows_none() {
+  void a_process_without_state_returns_none() {
     Pid plain = node.system().spawn(ProcessContext::receive);
 
     assertThat(node.system().state(plain, LONG)).isEmpty();
   }
 
   @Test
-  void a_suspended_server_shows_no_state_in_time() {
+  void reading_the_state_of_a_suspended_server_times_out() {
     ServerRef<Tape.Message> server = node.system().start(new Tape());
     Pid pid = server.pid().orElseThrow();
     node.system().suspend(pid);
@@ -57,7 +57,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void information_tells_names_mailbox_and_what_runs() {
+  void info_shows_names_mailbox_and_label() {
     ServerRef<Tape.Message> server = node.system().start(new Tape(), StartOptions.named("tape"));
     Pid pid = server.pid().orElseThrow();
     server.call(Tape.Read::new, LONG);
@@ -76,7 +76,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void a_server_shows_for_whom_it_works() {
+  void info_shows_the_callers_of_a_server() {
     ServerRef<Tape.Message> server = node.system().start(new Tape());
     Pid pid = server.pid().orElseThrow();
     var seen = new Probe<List<Pid>>();
@@ -99,7 +99,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void information_tells_the_call_that_is_handled_and_how_long_handlers_ran() {
+  void info_shows_the_current_call_and_handler_time() {
     ServerRef<Tape.Message> server = node.system().start(new Tape());
     Pid pid = server.pid().orElseThrow();
     var during = new Probe<Optional<Object>>();
@@ -125,7 +125,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void information_tells_links_monitors_and_lineage() {
+  void info_shows_links_monitors_and_ancestors() {
     node.inProcess(
         self -> {
           Pid child = self.spawnLink(own -> own.receive());
@@ -144,7 +144,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void a_crash_report_tells_for_whom_a_task_ran() {
+  void a_crash_report_lists_the_callers_of_a_task() {
     TaskSupervisorRef tasks = node.system().start(TaskSupervisor.create());
     node.inProcess(
         self -> {
@@ -186,7 +186,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void a_tracer_that_throws_disturbs_nobody() {
+  void an_exception_in_a_tracer_is_harmless() {
     ServerRef<Tape.Message> server = node.system().start(new Tape());
     node.system()
         .trace(

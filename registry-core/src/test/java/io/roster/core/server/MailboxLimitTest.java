@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Whoever starts a server sets the limit of its mailbox, and a full one refuses at once. */
+/** Mailbox limits from start options. */
 @Timeout(60)
 class MailboxLimitTest {
 

@@ -31,7 +31,7 @@ class NamedOnNodesTest {
   }
 
   @Test
-  void a_cast_to_all_reaches_those_that_are_there_and_one_call_tells_who_answered() {
+  void cast_and_multi_call_reach_the_available_servers() {
     List<ServerRef<Tape.Message>> tapes = tapes();
 
     tapes.forEach(tape -> tape.cast(new Tape.Note("to all")));

@@ -39,7 +39,7 @@ class RefusedCallTest {
 
   @ParameterizedTest(name = "of node {0}")
   @ValueSource(strings = {"a", "b"})
-  void the_caller_hears_why_and_the_server_goes_on(String caller) {
+  void the_caller_gets_the_reason_and_the_server_continues(String caller) {
     ProcessSystem system = caller.equals("a") ? nodes.a() : nodes.b();
     ServerRef<Tape.Message> server = ServerRef.of(system, onA);
 

@@ -64,7 +64,7 @@ class ServerRefTest {
   }
 
   @Test
-  void a_message_to_a_name_that_nobody_has_says_so_and_disturbs_nobody() {
+  void a_message_to_an_unknown_name_returns_no_such_process() {
     var name = new ProcessName("nobody");
     var named = new Named(name, node.system().node().name());
 
@@ -79,7 +79,7 @@ class ServerRefTest {
   }
 
   @Test
-  void a_process_that_calls_itself_is_told_so_whatever_it_calls_itself() {
+  void a_self_call_fails_for_every_kind_of_address() {
     var name = new ProcessName("me");
     node.inProcess(
         self -> {
@@ -97,7 +97,7 @@ class ServerRefTest {
   }
 
   @Test
-  void a_reference_tells_the_pid_where_this_node_knows_it() {
+  void a_reference_returns_the_pid_if_it_is_known_locally() {
     var name = new ProcessName("tape");
     var elsewhere = new Named(name, new NodeName("b"));
     Pid pid = node.system().start(new Tape(), StartOptions.named("tape")).pid().orElseThrow();

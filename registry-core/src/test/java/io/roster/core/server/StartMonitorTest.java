@@ -40,7 +40,7 @@ class StartMonitorTest {
     return new Tape(_ -> init);
   }
 
-  /** Begins it, and goes on when it has ended. */
+  /** Starts the server and waits for its exit. */
   private static <H> Startable<H> ended(Startable<H> startable) {
     return (system, options) -> {
       var pending = startable.begin(system, options);
@@ -61,7 +61,7 @@ class StartMonitorTest {
   }
 
   @Test
-  void the_end_of_a_server_that_ended_before_its_start_returned_is_told_with_its_reason() {
+  void an_exit_before_start_returns_is_reported_with_its_reason() {
     var stops =
         Init.ok(List.<Object>of())
             .thenContinue(new Tape.Do<>(_ -> Next.stop(BOOM, List.of()), nobody()));
@@ -190,7 +190,7 @@ class StartMonitorTest {
   }
 
   @Test
-  void nobody_else_starts_and_monitors_for_a_process() {
+  void only_the_process_itself_may_call_start_monitor() {
     var contexts = new Probe<ProcessContext>();
     system()
         .spawn(

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A stop runs terminate, waits for the end and tells its reason, wherever the server runs. */
+/** Stopping local and remote servers. */
 @Timeout(60)
 class StopTest {
 
@@ -86,7 +86,7 @@ class StopTest {
   }
 
   @Test
-  void a_server_that_has_moved_is_stopped_where_it_went() {
+  void stop_follows_a_moved_server() {
     for (ProcessSystem from : List.of(nodes.a(), nodes.b())) {
       var moved = new Tape();
       Pid there = nodes.a().start(moved).pid().orElseThrow();
@@ -102,7 +102,7 @@ class StopTest {
   }
 
   @Test
-  void a_server_that_is_not_there_is_no_process() {
+  void stopping_a_missing_server_returns_no_process() {
     Pid dead = startOnB(new Tape());
     nodes.b().exit(dead, ExitReason.killed());
 
@@ -116,7 +116,7 @@ class StopTest {
   }
 
   @Test
-  void a_server_of_a_node_that_cannot_be_reached_is_told_apart_from_a_dead_one() {
+  void stopping_an_unreachable_server_returns_no_connection() {
     Pid pid = startOnB(new Tape());
     nodes.cut();
 
@@ -143,7 +143,7 @@ class StopTest {
   }
 
   @Test
-  void a_process_that_would_wait_for_its_own_end_is_refused_at_once() {
+  void a_process_that_would_wait_for_its_own_exit_is_refused_at_once() {
     Consumer<ServerRef<Tape.Message>> stop =
         server -> server.stop(ExitReason.normal(), Duration.ofDays(1));
     for (int i = 0; i < 3; i++) {
@@ -161,7 +161,7 @@ class StopTest {
   }
 
   @Test
-  void a_server_that_stops_itself_by_its_reference_is_refused_and_goes_on() {
+  void a_server_that_stops_itself_by_its_reference_is_refused_and_continues() {
     ServerRef<Tape.Message> server = nodes.b().start(new Tape());
 
     CallResult<Boolean> refused =

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** A server that keeps what it got and can be told to do anything a server may do wrong. */
+/** A server that records its messages and misbehaves on request. */
 final class Tape implements GenServer<List<Object>, Tape.Message> {
 
   sealed interface Message {}

@@ -22,7 +22,7 @@ class AutoShutdownTest extends SupervisorCase {
   }
 
   @Test
-  void any_significant_child_that_is_done_ends_the_supervisor() {
+  void any_significant_child_that_is_done_stops_the_supervisor() {
     SupervisorRef supervisor = startWith(AutoShutdown.ANY_SIGNIFICANT);
     var watch = node.system().watchExit(supervisor.pid().orElseThrow());
 
@@ -33,7 +33,7 @@ class AutoShutdownTest extends SupervisorCase {
   }
 
   @Test
-  void a_significant_child_that_is_restarted_ends_nothing() {
+  void a_restarted_significant_child_does_not_stop_the_supervisor() {
     SupervisorRef supervisor = startWith(AutoShutdown.ANY_SIGNIFICANT);
     events.next(3);
 
@@ -44,7 +44,7 @@ class AutoShutdownTest extends SupervisorCase {
   }
 
   @Test
-  void a_significant_child_that_is_terminated_ends_nothing() {
+  void a_terminated_significant_child_does_not_stop_the_supervisor() {
     SupervisorRef supervisor = startWith(AutoShutdown.ANY_SIGNIFICANT);
 
     supervisor.terminateChild("a");
@@ -54,7 +54,7 @@ class AutoShutdownTest extends SupervisorCase {
   }
 
   @Test
-  void a_significant_child_that_its_group_took_along_ends_nothing() {
+  void a_group_restart_of_a_significant_child_does_not_stop_the_supervisor() {
     SupervisorRef supervisor =
         start(
             Supervisor.oneForAll(worker("a").significant(Restart.TEMPORARY), worker("b"))

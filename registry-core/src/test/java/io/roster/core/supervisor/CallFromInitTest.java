@@ -59,7 +59,7 @@ class CallFromInitTest extends SupervisorCase {
   }
 
   @Test
-  void the_supervisor_above_one_that_starts_refuses_them_too() {
+  void an_ancestor_of_a_starting_supervisor_refuses_calls_too() {
     StartResult<SupervisorRef> result =
         node.system()
             .tryStart(
@@ -148,7 +148,7 @@ class CallFromInitTest extends SupervisorCase {
 
   @ParameterizedTest
   @EnumSource
-  void a_child_that_has_started_is_answered_when_all_have(RestartStrategy strategy) {
+  void a_started_child_gets_its_reply_after_all_children_have_started(RestartStrategy strategy) {
     var siblings = new Probe<Integer>();
 
     start(

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChildSpecTest extends SupervisorCase {
 
   @Test
-  void a_task_that_has_finished_is_forgotten_and_its_siblings_run_on() {
+  void a_task_that_has_finished_is_removed_and_its_siblings_run_on() {
     var ran = new Probe<String>();
     SupervisorRef supervisor =
         start(
@@ -28,7 +28,7 @@ class ChildSpecTest extends SupervisorCase {
   }
 
   @Test
-  void a_task_that_is_to_be_restarted_says_so() {
+  void a_task_can_be_given_a_restart_policy() {
     var ran = new Probe<String>();
     start(
         Supervisor.oneForOne(

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which children of a dynamic supervisor come back, and what becomes of those that do not. */
+/** Restarts under a dynamic supervisor. */
 @Timeout(60)
 class DynamicRestartsTest extends SupervisorCase {
 
@@ -63,7 +63,7 @@ class DynamicRestartsTest extends SupervisorCase {
   /** As in OTP, where a supervisor answers nobody while it restarts a child. */
   @ParameterizedTest(name = "dynamic: {0}")
   @ValueSource(booleans = {false, true})
-  void whoever_has_seen_a_child_end_sees_it_run_again(boolean dynamic) {
+  void a_listing_after_an_exit_shows_the_restarted_child(boolean dynamic) {
     EitherSupervisor restarting = start(dynamic, RestartLimit.of(100_000, Duration.ofHours(1)));
     Pid pid = restarting.startChild(worker("a")).orElseThrow();
     for (int i = 0; i < 200; i++) {
@@ -82,7 +82,7 @@ class DynamicRestartsTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_runs_again_is_not_terminated_by_its_last_process() {
+  void a_restarted_child_cannot_be_terminated_by_its_old_pid() {
     Pid pid = supervisor.startChild(worker("a")).orElseThrow();
     for (int i = 0; i < 200; i++) {
       node.system().exit(pid, BOOM);
@@ -104,7 +104,7 @@ class DynamicRestartsTest extends SupervisorCase {
   }
 
   @Test
-  void a_restart_that_takes_long_is_shown_as_such() {
+  void a_slow_restart_is_visible_in_the_listing() {
     var go = new Probe<Boolean>();
     Pid pid =
         startOnce(
@@ -127,7 +127,7 @@ class DynamicRestartsTest extends SupervisorCase {
     LocalNode.eventually("it runs", () -> supervisor.counts().active() == 1);
   }
 
-  /** A child that runs at first and whose further starts come to what {@code later} makes. */
+  /** A child whose first start succeeds and whose restarts use {@code later}. */
   private Pid startOnce(Supplier<Startable<?>> later) {
     var starts = new AtomicInteger();
     return supervisor
@@ -143,7 +143,7 @@ class DynamicRestartsTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_runs_as_something_else_when_restarted_goes_on_as_that() {
+  void a_child_may_restart_as_another_kind_of_process() {
     Pid first = startOnce(() -> PlainProcess.of(self -> self.receive()));
 
     node.system().exit(first, BOOM);
@@ -153,7 +153,7 @@ class DynamicRestartsTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_cannot_be_restarted_is_tried_again_whatever_is_wrong() {
+  void every_kind_of_failed_restart_is_retried() {
     Pid stops = startOnce(() -> worker(Init.stop(BOOM)));
     Pid fails = startOnce(() -> worker(Init.fail(BOOM)));
     Pid throwing =
@@ -175,7 +175,7 @@ class DynamicRestartsTest extends SupervisorCase {
   }
 
   @Test
-  void whoever_has_seen_a_child_end_that_ignores_its_restart_does_not_see_it_again() {
+  void a_listing_after_an_exit_omits_a_child_that_ignored_its_restart() {
     for (int i = 0; i < 100; i++) {
       Pid pid = startOnce(() -> worker(Init.ignore()));
       node.system().exit(pid, BOOM);
@@ -191,7 +191,7 @@ class DynamicRestartsTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_ignores_its_restart_is_not_found_and_leaves_its_place_to_another() {
+  void a_child_that_ignores_its_restart_frees_its_slot() {
     DynamicSupervisorRef one = node.system().start(DynamicSupervisor.create().withChildrenMax(1));
     var starts = new AtomicInteger();
     ChildSpec spec =
@@ -210,7 +210,7 @@ class DynamicRestartsTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_could_not_be_restarted_is_not_said_to_run() {
+  void a_child_that_failed_to_restart_is_not_listed_as_running() {
     SupervisorRef fixed = start(Supervisor.oneForOne().withLimit(RestartLimit.of(100, LONG)));
     var starts = new AtomicInteger();
     ChildSpec spec =
@@ -248,7 +248,7 @@ class DynamicRestartsTest extends SupervisorCase {
   }
 
   @Test
-  void restarts_that_take_long_do_not_hold_the_supervisor_up_again_and_again() {
+  void slow_restarts_do_not_repeatedly_block_the_supervisor() {
     var go = new CountDownLatch(1);
     int count = 30;
     List<Pid> children =

@@ -62,7 +62,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_terminated_child_is_forgotten() {
+  void a_terminated_child_is_removed() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     Pid pid = supervisor.startChild(worker()).orElseThrow();
 
@@ -74,7 +74,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_name_that_is_taken_is_told_with_its_holder() {
+  void a_taken_name_returns_its_holder() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     Pid first = supervisor.startChild(worker().named("only")).orElseThrow();
 
@@ -113,7 +113,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_restarted_child_has_its_place_among_those_allowed() {
+  void a_restarted_child_counts_towards_the_child_limit() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create().withChildrenMax(1));
     supervisor.startChild(worker());
     events.next();
@@ -125,7 +125,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void it_shows_itself_as_any_supervisor_does() {
+  void it_has_the_same_process_info_as_other_supervisors() {
     assertThat(labelOf(start(DynamicSupervisor.create()).pid()))
         .isEqualTo(labelOf(start(Supervisor.oneForOne()).pid()));
   }
@@ -152,7 +152,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_waits_for_a_restart_is_terminated_by_its_last_process() {
+  void a_child_that_waits_for_a_restart_is_terminated_by_its_last_pid() {
     DynamicSupervisorRef supervisor =
         start(DynamicSupervisor.create().withLimit(RestartLimit.of(100, LONG)));
     Pid pid = supervisor.startChild(worker()).orElseThrow();
@@ -168,9 +168,9 @@ class DynamicSupervisorTest extends SupervisorCase {
     assertThat(supervisor.counts().specs()).isZero();
   }
 
-  /** Its process is ended and then it is terminated by that, at once. */
+  /** Stops the child's process, then immediately terminates the child by that pid. */
   @Test
-  void a_child_whose_restart_fails_at_once_is_terminated_by_its_last_process() {
+  void a_child_whose_restart_fails_at_once_is_terminated_by_its_last_pid() {
     DynamicSupervisorRef supervisor =
         start(DynamicSupervisor.create().withLimit(RestartLimit.of(1_000_000, LONG)));
     for (int i = 0; i < 50; i++) {
@@ -197,7 +197,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_is_just_being_started_again_is_terminated_by_its_last_process() {
+  void a_child_that_is_just_being_started_again_is_terminated_by_its_last_pid() {
     var slow = new AtomicBoolean();
     var starting = new Probe<Boolean>();
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
@@ -242,7 +242,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_ignores_when_restarted_is_forgotten() {
+  void a_child_that_ignores_when_restarted_is_removed() {
     var first = new AtomicInteger();
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     supervisor.startChild(
@@ -289,7 +289,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_deaf_child_is_killed_when_its_time_is_over() {
+  void an_unresponsive_child_is_killed_after_its_timeout() {
     node.allowZombies();
     var release = new AtomicBoolean();
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
@@ -305,7 +305,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_deaf_child_is_killed_in_its_time_whoever_started_before_it_takes_long() {
+  void a_slow_sibling_does_not_delay_the_kill_of_an_unresponsive_child() {
     node.allowZombies();
     var release = new AtomicBoolean();
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
@@ -332,7 +332,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_slow_init_of_one_child_holds_up_no_other() {
+  void a_slow_init_of_one_child_does_not_block_others() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     var go = new Probe<Boolean>();
     var slow = supervisor.startChildLater(slowUntil(go));
@@ -344,7 +344,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_start_is_told_while_the_supervisor_is_busy() {
+  void a_start_completes_while_the_supervisor_is_busy() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     var begin = new Probe<Boolean>();
     var busy = new Probe<Boolean>();
@@ -410,7 +410,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_ends_badly_when_stopped_is_reported() {
+  void a_child_that_crashes_when_stopped_is_reported() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     Pid pid =
         supervisor
@@ -427,7 +427,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_relinquished_child_is_forgotten_and_does_not_count() {
+  void a_relinquished_child_is_removed_and_does_not_count() {
     DynamicSupervisorRef supervisor =
         start(DynamicSupervisor.create().withLimit(RestartLimit.of(0, LONG)));
     Pid other = supervisor.startChild(worker()).orElseThrow();
@@ -440,7 +440,7 @@ class DynamicSupervisorTest extends SupervisorCase {
         .containsExactlyInAnyOrder(other, supervisor.pid().orElseThrow());
   }
 
-  /** Ends only when all of its kind are ending. */
+  /** Exits only once all its siblings are stopping. */
   private static final class Meeting implements GenServer<String, String> {
 
     private final CountDownLatch gate;
@@ -468,7 +468,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_nobody_looks_at_keeps_nothing_of_who_asked_for_it() {
+  void a_child_does_not_retain_the_caller_that_started_it() {
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
     WeakReference<Object> held = startFromOneWhoHolds(new Object(), supervisor);
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A supervisor of either kind, as far as both are asked the same. */
+/** The common operations of static and dynamic supervisors. */
 record EitherSupervisor(
     Pid pid,
     Function<ChildSpec, ChildResult> start,

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a child costs its supervisor is the same however many siblings it has. Counted, not timed:
- * the messages that the supervisor takes and the children that it walks past.
+ * The cost of a child does not depend on its siblings. Counts messages and scanned children, not
+ * time.
  */
 @Timeout(60)
 class ManyChildrenTest extends SupervisorCase {
@@ -25,7 +25,7 @@ class ManyChildrenTest extends SupervisorCase {
     return ((Supervision) node.system().state(supervisor, LONG).orElseThrow()).children();
   }
 
-  /** How many messages it has taken; after all that were sent to it before this was asked. */
+  /** The number of messages handled, including all sent before this call. */
   private long taken(Pid supervisor) {
     assertThat(node.system().state(supervisor, LONG)).isPresent();
     return node.system().info(supervisor).orElseThrow().handled();
@@ -39,7 +39,7 @@ class ManyChildrenTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}, of {1}")
   @CsvSource({"false, 10", "false, 1000", "true, 10", "true, 1000"})
-  void a_child_starts_and_ends_without_a_look_at_the_others(boolean dynamic, int count) {
+  void start_and_exit_do_not_scan_siblings(boolean dynamic, int count) {
     EitherSupervisor supervisor = start(dynamic);
     Children children = childrenOf(supervisor.pid());
     long before = taken(supervisor.pid());
@@ -50,7 +50,7 @@ class ManyChildrenTest extends SupervisorCase {
     started.forEach(each -> node.system().exit(each, ExitReason.shutdown()));
     long afterEnd = taken(supervisor.pid());
 
-    // The last message of each difference is the question itself.
+    // Each difference includes the query itself.
     assertThat(afterStart - before - 1).as("a request each").isEqualTo(count);
     assertThat(afterEnd - afterStart - 1).as("link and watch each").isEqualTo(2L * count);
     assertThat(children.walked()).isZero();
@@ -58,7 +58,7 @@ class ManyChildrenTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}, of {1}")
   @CsvSource({"false, 10", "false, 1000", "true, 10", "true, 1000"})
-  void a_child_is_terminated_without_a_look_at_the_others(boolean dynamic, int count) {
+  void terminate_does_not_scan_siblings(boolean dynamic, int count) {
     EitherSupervisor supervisor = start(dynamic);
     workers(count).forEach(supervisor::startChild);
     List<ChildInfo> started = supervisor.children();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a tree has started is used by its name, before and after a restart. */
+/** Children are reachable by name before and after a restart. */
 @Timeout(60)
 class NamedInTreeTest {
 
@@ -134,7 +134,7 @@ class NamedInTreeTest {
   }
 
   @Test
-  void supervisors_of_all_kinds_are_used_by_the_text_of_their_names() {
+  void all_kinds_of_supervisors_are_found_by_a_string_name() {
     system()
         .start(
             Supervisor.oneForOne(
@@ -160,7 +160,7 @@ class NamedInTreeTest {
   }
 
   @Test
-  void a_name_that_is_taken_is_told_with_the_supervisor_that_has_it() {
+  void a_taken_name_returns_the_supervisor_that_holds_it() {
     Pid first = system().start(Supervisor.oneForOne(), StartOptions.named("x")).pid().orElseThrow();
 
     assertThat(system().tryStart(DynamicSupervisor.create(), StartOptions.named("x")))
@@ -182,7 +182,7 @@ class NamedInTreeTest {
   }
 
   @Test
-  void another_supervisor_is_refused_as_one_of_partitions() {
+  void a_partition_reference_rejects_an_ordinary_supervisor() {
     system().start(Supervisor.oneForOne(), StartOptions.named("x"));
 
     PartitionSupervisorRef ref = PartitionSupervisorRef.of(system(), named());
@@ -193,7 +193,7 @@ class NamedInTreeTest {
   }
 
   @Test
-  void a_partition_supervisor_that_is_not_there_is_missed() {
+  void a_reference_to_a_missing_partition_supervisor_throws() {
     PartitionSupervisorRef ref = PartitionSupervisorRef.of(system(), named());
 
     assertThatThrownBy(() -> ref.ref(1)).isInstanceOf(CallException.class);

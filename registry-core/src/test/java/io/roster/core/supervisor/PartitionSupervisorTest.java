@@ -90,7 +90,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void an_integer_leads_to_its_absolute_value_modulo_the_partitions() {
+  void an_integer_maps_to_its_absolute_value_modulo_the_partitions() {
     PartitionSupervisorRef ref = start(4);
 
     assertThat(ref.partitionOf(6)).isEqualTo(2);
@@ -100,7 +100,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void an_integer_leads_to_the_same_partition_whatever_its_type() {
+  void an_integer_maps_to_the_same_partition_whatever_its_type() {
     PartitionSupervisorRef ref = start(5);
 
     for (int i = -8; i <= 8; i++) {
@@ -117,7 +117,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void the_same_key_leads_to_the_same_child_and_all_children_are_used() {
+  void the_same_key_maps_to_the_same_child_and_all_children_are_used() {
     PartitionSupervisorRef ref = start(4);
     var used = new HashSet<Pid>();
 
@@ -146,7 +146,7 @@ class PartitionSupervisorTest {
 
   /** As {@code {:via, PartitionSupervisor, {name, key}}}. */
   @Test
-  void a_key_names_whatever_it_leads_to_also_after_a_restart_and_a_resize() {
+  void via_follows_a_key_across_restart_and_resize() {
     PartitionSupervisorRef ref =
         node.system().start(PartitionSupervisor.of(i -> Agent.of(() -> i)).withPartitions(3));
     Agent.Handle<Integer> agent = Agent.Handle.of(node.system(), ref.via(2));
@@ -166,7 +166,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void what_keys_have_started_in_partitions_that_are_supervisors_is_all_there() {
+  void supervisor_partitions_keep_the_children_started_through_keys() {
     PartitionSupervisorRef ref =
         node.system()
             .start(PartitionSupervisor.of(_ -> DynamicSupervisor.create()).withPartitions(4));
@@ -188,7 +188,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void after_each_resize_so_many_partitions_run_and_all_are_used() {
+  void after_a_resize_all_partitions_run_and_are_used() {
     PartitionSupervisorRef ref = start(8);
 
     for (int count : List.of(8, 5, 0, 1, 3, 8, 2, 7, 4, 6)) {
@@ -210,7 +210,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void children_are_treated_as_is_said() {
+  void child_specifications_can_be_customized() {
     PartitionSupervisorRef ref =
         node.system()
             .start(
@@ -274,7 +274,7 @@ class PartitionSupervisorTest {
     assertThat(ref.supervisor().counts().active()).isEqualTo(4);
   }
 
-  /** Partitions of which the second starts when it is let, once that is asked for. */
+  /** Partitions whose second child can be blocked in its start. */
   private final class SlowStart {
 
     final AtomicBoolean slow = new AtomicBoolean();
@@ -335,7 +335,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void what_a_resize_has_left_that_was_ended_is_put_right_by_the_next() {
+  void a_resize_cleans_up_after_an_aborted_resize() {
     var slow = new SlowStart();
     Pid ended = node.system().spawn(_ -> slow.ref.resize(2));
     slow.starting.next();
@@ -378,7 +378,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void with_no_partitions_there_is_nowhere_to_go() {
+  void lookup_fails_with_zero_partitions() {
     PartitionSupervisorRef ref = start(2);
     ServerRef<TestWorker.Message> before = ref.ref(0);
 

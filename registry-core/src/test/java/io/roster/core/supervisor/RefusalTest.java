@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a supervisor answers that does not do what it is asked. */
+/** Requests that a supervisor refuses. */
 class RefusalTest {
 
   private static final Pid PID = new Pid(new NodeId(new NodeName("a"), 1), 1);
@@ -94,7 +94,7 @@ class RefusalTest {
     "STANDING_BY, AlreadyPresent",
     "DOWN, AlreadyPresent",
   })
-  void an_id_is_given_once(ChildInfo.Status status, String refusal) {
+  void a_duplicate_id_is_refused(ChildInfo.Status status, String refusal) {
     for (int max : new int[] {0, 1, 2}) {
       Optional<ChildResult> told =
           config(AutoShutdown.NEVER, false, max).refusalToStart(SPEC, Optional.of(at(status)), 1);
@@ -120,7 +120,7 @@ class RefusalTest {
 
   @ParameterizedTest
   @EnumSource(AutoShutdown.class)
-  void a_significant_child_goes_with_automatic_shutdown_alone(AutoShutdown autoShutdown) {
+  void a_significant_child_requires_auto_shutdown(AutoShutdown autoShutdown) {
     for (boolean dynamic : new boolean[] {false, true}) {
       for (Restart restart : new Restart[] {Restart.TRANSIENT, Restart.TEMPORARY}) {
         boolean refused =
@@ -136,7 +136,7 @@ class RefusalTest {
 
   @ParameterizedTest(name = "with a name: {0}, dynamic: {1}, refused: {2}")
   @CsvSource({"true, false, false", "true, true, true", "false, false, true", "false, true, true"})
-  void a_child_stands_by_for_a_name_and_under_an_id(
+  void a_standby_child_requires_a_name_and_a_static_supervisor(
       boolean named, boolean dynamic, boolean refused) {
     ChildSpec spec = named ? SPEC.named("orders").standingBy() : SPEC.standingBy();
 

@@ -35,7 +35,7 @@ class RestartLimitTest {
   }
 
   @Test
-  void restarts_no_longer_ago_than_the_window_count() {
+  void restarts_within_the_window_count() {
     for (List<Long> gaps : fiveOf(List.of(0L, 1L, 9L, 10L, 11L))) {
       for (int restarts = 0; restarts <= 4; restarts++) {
         countsWhatIsInsideTheWindow(gaps, RestartLimit.of(restarts, Duration.ofNanos(10)));
@@ -99,7 +99,7 @@ class RestartLimitTest {
   }
 
   @Test
-  void the_pause_grows() {
+  void the_backoff_grows() {
     var limit = RestartLimit.of(10, Duration.ofMinutes(1));
 
     assertThat(limit.backoffAfter(1)).isZero();
@@ -108,7 +108,7 @@ class RestartLimitTest {
   }
 
   @Test
-  void a_bad_limit_names_itself() {
+  void an_invalid_limit_is_rejected_with_its_value() {
     assertThatThrownBy(() -> RestartLimit.of(-1, Duration.ofSeconds(1)))
         .hasMessage("expected restarts to be zero or more, got: -1");
     assertThatThrownBy(() -> RestartLimit.of(1, Duration.ZERO))

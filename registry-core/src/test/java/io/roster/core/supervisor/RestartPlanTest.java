@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Four children in order, each a letter. */
 class RestartPlanTest {
 
-  /** For each strategy, whom the end of each child takes along. */
+  /** The restart group of each child under each strategy. */
   private static final List<Arguments> GROUPS =
       List.of(
           Arguments.of(RestartStrategy.ONE_FOR_ONE, 'a', "a"),

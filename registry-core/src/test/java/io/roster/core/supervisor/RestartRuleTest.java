@@ -15,13 +15,13 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the end of a child comes to, for every reason under every kind of supervisor. */
+/** The verdict for every exit reason under every kind of supervisor. */
 class RestartRuleTest {
 
   private static final NodeName A = new NodeName("a");
   private static final Pid PID = new Pid(new NodeId(A, 1), 1);
 
-  /** What reasons have in common. */
+  /** Classes of exit reasons. */
   enum Kind {
     EXPECTED,
     ABNORMAL,
@@ -58,7 +58,7 @@ class RestartRuleTest {
           new ExitReason.NameConflict(new ProcessName("orders"), PID),
           new ExitReason.StateUnreachable(new ProcessName("orders")));
 
-  /** Each way to treat a child that a supervisor may be given. */
+  /** All valid child policies. */
   private static List<ChildPolicy> policies(Restart restart, boolean standsBy) {
     ChildPolicy plain = ChildPolicy.WORKER.withRestart(restart);
     ChildPolicy policy = standsBy ? plain.asStandby() : plain;
@@ -112,7 +112,7 @@ class RestartRuleTest {
     "TEMPORARY, true, GIVEN_AWAY, FORGOTTEN, FORGOTTEN",
     "TEMPORARY, true, NAME_LOST, FORGOTTEN, FORGOTTEN",
   })
-  void what_becomes_of_a_child_follows_the_table(
+  void the_verdict_follows_the_table(
       Restart restart, boolean standsBy, Kind kind, Verdict inTree, Verdict dynamic) {
     for (ExitReason reason : REASONS.stream().filter(each -> kind(each) == kind).toList()) {
       for (ChildPolicy policy : policies(restart, standsBy)) {
@@ -136,7 +136,7 @@ class RestartRuleTest {
     "ALL_SIGNIFICANT, false, true",
     "ALL_SIGNIFICANT, true, false",
   })
-  void a_supervisor_ends_with_significant_children_that_are_gone_for_good_alone(
+  void only_a_permanent_exit_of_a_significant_child_stops_the_supervisor(
       AutoShutdown autoShutdown, boolean left, boolean endsWithSignificant) {
     for (SupervisorConfig config : supervisors()) {
       if (config.autoShutdown() != autoShutdown) {
@@ -161,7 +161,7 @@ class RestartRuleTest {
 
   @ParameterizedTest
   @CsvSource({"TRANSIENT, false", "TEMPORARY, true"})
-  void who_waits_for_a_name_has_not_ended(Restart restart, boolean endsSupervisor) {
+  void a_standby_child_does_not_trigger_auto_shutdown(Restart restart, boolean endsSupervisor) {
     ChildPolicy policy = ChildPolicy.WORKER.asSignificant(restart).asStandby();
     for (ExitReason reason : REASONS) {
       if (kind(reason) == Kind.NAME_LOST) {

@@ -85,7 +85,7 @@ class StandbyTest {
   }
 
   @Test
-  void a_name_that_is_given_up_by_a_holder_that_lives_on_is_found_free() {
+  void a_standby_child_takes_a_name_that_a_live_holder_releases() {
     Pid holder = holder();
     SupervisorRef supervisor = start(Supervisor.oneForOne());
     assertThat(supervisor.startChild(standby()))
@@ -120,7 +120,7 @@ class StandbyTest {
   }
 
   @Test
-  void attempts_that_find_the_name_taken_count_for_nothing() {
+  void attempts_on_a_taken_name_do_not_count_as_restarts() {
     SupervisorRef supervisor = start(Supervisor.oneForOne().withLimit(RestartLimit.of(0, LONG)));
     Pid first = holder();
     supervisor.startChild(standby());
@@ -168,7 +168,7 @@ class StandbyTest {
   }
 
   @Test
-  void a_crash_after_the_name_was_taken_counts_as_ever() {
+  void a_crash_after_taking_the_name_counts_as_a_restart() {
     Pid holder = holder();
     SupervisorRef supervisor =
         start(
@@ -188,7 +188,7 @@ class StandbyTest {
   }
 
   @Test
-  void a_registry_that_takes_no_claims_now_is_asked_again() {
+  void an_unavailable_registry_is_retried() {
     var refusals = new AtomicInteger(1);
     var open = UniqueRegistry.ofNames(node.system());
     NameRegistry sometimes =

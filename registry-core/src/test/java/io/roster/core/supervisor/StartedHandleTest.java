@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Who has a child started gets what to talk to it with. */
+/** Starting a child returns its handle. */
 @Timeout(60)
 class StartedHandleTest extends SupervisorCase {
 
@@ -44,7 +44,7 @@ class StartedHandleTest extends SupervisorCase {
   }
 
   @Test
-  void what_is_a_supervisor_is_supervised_as_one() {
+  void a_supervisor_child_gets_supervisor_defaults() {
     SupervisorRef tree = start(Supervisor.oneForOne());
 
     DynamicSupervisorRef rooms = tree.startChild("rooms", DynamicSupervisor::create);

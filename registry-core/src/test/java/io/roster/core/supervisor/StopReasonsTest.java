@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With which reason a child ends that is stopped, by the way in which it is. */
+/** The exit reason of a child under each shutdown policy. */
 @Timeout(60)
 class StopReasonsTest extends SupervisorCase {
 
@@ -69,7 +69,7 @@ class StopReasonsTest extends SupervisorCase {
     };
   }
 
-  /** A permanent child: that it is stopped matters more than that it is to be restarted. */
+  /** A permanent child, which must not restart when it is stopped. */
   private ChildSpec child(Shutdown shutdown, Manner manner) {
     return ChildSpec.task("child", body(manner))
         .withRestart(Restart.PERMANENT)
@@ -78,7 +78,7 @@ class StopReasonsTest extends SupervisorCase {
 
   @ParameterizedTest(name = "{0}, {1}: {2}")
   @MethodSource("stops")
-  void all_children_of_a_supervisor_that_its_parent_ends(
+  void exit_reasons_when_the_parent_stops_the_supervisor(
       Shutdown shutdown, Manner manner, ExitReason reason) {
     node.inProcess(
         self -> {
@@ -117,7 +117,7 @@ class StopReasonsTest extends SupervisorCase {
   }
 
   @Test
-  void a_supervisor_takes_no_notice_of_an_exit_signal_that_is_not_its_parents() {
+  void a_supervisor_ignores_exit_signals_from_unrelated_processes() {
     SupervisorRef supervisor = start(Supervisor.oneForOne(worker("a")));
 
     node.inProcess(self -> self.exit(supervisor.pid().orElseThrow(), ExitReason.shutdown()));
@@ -127,7 +127,7 @@ class StopReasonsTest extends SupervisorCase {
 
   @ParameterizedTest(name = "{0}, {1}: {2}")
   @MethodSource("stops")
-  void a_child_that_is_terminated(Shutdown shutdown, Manner manner, ExitReason reason) {
+  void exit_reason_of_a_terminated_child(Shutdown shutdown, Manner manner, ExitReason reason) {
     DynamicSupervisorRef supervisor = node.system().start(DynamicSupervisor.create());
     Pid pid = supervisor.startChild(child(shutdown, manner)).orElseThrow();
     ExitWatch end = node.system().watchExit(pid);
@@ -141,7 +141,7 @@ class StopReasonsTest extends SupervisorCase {
   }
 
   @Test
-  void no_time_is_less_than_none() {
+  void a_negative_shutdown_timeout_is_rejected() {
     assertThatThrownBy(() -> new Shutdown.Within(Duration.ofMillis(-1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("expected a shutdown time of zero or more, got: PT-0.001S");

@@ -26,7 +26,7 @@ class StoppingRaceTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}")
   @ValueSource(booleans = {false, true})
-  void ends_that_the_supervisor_has_not_seen_yet_disturb_nothing(boolean dynamic) {
+  void unhandled_child_exits_do_not_disturb_shutdown(boolean dynamic) {
     EitherSupervisor supervisor = start(dynamic);
     List<Pid> children =
         List.of(trapping("a"), trapping("b"), trapping("c")).stream()
@@ -51,7 +51,7 @@ class StoppingRaceTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}")
   @ValueSource(booleans = {false, true})
-  void who_ends_by_itself_meanwhile_is_reported_if_it_ends_badly(boolean dynamic) {
+  void a_crash_during_shutdown_is_reported(boolean dynamic) {
     EitherSupervisor supervisor = start(dynamic);
     List<Pid> others =
         List.of(
@@ -78,7 +78,7 @@ class StoppingRaceTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}")
   @ValueSource(booleans = {false, true})
-  void who_ends_by_itself_while_it_is_terminated_has_stopped(boolean dynamic) {
+  void an_exit_during_terminate_counts_as_stopped(boolean dynamic) {
     EitherSupervisor supervisor = start(dynamic);
     Pid pid =
         supervisor
@@ -103,7 +103,7 @@ class StoppingRaceTest extends SupervisorCase {
     assertThat(supervisor.stop()).contains(ExitReason.normal());
   }
 
-  /** Too busy to hear that it is to stop, and ends on its own when the gate opens. */
+  /** Ignores the shutdown signal and exits when the gate opens. */
   private static final class Busy implements GenServer<String, String> {
 
     private final String id;
@@ -129,7 +129,7 @@ class StoppingRaceTest extends SupervisorCase {
     }
   }
 
-  /** The last to start: when it is asked to stop it has all the others end first. */
+  /** The last child. At shutdown it makes all others exit first. */
   private final class Last implements GenServer<String, String> {
 
     private final List<Pid> others;

@@ -17,7 +17,7 @@ class SupervisionRulesTest {
     "TEMPORARY, false, true",
     "TEMPORARY, true, true",
   })
-  void who_is_down_for_good_is_forgotten_if_temporary_or_without_an_id(
+  void stopped_temporary_and_dynamic_children_are_removed(
       Restart restart, boolean dynamic, boolean forgotten) {
     for (RestartStrategy strategy : RestartStrategy.values()) {
       for (AutoShutdown autoShutdown : AutoShutdown.values()) {
@@ -42,7 +42,7 @@ class SupervisionRulesTest {
     "ALL_SIGNIFICANT, true, false, true",
     "ALL_SIGNIFICANT, true, true, false",
   })
-  void a_significant_end_can_end_the_supervisor(
+  void a_significant_exit_can_stop_the_supervisor(
       AutoShutdown autoShutdown, boolean significant, boolean left, boolean due) {
     ChildPolicy policy = ChildPolicy.WORKER.withRestart(Restart.TRANSIENT);
     ChildPolicy ended = significant ? policy.asSignificant(Restart.TRANSIENT) : policy;

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node, and supervisors on it whose children tell what happens to them. */
+/** A node with supervisors whose children report their events. */
 abstract class SupervisorCase {
 
   static final ExitReason BOOM = new ExitReason.Crashed("boom");
@@ -29,7 +29,7 @@ abstract class SupervisorCase {
     return ChildSpec.worker(id, () -> new TestWorker(id, events, true, () -> Init.ok(id)));
   }
 
-  /** Hears nothing, interruption least of all, until it is let go. */
+  /** Ignores signals and interrupts until released. */
   ChildSpec deaf(AtomicBoolean release) {
     return ChildSpec.worker(
         "deaf",

@@ -31,7 +31,7 @@ class SupervisorRestartsTest extends SupervisorCase {
   class Restarts {
 
     @Test
-    void a_permanent_child_is_restarted_even_after_a_normal_end() {
+    void a_permanent_child_is_restarted_even_after_a_normal_exit() {
       SupervisorRef supervisor = start(Supervisor.oneForOne(worker("a"), worker("b")));
       Began first = (Began) events.next();
       Began other = (Began) events.next();
@@ -46,7 +46,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void a_transient_child_stays_down_after_an_expected_end() {
+    void a_transient_child_stays_down_after_an_expected_exit() {
       SupervisorRef supervisor =
           start(Supervisor.oneForOne(worker("a").withRestart(Restart.TRANSIENT)));
 
@@ -166,7 +166,7 @@ class SupervisorRestartsTest extends SupervisorCase {
       end(supervisor, "b", BOOM);
       assertThat(events.next().id()).isEqualTo("b");
       Pid first = nextBegun("a");
-      // It began again, so the attempt that it was part of had failed.
+      // It started again, so the previous attempt failed.
       Pid second = nextBegun("a");
       broken.set(false);
 
@@ -214,7 +214,7 @@ class SupervisorRestartsTest extends SupervisorCase {
         assertThat(supervisor.deleteChild("a"))
             .isIn(new ChildResult.Restarting(), new ChildResult.Running());
         assertThat(supervisor.terminateChild("a")).isEqualTo(new ChildResult.Done());
-        // One attempt, whatever went before, and its end is told.
+        // A manual restart is one attempt, and the caller gets its result.
         assertThat(supervisor.restartChild("a")).isInstanceOf(ChildResult.Failed.class);
         assertThat(supervisor.deleteChild("a")).isEqualTo(new ChildResult.Done());
         assertThat(supervisor.stop(LONG)).contains(ExitReason.normal());
@@ -222,7 +222,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void a_child_that_cannot_start_when_asked_to_stays_a_child() {
+    void a_child_is_kept_after_a_failed_manual_restart() {
       for (RestartStrategy strategy : RestartStrategy.values()) {
         var broken = new AtomicBoolean();
         SupervisorRef supervisor =
@@ -259,7 +259,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void a_supervisor_that_gave_up_is_restarted_by_its_own_if_permanent() {
+    void a_permanent_supervisor_that_gave_up_is_restarted_by_its_parent() {
       SupervisorRef top =
           start(
               Supervisor.oneForOne(
@@ -304,7 +304,7 @@ class SupervisorRestartsTest extends SupervisorCase {
     }
 
     @Test
-    void a_crash_in_the_first_moment_counts_like_any_other() {
+    void an_immediate_crash_counts_as_a_restart() {
       var starts = new AtomicInteger();
       SupervisorRef supervisor =
           start(Supervisor.oneForOne().withLimit(RestartLimit.of(5, Duration.ofHours(1))));

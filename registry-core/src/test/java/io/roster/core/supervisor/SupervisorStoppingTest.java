@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SupervisorStoppingTest extends SupervisorCase {
 
   @Test
-  void a_deaf_child_is_killed_when_its_time_is_over() {
+  void an_unresponsive_child_is_killed_after_its_timeout() {
     node.allowZombies();
     var release = new AtomicBoolean();
     SupervisorRef supervisor =
@@ -40,7 +40,7 @@ class SupervisorStoppingTest extends SupervisorCase {
   }
 
   @Test
-  void a_stopping_supervisor_kills_a_deaf_child_when_its_time_is_over() {
+  void a_stopping_supervisor_kills_an_unresponsive_child_after_its_timeout() {
     node.allowZombies();
     var release = new AtomicBoolean();
     SupervisorRef supervisor =
@@ -78,7 +78,7 @@ class SupervisorStoppingTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_ends_badly_when_stopped_is_reported() {
+  void a_child_that_crashes_when_stopped_is_reported() {
     SupervisorRef supervisor =
         start(
             Supervisor.oneForOne(
@@ -90,7 +90,7 @@ class SupervisorStoppingTest extends SupervisorCase {
   }
 
   @Test
-  void a_brutal_stop_does_not_ask() {
+  void brutal_shutdown_kills_without_a_shutdown_signal() {
     SupervisorRef supervisor =
         start(Supervisor.oneForOne(trapping("a").withShutdown(new Shutdown.Brutal())));
     events.next();
@@ -103,7 +103,8 @@ class SupervisorStoppingTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}")
   @ValueSource(booleans = {false, true})
-  void a_supervisor_that_is_stopped_ends_normally_and_its_linked_starter_goes_on(boolean dynamic) {
+  void a_supervisor_that_is_stopped_exits_normally_and_its_linked_starter_continues(
+      boolean dynamic) {
     StartOptions linked = StartOptions.DEFAULT.withLink();
     node.inProcess(
         self -> {

@@ -53,7 +53,7 @@ class SupervisorTest extends SupervisorCase {
     }
 
     @Test
-    void a_temporary_child_that_ignores_is_forgotten() {
+    void a_temporary_child_that_ignores_is_removed() {
       SupervisorRef supervisor =
           start(
               Supervisor.oneForOne(
@@ -150,7 +150,7 @@ class SupervisorTest extends SupervisorCase {
     }
 
     @Test
-    void a_terminated_temporary_child_is_forgotten() {
+    void a_terminated_temporary_child_is_removed() {
       SupervisorRef supervisor =
           start(Supervisor.oneForOne(worker("a").withRestart(Restart.TEMPORARY)));
 
@@ -173,7 +173,7 @@ class SupervisorTest extends SupervisorCase {
     }
 
     @Test
-    void a_supervisor_that_is_gone_says_so() {
+    void a_request_to_a_dead_supervisor_throws() {
       SupervisorRef supervisor = start(Supervisor.oneForOne());
       supervisor.stop(LONG);
 
@@ -181,7 +181,7 @@ class SupervisorTest extends SupervisorCase {
     }
 
     @Test
-    void a_slow_start_of_one_child_holds_up_no_other() {
+    void a_slow_start_of_one_child_does_not_block_others() {
       var go = new Probe<Boolean>();
       SupervisorRef supervisor = start(Supervisor.oneForOne());
       var slow = new Probe<ChildResult>();
@@ -213,7 +213,7 @@ class SupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void when_a_supervisor_is_killed_its_children_end_with_it() {
+  void when_a_supervisor_is_killed_its_children_exit_with_it() {
     SupervisorRef supervisor = start(Supervisor.oneForOne(worker("a"), trapping("b")));
     events.next(2);
 

@@ -12,7 +12,7 @@ import io.roster.core.support.Probe;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** A child that does what a test tells it to, and tells what happens to it. */
+/** A child that a test controls and observes. */
 final class TestWorker implements GenServer<String, TestWorker.Message> {
 
   sealed interface Message {}
@@ -21,10 +21,10 @@ final class TestWorker implements GenServer<String, TestWorker.Message> {
 
   record Crash() implements Message {}
 
-  /** Spins, deaf to interruption, until it is let go. */
+  /** Spins and ignores interrupts until released. */
   record Block(AtomicBoolean release) implements Message {}
 
-  /** What a worker went through. */
+  /** A lifecycle event. */
   sealed interface Event {
     String id();
   }

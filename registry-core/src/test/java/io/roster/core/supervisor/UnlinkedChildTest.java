@@ -36,7 +36,7 @@ class UnlinkedChildTest extends SupervisorCase {
     self.unlink(self.parent().orElseThrow());
   }
 
-  /** It is gone, was told of once, and nothing has come in its place. */
+  /** Asserts that the child exited, was reported once, and was not restarted. */
   private void assertTerminated(EitherSupervisor supervisor, Pid pid) {
     assertThat(supervisor.terminateChild("a")).isEqualTo(new ChildResult.Done());
 
@@ -49,7 +49,7 @@ class UnlinkedChildTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}")
   @ValueSource(booleans = {false, true})
-  void its_end_is_seen_and_it_is_restarted(boolean dynamic) {
+  void its_exit_is_seen_and_it_is_restarted(boolean dynamic) {
     EitherSupervisor supervisor = start(dynamic);
     Pid first = supervisor.startChild(unlinked(false)).orElseThrow();
     events.next();
@@ -91,7 +91,7 @@ class UnlinkedChildTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}")
   @ValueSource(booleans = {false, true})
-  void it_is_killed_when_its_time_is_over(boolean dynamic) {
+  void it_is_killed_after_its_timeout(boolean dynamic) {
     node.allowZombies();
     var release = new AtomicBoolean();
     EitherSupervisor supervisor = start(dynamic);

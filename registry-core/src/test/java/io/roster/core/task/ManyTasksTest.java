@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What is told of tasks that are waited for together, and what becomes of the late ones. */
+/** Waiting for several tasks. */
 @Timeout(60)
 class ManyTasksTest {
 
@@ -42,7 +42,7 @@ class ManyTasksTest {
   }
 
   @Test
-  void results_come_in_the_order_of_the_tasks_and_messages_stay_where_they_are() {
+  void results_keep_task_order_and_the_mailbox_is_untouched() {
     node.inProcess(
         self -> {
           List<Task<Object>> tasks = List.of(waiting(), waiting(), waiting());
@@ -59,7 +59,7 @@ class ManyTasksTest {
   }
 
   @Test
-  void of_no_tasks_there_are_no_results_at_once() {
+  void an_empty_task_list_returns_immediately() {
     assertThat(Task.awaitAll(List.of(), LONG)).isEmpty();
     assertThat(Task.pollAll(List.of(), LONG)).isEmpty();
   }
@@ -84,7 +84,7 @@ class ManyTasksTest {
   }
 
   @Test
-  void with_a_limit_the_first_that_are_done_are_told_and_the_others_next_time() {
+  void a_limit_returns_the_first_results_and_keeps_the_rest() {
     node.inProcess(
         _ -> {
           List<Task<Object>> tasks = List.of(waiting(), waiting(), waiting());
@@ -102,7 +102,7 @@ class ManyTasksTest {
   }
 
   @Test
-  void late_tasks_go_on_are_let_go_or_are_killed_as_asked() {
+  void the_timeout_policy_applies_to_late_tasks() {
     node.inProcess(
         self -> {
           Task<Object> late = waiting();
@@ -124,7 +124,7 @@ class ManyTasksTest {
   }
 
   @Test
-  void tasks_that_were_given_up_before_are_killed_with_the_late_ones() {
+  void abandoned_tasks_are_killed_with_the_late_ones() {
     node.inProcess(
         _ -> {
           List<Task<Object>> tasks = List.of(waiting(), waiting(), Task.completed(system(), 3));

@@ -23,10 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * What holds for every stream of tasks: with or without a supervisor, with fewer tasks at one time
- * than inputs, as many, or more.
- */
+/** Rules for all task streams, with and without a supervisor and at any concurrency. */
 @Timeout(60)
 class StreamRulesTest {
 
@@ -202,7 +199,7 @@ class StreamRulesTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void each_task_that_takes_too_long_is_told_in_its_place_with_its_input(Way way) {
+  void a_timed_out_task_is_returned_in_order_with_its_input(Way way) {
     node.inProcess(
         self -> {
           self.trapExits(true);
@@ -223,7 +220,7 @@ class StreamRulesTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void a_task_knows_for_whom_it_runs_and_who_started_it(Way way) {
+  void a_task_knows_its_callers_and_ancestors(Way way) {
     node.inProcess(
         self -> {
           TaskStream<Integer, ProcessInfo> outer =
@@ -245,7 +242,7 @@ class StreamRulesTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void another_process_may_read_a_stream_than_made_it(Way way) {
+  void a_stream_can_be_read_by_another_process(Way way) {
     var seen = new Probe<Integer>();
     TaskStream<Integer, Integer> stream = way.open(system(), FOUR, i -> i);
 
@@ -319,7 +316,7 @@ class StreamRulesTest {
   }
 
   @Test
-  void a_task_that_has_no_time_at_all_is_late() {
+  void a_zero_timeout_expires() {
     TaskStream<Integer, Integer> stream =
         Task.stream(
             system(),
@@ -333,7 +330,7 @@ class StreamRulesTest {
   }
 
   @Test
-  void options_that_make_no_sense_are_refused() {
+  void invalid_options_are_rejected() {
     assertThatThrownBy(() -> StreamOptions.defaults().withConcurrencyMax(0))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("expected concurrencyMax greater than zero, got: 0");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a task is as a process, and how its end reaches its owner. */
+/** Links and exits of tasks. */
 @Timeout(60)
 class TaskRulesTest {
 
@@ -76,7 +76,7 @@ class TaskRulesTest {
   }
 
   @Test
-  void a_task_of_a_task_knows_for_whom_it_runs() {
+  void a_nested_task_knows_its_callers() {
     node.inProcess(
         self -> {
           Task<List<Pid>> outer =
@@ -111,7 +111,7 @@ class TaskRulesTest {
 
   @ParameterizedTest
   @MethodSource("reasons")
-  void a_task_that_ends_without_a_value_tells_why_however_it_is_asked(ExitReason reason) {
+  void every_wait_method_returns_the_exit_reason(ExitReason reason) {
     var exited = new TaskResult.Exited<Integer>(reason);
     node.inProcess(
         self -> {
@@ -130,7 +130,7 @@ class TaskRulesTest {
   }
 
   @Test
-  void a_task_that_ends_normally_without_a_value_does_not_end_its_owner() {
+  void a_task_that_exits_normally_without_a_value_does_not_end_its_owner() {
     node.inProcess(
         _ ->
             assertThat(endingWith(ExitReason.normal()).await(LONG))
@@ -138,7 +138,7 @@ class TaskRulesTest {
   }
 
   @Test
-  void what_a_task_throws_is_told_in_its_reason() {
+  void the_exit_reason_contains_the_exception() {
     node.inProcess(
         self -> {
           self.trapExits(true);
@@ -184,7 +184,7 @@ class TaskRulesTest {
   }
 
   @Test
-  void nobody_but_the_owner_asks_a_task_for_anything() {
+  void only_the_owner_may_use_a_task() {
     Task<Integer> task = Task.async(system(), () -> 1);
     node.inProcess(
         _ -> {

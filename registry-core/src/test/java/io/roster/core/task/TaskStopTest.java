@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Who ends when a task is stopped, and what its owner is told. */
+/** Stopping and ignoring tasks. */
 @Timeout(60)
 class TaskStopTest {
 
@@ -34,7 +34,7 @@ class TaskStopTest {
   }
 
   @Test
-  void to_stop_a_completed_task_ends_nobody_and_gives_its_value() {
+  void stopping_a_completed_task_returns_its_value() {
     node.inProcess(
         self -> {
           Task<Integer> task = Task.completed(system(), 1);
@@ -47,7 +47,7 @@ class TaskStopTest {
   }
 
   @Test
-  void a_task_that_was_awaited_in_vain_can_still_be_stopped() {
+  void a_task_can_be_stopped_after_await_times_out() {
     node.inProcess(
         _ -> {
           Task<Integer> task = Task.async(system(), TaskStopTest::forever);
@@ -59,7 +59,7 @@ class TaskStopTest {
   }
 
   @Test
-  void tasks_that_were_awaited_in_vain_together_can_still_be_stopped() {
+  void tasks_can_be_stopped_after_await_all_times_out() {
     node.inProcess(
         _ -> {
           Task<Integer> first = Task.async(system(), TaskStopTest::forever);
@@ -73,7 +73,7 @@ class TaskStopTest {
   }
 
   @Test
-  void a_task_that_was_given_up_and_then_ended_is_not_there_any_more() {
+  void stopping_an_abandoned_dead_task_returns_no_process() {
     node.inProcess(
         _ -> {
           Task<Object> task = Task.async(system(), self -> self.receive());
@@ -86,7 +86,7 @@ class TaskStopTest {
   }
 
   @Test
-  void a_task_that_had_ended_by_shutdown_has_nothing_to_tell_unless_it_is_killed() {
+  void only_kill_reports_an_earlier_shutdown() {
     node.inProcess(
         self -> {
           self.trapExits(true);
@@ -99,7 +99,7 @@ class TaskStopTest {
   }
 
   @Test
-  void a_value_that_has_come_is_told_by_whatever_ends_the_task() {
+  void every_stop_method_returns_an_available_value() {
     for (Function<Task<Integer>, Optional<TaskResult<Integer>>> end :
         List.<Function<Task<Integer>, Optional<TaskResult<Integer>>>>of(
             Task::shutdown, Task::kill, Task::ignore)) {
@@ -111,7 +111,7 @@ class TaskStopTest {
   }
 
   @Test
-  void a_task_that_is_let_go_runs_on_without_a_link_and_its_end_is_dropped() {
+  void an_ignored_task_runs_unlinked_and_its_result_is_dropped() {
     var end = new Probe<ExitReason>();
     node.inProcess(
         self -> {
@@ -134,7 +134,7 @@ class TaskStopTest {
   }
 
   @Test
-  void a_result_that_was_told_by_letting_go_is_not_told_again() {
+  void ignore_returns_a_result_only_once() {
     Task<Integer> task = Task.async(system(), () -> 1);
     system().awaitExit(task.pid(), LONG);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What tasks of a stream do while their reader does something else, or nothing any more. */
+/** Tasks whose reader is busy or has exited. */
 @Timeout(60)
 class TaskStreamTest {
 
@@ -38,7 +38,7 @@ class TaskStreamTest {
     return Stream.of(two, two.unordered(), two.nolink(), two.unordered().nolink());
   }
 
-  /** Is done at once with zero, never with anything else. */
+  /** Returns immediately for zero and blocks otherwise. */
   private static int work(int input) {
     try {
       if (input != 0) {
@@ -56,7 +56,7 @@ class TaskStreamTest {
 
   @ParameterizedTest
   @MethodSource("everyKind")
-  void a_task_is_killed_in_its_time_while_its_reader_is_elsewhere(StreamOptions options) {
+  void a_task_times_out_while_its_reader_is_busy(StreamOptions options) {
     TaskSupervisorRef tasks = system().start(TaskSupervisor.create());
 
     node.inProcess(
@@ -78,7 +78,7 @@ class TaskStreamTest {
 
   @ParameterizedTest
   @MethodSource("everyKind")
-  void the_tasks_end_with_a_reader_that_ends_as_it_should(StreamOptions options) {
+  void tasks_stop_when_the_reader_exits_normally(StreamOptions options) {
     TaskSupervisorRef tasks = system().start(TaskSupervisor.create());
 
     node.inProcess(_ -> tasks.stream(List.of(0, 1), TaskStreamTest::work, options).next());
@@ -88,7 +88,7 @@ class TaskStreamTest {
 
   @ParameterizedTest
   @MethodSource("everyKind")
-  void the_tasks_end_with_a_reader_that_is_killed_while_it_waits(StreamOptions options) {
+  void the_tasks_exit_with_a_reader_that_is_killed_while_it_waits(StreamOptions options) {
     TaskSupervisorRef tasks = system().start(TaskSupervisor.create());
     Pid reader =
         system().spawn(_ -> tasks.stream(List.of(1, 2), TaskStreamTest::work, options).next());
@@ -147,7 +147,7 @@ class TaskStreamTest {
   }
 
   @Test
-  void a_task_that_was_given_up_before_it_began_ends_without_a_trace_in_its_reader() {
+  void a_task_cancelled_before_its_start_does_not_affect_the_reader() {
     node.inProcess(
         self -> {
           var task = new StreamedTask<>(system(), 1, LONG);
@@ -161,7 +161,7 @@ class TaskStreamTest {
   }
 
   @Test
-  void a_task_that_begins_after_the_end_of_its_reader_is_given_up() {
+  void a_task_that_begins_after_the_end_of_its_reader_is_cancelled() {
     var made = new Probe<StreamedTask<Integer>>();
     Pid reader = system().spawn(_ -> made.put(new StreamedTask<>(system(), 1, LONG)));
     StreamedTask<Integer> task = made.next();
@@ -193,7 +193,7 @@ class TaskStreamTest {
   }
 
   @Test
-  void a_stream_that_was_closed_can_be_read_on() {
+  void reading_can_continue_after_close() {
     TaskSupervisorRef tasks = system().start(TaskSupervisor.create());
     StreamOptions options = StreamOptions.defaults().withConcurrencyMax(2).unordered();
     var stream = tasks.stream(List.of(0, 1, 0), TaskStreamTest::work, options);

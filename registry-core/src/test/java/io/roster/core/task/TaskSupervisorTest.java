@@ -45,7 +45,7 @@ class TaskSupervisorTest {
   }
 
   @Test
-  void one_without_tasks_has_no_children() {
+  void a_new_supervisor_has_no_children() {
     assertThat(tasks.children()).isEmpty();
     assertThat(tasks.supervisor().counts()).isEqualTo(new ChildCounts(0, 0, 0, 0));
   }
@@ -74,7 +74,7 @@ class TaskSupervisorTest {
   }
 
   @Test
-  void a_child_that_nobody_waits_for_is_no_business_of_its_starter() {
+  void a_child_is_not_linked_to_its_starter() {
     node.inProcess(
         self -> {
           var seen = new Probe<Object>();
@@ -89,7 +89,7 @@ class TaskSupervisorTest {
   }
 
   @Test
-  void tasks_know_for_whom_they_run_and_that_the_supervisor_started_them() {
+  void tasks_know_their_callers_and_their_supervisor() {
     Pid supervisor = tasks.supervisor().pid().orElseThrow();
     for (Function<Probe<ProcessInfo>, Pid> start : starts()) {
       node.inProcess(
@@ -125,7 +125,7 @@ class TaskSupervisorTest {
   }
 
   @Test
-  void a_task_can_be_stopped_without_being_asked() {
+  void a_task_can_have_brutal_shutdown() {
     TaskSupervisorRef brutal = tasks.withShutdown(new Shutdown.Brutal());
     node.inProcess(
         self -> {
@@ -170,7 +170,7 @@ class TaskSupervisorTest {
   }
 
   @Test
-  void a_child_that_lives_on_keeps_nothing_of_its_dead_starter() {
+  void a_child_does_not_retain_its_dead_starter() {
     WeakReference<Object> held = startFromOneWhoHolds(new Object());
 
     LocalNode.eventually(

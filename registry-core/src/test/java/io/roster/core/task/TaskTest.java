@@ -50,7 +50,7 @@ class TaskTest {
   }
 
   @Test
-  void many_tasks_are_awaited_in_one_time() {
+  void await_all_uses_one_deadline() {
     node.inProcess(
         self -> {
           List<Task<Integer>> tasks =
@@ -72,7 +72,7 @@ class TaskTest {
         });
   }
 
-  /** Keeps what tasks have told it, in a server that never waits for one. */
+  /** A server that collects task results without waiting. */
   private record Collector(Probe<TaskResult<Integer>> seen)
       implements GenServer<Integer, TaskResult<Integer>> {
 
@@ -104,7 +104,7 @@ class TaskTest {
   }
 
   @Test
-  void a_server_hears_nothing_of_a_task_that_was_let_go() {
+  void an_ignored_task_sends_no_result_to_a_server() {
     var seen = new Probe<TaskResult<Integer>>();
     ServerRef<TaskResult<Integer>> collector = system().start(new Collector(seen));
     Task<Integer> task = Task.async(system(), TaskTest::forever);
@@ -178,7 +178,7 @@ class TaskTest {
   }
 
   @Test
-  void a_task_that_fails_ends_its_owner() {
+  void a_task_that_fails_stops_its_owner() {
     var started = new Probe<Pid>();
     Pid owner =
         system()
@@ -201,7 +201,7 @@ class TaskTest {
   }
 
   @Test
-  void a_shutdown_stops_and_has_nothing_to_tell() {
+  void a_clean_shutdown_returns_empty() {
     Task<Integer> task = Task.async(system(), TaskTest::forever);
 
     assertThat(task.shutdown()).isEmpty();
@@ -209,7 +209,7 @@ class TaskTest {
   }
 
   @Test
-  void a_shutdown_tells_a_value_that_has_come() {
+  void shutdown_returns_an_available_value() {
     Task<Integer> task = Task.async(system(), () -> 1);
     system().awaitExit(task.pid(), LONG);
 
@@ -269,7 +269,7 @@ class TaskTest {
     }
 
     @Test
-    void a_failure_with_a_link_ends_the_owner() {
+    void a_failure_with_a_link_stops_the_owner() {
       TaskSupervisorRef tasks = start();
       var started = new Probe<Pid>();
       Pid owner =
@@ -293,7 +293,7 @@ class TaskTest {
     }
 
     @Test
-    void tasks_end_with_their_supervisor() {
+    void tasks_exit_with_their_supervisor() {
       TaskSupervisorRef tasks = start();
       Task<Integer> task = tasks.asyncNolink(TaskTest::forever);
       assertThat(tasks.active()).isOne();
@@ -387,7 +387,7 @@ class TaskTest {
     }
 
     @Test
-    void a_task_that_takes_too_long_is_killed_and_its_input_is_told() {
+    void a_slow_task_is_killed_and_returned_with_its_input() {
       TaskSupervisorRef tasks = system().start(TaskSupervisor.create());
 
       for (StreamOptions options :
@@ -404,7 +404,7 @@ class TaskTest {
     }
 
     @Test
-    void a_failing_task_is_told_with_its_input() {
+    void a_failed_task_is_returned_with_its_input() {
       TaskSupervisorRef tasks = system().start(TaskSupervisor.create());
       TaskStream<Integer, Integer> stream =
           tasks.stream(List.of(1, 0, 2), i -> 2 / i, StreamOptions.defaults().nolink());
