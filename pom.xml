@@ -74,9 +74,14 @@
       -XX:MaxHeapFreeRatio=100
       -XX:+ExitOnOutOfMemoryError
     </roster.jvm.node>
-    <!-- One JVM at a time runs the tests of a module; the limit leaves room for the nodes that some of them start. -->
-    <roster.test.flags>-Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml -Xmx1536m -XX:+EnableDynamicAgentLoading -Xshare:auto</roster.test.flags>
-    <!-- Where tests that were left out leave a line: see Requires in registry-testkit. -->
+    <!-- Tests tagged "slow" run in the profile of that name. -->
+    <excludedGroups>slow</excludedGroups>
+    <!-- Integration tests mostly wait, so two JVMs run them. Short runs are faster without the optimizing compiler. -->
+    <roster.test.forks>2</roster.test.forks>
+    <roster.test.jit>-XX:TieredStopAtLevel=1</roster.test.jit>
+    <!-- The heap limit leaves room for the nodes that some tests start. -->
+    <roster.test.flags>-Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml -Xmx1536m -XX:+EnableDynamicAgentLoading -Xshare:auto ${roster.test.jit}</roster.test.flags>
+    <!-- Each skipped test writes a line here: see Requires in registry-testkit. -->
     <roster.leftOut>${maven.multiModuleProjectDirectory}/target/left-out</roster.leftOut>
   </properties>
 
@@ -366,6 +371,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${roster.jvm.flags} ${roster.test.flags}</argLine>
+            <forkCount>${roster.test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -456,7 +462,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Leaving tests out is allowed, quietly is not. The end of it is in deploy/pom.xml, the last module. -->
+        <!-- Warns about skipped tests. The last module, deploy, prints the summary. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -520,9 +526,34 @@
 
   <profiles>
     <profile>
-      <!-- The random schedules alone, with many more seeds than a build has time for. -->
+      <!-- Failsafe does not read skipTests. -->
+      <id>skip-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests tagged "slow": drills, failovers and long simulations. One at a time, because many check time limits. -->
+      <id>slow</id>
+      <properties>
+        <groups>slow</groups>
+        <excludedGroups/>
+        <roster.test.forks>1</roster.test.forks>
+        <roster.test.jit/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the simulations, with many more seeds. -->
       <id>sim</id>
       <properties>
+        <excludedGroups/>
+        <roster.test.jit/>
         <sim.seeds>5000</sim.seeds>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <test>*ScheduleTest</test>
@@ -543,9 +574,10 @@
       </build>
     </profile>
     <profile>
-      <!-- The decoders alone, with many more inputs than a build has time for. -->
+      <!-- Only the fuzz tests, with many more inputs. -->
       <id>fuzz</id>
       <properties>
+        <roster.test.jit/>
         <fuzz.inputs>2000000</fuzz.inputs>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <test>*FuzzTest</test>

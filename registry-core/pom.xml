@@ -14,6 +14,11 @@
   <name>Roster core</name>
   <description>Processes, servers, supervisors, tasks and registries of one node</description>
 
+  <properties>
+    <!-- Races in lock-free code need the optimizing compiler to show. -->
+    <roster.test.jit/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
