@@ -20,6 +20,7 @@ import io.roster.testkit.requirement.Requires;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * disconnects and reconnects one.
  */
 @Requires(Requirement.DOCKER)
+@Tag("slow")
 class ContainerClusterIT {
 
   private static final int NODES = 3;

@@ -21,14 +21,14 @@ public final class Clients {
 
   /** Starts one process per list element, which makes {@code calls} sequential calls. */
   public static void call(
-      ProcessSystem system, List<ServerRef<EchoServer.Message>> servers, int calls)
+      ProcessSystem system, List<ServerRef<BenchServer.Message>> servers, int calls)
       throws InterruptedException {
     together(
         system,
         servers,
         server -> {
           for (int i = 0; i < calls; i++) {
-            var _ = server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow();
+            var _ = server.call(BenchServer.Get::new, Harness.TIMEOUT).orElseThrow();
           }
         });
   }
@@ -53,16 +53,16 @@ public final class Clients {
    * Starts one process per list element, which casts and then waits until the casts are handled.
    */
   public static void cast(
-      ProcessSystem system, List<ServerRef<EchoServer.Message>> servers, int casts)
+      ProcessSystem system, List<ServerRef<BenchServer.Message>> servers, int casts)
       throws InterruptedException {
-    cast(system, servers, casts, new EchoServer.Add(1));
+    cast(system, servers, casts, new BenchServer.Add(1));
   }
 
   public static void cast(
       ProcessSystem system,
-      List<ServerRef<EchoServer.Message>> servers,
+      List<ServerRef<BenchServer.Message>> servers,
       int casts,
-      EchoServer.Message message)
+      BenchServer.Message message)
       throws InterruptedException {
     together(
         system,
@@ -79,9 +79,9 @@ public final class Clients {
   }
 
   /** Retries, because other senders may keep the mailbox full. */
-  private static void awaitHandled(ServerRef<EchoServer.Message> server) {
+  private static void awaitHandled(ServerRef<BenchServer.Message> server) {
     while (true) {
-      var result = server.call(EchoServer.Get::new, Harness.TIMEOUT);
+      var result = server.call(BenchServer.Get::new, Harness.TIMEOUT);
       if (!(result instanceof CallResult.Failed<?>(CallFailure.Overloaded _))) {
         var _ = result.orElseThrow();
         return;
@@ -92,8 +92,8 @@ public final class Clients {
 
   private static void together(
       ProcessSystem system,
-      List<ServerRef<EchoServer.Message>> servers,
-      Consumer<ServerRef<EchoServer.Message>> body)
+      List<ServerRef<BenchServer.Message>> servers,
+      Consumer<ServerRef<BenchServer.Message>> body)
       throws InterruptedException {
     Harness.runAll(
         system, servers.stream().<ProcessBody>map(server -> _ -> body.accept(server)).toList());

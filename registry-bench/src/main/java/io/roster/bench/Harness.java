@@ -60,11 +60,11 @@ public final class Harness {
     }
   }
 
-  public static ServerRef<EchoServer.Message> server(ProcessSystem system) {
-    return system.start(new EchoServer());
+  public static ServerRef<BenchServer.Message> server(ProcessSystem system) {
+    return system.start(new BenchServer());
   }
 
-  public static List<ServerRef<EchoServer.Message>> servers(ProcessSystem system, int count) {
+  public static List<ServerRef<BenchServer.Message>> servers(ProcessSystem system, int count) {
     return IntStream.range(0, count).mapToObj(_ -> server(system)).toList();
   }
 

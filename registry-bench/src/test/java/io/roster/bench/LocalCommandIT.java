@@ -14,9 +14,11 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A smoke test of the whole suite with the installed peers. */
+@Tag("slow")
 class LocalCommandIT {
 
   private final StringWriter out = new StringWriter();

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.node.cli.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the whole demo on the sample input. */
+@Tag("slow")
 class DemoIT {
 
   @Test

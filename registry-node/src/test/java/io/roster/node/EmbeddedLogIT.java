@@ -3,12 +3,14 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log of an application that embeds nodes and has set the levels that the docs advise. */
 @Timeout(300)
+@Tag("slow")
 class EmbeddedLogIT {
 
   @TempDir private Path folder;

@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rotates the keys of nodes in separate JVMs. */
 @Timeout(240)
+@Tag("slow")
 class KeysCommandIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code roster node} in separate JVMs. */
 @Timeout(240)
+@Tag("slow")
 class NodeProcessIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with the cluster's secret and without a certificate that the others accept. */
 @Timeout(180)
+@Tag("slow")
 class RefusedNodeIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -24,12 +24,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which nodes run which workers: by role, and after all of them were stopped. */
 @Timeout(180)
+@Tag("slow")
 class WorkerPlacementIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -1,6 +1,6 @@
 package io.roster.bench.jmh;
 
-import io.roster.bench.EchoServer;
+import io.roster.bench.BenchServer;
 import io.roster.bench.Harness;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
@@ -35,10 +35,10 @@ public class ProcessBenchmark {
 
   private static final int CASTS = 1_000;
 
-  private final EchoServer.Add add = new EchoServer.Add(1);
+  private final BenchServer.Add add = new BenchServer.Add(1);
   private final SynchronousQueue<Object> answers = new SynchronousQueue<>();
   private ProcessSystem system;
-  private ServerRef<EchoServer.Message> server;
+  private ServerRef<BenchServer.Message> server;
   private UniqueRegistry<String, Boolean> registry;
   private Pid receiver;
 
@@ -64,7 +64,7 @@ public class ProcessBenchmark {
 
   @Benchmark
   public long callRoundTrip() {
-    return server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow();
+    return server.call(BenchServer.Get::new, Harness.TIMEOUT).orElseThrow();
   }
 
   /** The final call waits until all casts are handled. */

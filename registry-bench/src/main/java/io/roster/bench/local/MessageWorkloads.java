@@ -1,7 +1,7 @@
 package io.roster.bench.local;
 
+import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
-import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Harness;
@@ -90,7 +90,7 @@ public final class MessageWorkloads {
   }
 
   /** The server of each client: either shared or one per client. */
-  private static List<ServerRef<EchoServer.Message>> targets(
+  private static List<ServerRef<BenchServer.Message>> targets(
       ProcessSystem system, int clients, int servers) {
     var started = Harness.servers(system, servers);
     return servers == 1 ? Collections.nCopies(clients, started.getFirst()) : started;

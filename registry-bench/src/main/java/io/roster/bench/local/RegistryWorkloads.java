@@ -1,7 +1,7 @@
 package io.roster.bench.local;
 
+import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
-import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Harness;
@@ -74,8 +74,8 @@ public final class RegistryWorkloads {
     int count = effort.count(CALLS);
     try (var system = Harness.system()) {
       var via = new Via(UniqueRegistry.ofNames(system), new ProcessName("called"));
-      var _ = system.start(new EchoServer(), StartOptions.named(via));
-      var named = ServerRef.<EchoServer.Message>of(system, via);
+      var _ = system.start(new BenchServer(), StartOptions.named(via));
+      var named = ServerRef.<BenchServer.Message>of(system, via);
       return effort.perSecond(count, () -> Clients.call(system, List.of(named), count));
     }
   }

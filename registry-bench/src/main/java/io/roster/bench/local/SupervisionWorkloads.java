@@ -1,6 +1,6 @@
 package io.roster.bench.local;
 
-import io.roster.bench.EchoServer;
+import io.roster.bench.BenchServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Harness;
@@ -40,7 +40,7 @@ public final class SupervisionWorkloads {
       RestartLimit.of(Integer.MAX_VALUE, Duration.ofSeconds(5));
 
   private static final ChildSpec TEMPORARY =
-      ChildSpec.worker("child", EchoServer::new).withRestart(Restart.TEMPORARY);
+      ChildSpec.worker("child", BenchServer::new).withRestart(Restart.TEMPORARY);
 
   private SupervisionWorkloads() {}
 
@@ -115,7 +115,7 @@ public final class SupervisionWorkloads {
       var _ =
           supervisor
               .startChild(
-                  ChildSpec.worker("restarted", EchoServer::new)
+                  ChildSpec.worker("restarted", BenchServer::new)
                       .withOptions(StartOptions.named(via)))
               .orElseThrow();
       return MICROS_PER_SECOND

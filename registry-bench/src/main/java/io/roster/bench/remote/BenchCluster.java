@@ -2,7 +2,7 @@ package io.roster.bench.remote;
 
 import static io.roster.bench.Harness.TIMEOUT;
 
-import io.roster.bench.EchoServer;
+import io.roster.bench.BenchServer;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
@@ -80,7 +80,7 @@ public final class BenchCluster implements AutoCloseable {
     return node;
   }
 
-  public ServerRef<EchoServer.Message> echoServer(String name) {
+  public ServerRef<BenchServer.Message> echoServer(String name) {
     var server = new Named(new ProcessName(EchoModule.SERVER), new NodeName(name));
     return ServerRef.of(node.system(), server);
   }

@@ -1,6 +1,6 @@
 package io.roster.bench.remote;
 
-import io.roster.bench.EchoServer;
+import io.roster.bench.BenchServer;
 import io.roster.bench.StoredCounter;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.PlainProcess;
@@ -56,9 +56,9 @@ final class EchoModule implements RosterModule {
   public void install(ModuleContext context) {
     StoredCounter.register(context);
     context
-        .message("bench.add", EchoServer.Add.class)
-        .message("bench.get", EchoServer.Get.class)
-        .message("bench.load", EchoServer.Load.class)
+        .message("bench.add", BenchServer.Add.class)
+        .message("bench.get", BenchServer.Get.class)
+        .message("bench.load", BenchServer.Load.class)
         .function(ECHO, number -> number)
         .function(MEMORY, _ -> memory())
         .function(MEMBERS, group -> started.join().groups().members(group).size())
@@ -78,7 +78,7 @@ final class EchoModule implements RosterModule {
             node ->
                 node.system()
                     .start(
-                        new EchoServer(), StartOptions.named(SERVER).withMailboxMax(MAILBOX_MAX)));
+                        new BenchServer(), StartOptions.named(SERVER).withMailboxMax(MAILBOX_MAX)));
   }
 
   private static long memory() {

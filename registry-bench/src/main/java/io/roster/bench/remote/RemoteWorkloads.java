@@ -2,8 +2,8 @@ package io.roster.bench.remote;
 
 import static io.roster.bench.Harness.TIMEOUT;
 
+import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
-import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Threshold;
@@ -50,14 +50,14 @@ public final class RemoteWorkloads implements AutoCloseable {
   private static final int MANY_CASTS = 50_000_000;
   private static final int GROWTH_BYTES_MAX = 8 << 20;
   private static final NodeName REMOTE = new NodeName("bench-b");
-  private static final EchoServer.Message SMALL = new EchoServer.Add(1);
-  private static final EchoServer.Message LARGE = new EchoServer.Load(new byte[1024]);
+  private static final BenchServer.Message SMALL = new BenchServer.Add(1);
+  private static final BenchServer.Message LARGE = new BenchServer.Load(new byte[1024]);
   private static final int NAMES = 1_000;
   private static final double NANOS_PER_MICRO = 1_000;
 
   private final BenchCluster cluster;
   private final RosterNode node;
-  private final ServerRef<EchoServer.Message> server;
+  private final ServerRef<BenchServer.Message> server;
 
   private RemoteWorkloads(BenchCluster cluster) {
     this.cluster = cluster;
@@ -147,7 +147,7 @@ public final class RemoteWorkloads implements AutoCloseable {
   /** Includes the length prefix, and assumes a sender with a high serial. */
   private double castBytes() throws CodecException {
     var encoded =
-        MessageTypes.builder().register("bench.add", EchoServer.Add.class).build().encode(SMALL);
+        MessageTypes.builder().register("bench.add", BenchServer.Add.class).build().encode(SMALL);
     var body =
         new SignalEnvelope.Content.Body(
             encoded.type(),
@@ -217,7 +217,7 @@ public final class RemoteWorkloads implements AutoCloseable {
     return Clients.times(
                 node.system(),
                 effort.count(TIMED_CALLS),
-                _ -> server.call(EchoServer.Get::new, TIMEOUT).orElseThrow())
+                _ -> server.call(BenchServer.Get::new, TIMEOUT).orElseThrow())
             .getValueAtPercentile(percentile)
         / NANOS_PER_MICRO;
   }
@@ -228,16 +228,17 @@ public final class RemoteWorkloads implements AutoCloseable {
     return effort.perSecond(calls, () -> Clients.call(node.system(), servers, calls / clients));
   }
 
-  private double casts(Effort effort, int senders, int full, EchoServer.Message message)
+  private double casts(Effort effort, int senders, int full, BenchServer.Message message)
       throws Exception {
     int each = effort.count(full, senders) / senders;
     return effort.perSecond(each * senders, () -> cast(senders, each, message));
   }
 
-  private void cast(int senders, int each, EchoServer.Message message) throws InterruptedException {
-    long before = server.call(EchoServer.Get::new, TIMEOUT).orElseThrow();
+  private void cast(int senders, int each, BenchServer.Message message)
+      throws InterruptedException {
+    long before = server.call(BenchServer.Get::new, TIMEOUT).orElseThrow();
     Clients.cast(node.system(), Collections.nCopies(senders, server), each, message);
-    long arrived = server.call(EchoServer.Get::new, TIMEOUT).orElseThrow() - before;
+    long arrived = server.call(BenchServer.Get::new, TIMEOUT).orElseThrow() - before;
     if (arrived != (long) senders * each) {
       throw new IllegalStateException(
           "expected %d casts to arrive, got: %d".formatted(senders * each, arrived));
@@ -252,7 +253,7 @@ public final class RemoteWorkloads implements AutoCloseable {
   private void register(int names) {
     var holders = new ArrayList<Pid>();
     for (int i = 0; i < names; i++) {
-      holders.add(node.system().start(new EchoServer()).pid().orElseThrow());
+      holders.add(node.system().start(new BenchServer()).pid().orElseThrow());
     }
     for (int i = 0; i < names; i++) {
       var outcome = node.names().register(new ProcessName("bench-" + i), holders.get(i));

@@ -1,7 +1,7 @@
 package io.roster.bench.stress;
 
+import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
-import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
 import io.roster.core.process.ProcessSystem;
@@ -35,7 +35,7 @@ final class Backlog {
   /** The latency of a call behind a long backlog, relative to a short one. */
   static double ahead(Effort effort) {
     try (var system = Harness.system()) {
-      var server = system.start(new EchoServer(), StartOptions.DEFAULT.withMailboxMax(MANY + 1));
+      var server = system.start(new BenchServer(), StartOptions.DEFAULT.withMailboxMax(MANY + 1));
       for (int i = 0; i < effort.count(WARM_UPS); i++) {
         callBehind(system, server, MANY);
       }
@@ -48,14 +48,14 @@ final class Backlog {
 
   /** The time from resuming the server to the reply. */
   private static long callBehind(
-      ProcessSystem system, ServerRef<EchoServer.Message> server, int messages) {
+      ProcessSystem system, ServerRef<BenchServer.Message> server, int messages) {
     var pid = server.pid().orElseThrow();
-    var add = new EchoServer.Add(1);
+    var add = new BenchServer.Add(1);
     system.suspend(pid);
     for (int i = 0; i < messages; i++) {
       var _ = server.cast(add);
     }
-    var answer = server.ask(EchoServer.Get::new);
+    var answer = server.ask(BenchServer.Get::new);
     long started = System.nanoTime();
     system.resume(pid);
     var _ = answer.await(Harness.TIMEOUT).orElseThrow();
@@ -78,7 +78,7 @@ final class Backlog {
   }
 
   private static long callsWith(
-      ProcessSystem system, ServerRef<EchoServer.Message> server, int messages, int calls)
+      ProcessSystem system, ServerRef<BenchServer.Message> server, int messages, int calls)
       throws Exception {
     var nanos = new CompletableFuture<Long>();
     var _ =
@@ -89,7 +89,7 @@ final class Backlog {
               }
               long started = System.nanoTime();
               for (int i = 0; i < calls; i++) {
-                var _ = server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow();
+                var _ = server.call(BenchServer.Get::new, Harness.TIMEOUT).orElseThrow();
               }
               nanos.complete(System.nanoTime() - started);
             });

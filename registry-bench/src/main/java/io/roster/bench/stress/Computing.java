@@ -1,6 +1,6 @@
 package io.roster.bench.stress;
 
-import io.roster.bench.EchoServer;
+import io.roster.bench.BenchServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
 import io.roster.core.identity.NodeId;
@@ -57,7 +57,7 @@ final class Computing {
   static double platformServers(Effort effort) throws Exception {
     try (var system = Harness.system()) {
       var options = StartOptions.DEFAULT.withRunsOn(RunsOn.PLATFORM);
-      var server = system.start(new EchoServer(), options);
+      var server = system.start(new BenchServer(), options);
       return Delays.p99(() -> Delays.callNanos(server), () -> computing(system), effort);
     }
   }

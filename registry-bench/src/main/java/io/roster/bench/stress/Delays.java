@@ -1,6 +1,6 @@
 package io.roster.bench.stress;
 
-import io.roster.bench.EchoServer;
+import io.roster.bench.BenchServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
 import io.roster.core.server.ServerRef;
@@ -56,9 +56,9 @@ final class Delays {
     }
   }
 
-  static long callNanos(ServerRef<EchoServer.Message> server) {
+  static long callNanos(ServerRef<BenchServer.Message> server) {
     long started = System.nanoTime();
-    var _ = server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow();
+    var _ = server.call(BenchServer.Get::new, Harness.TIMEOUT).orElseThrow();
     return System.nanoTime() - started;
   }
 

@@ -1,7 +1,7 @@
 package io.roster.bench.workers;
 
+import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
-import io.roster.bench.EchoServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Harness;
@@ -85,7 +85,7 @@ public final class CallWorkloads {
 
   private double plainCall(Effort effort) throws InterruptedException {
     var server = cluster.echoServer(REMOTE);
-    return median(effort, _ -> server.call(EchoServer.Get::new, Harness.TIMEOUT).orElseThrow());
+    return median(effort, _ -> server.call(BenchServer.Get::new, Harness.TIMEOUT).orElseThrow());
   }
 
   private double storedCall(Effort effort) throws InterruptedException {

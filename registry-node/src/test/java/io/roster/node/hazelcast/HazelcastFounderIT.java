@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The first node by name cannot start its Hazelcast member: its port is taken. */
 @Timeout(120)
+@Tag("slow")
 class HazelcastFounderIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(40);

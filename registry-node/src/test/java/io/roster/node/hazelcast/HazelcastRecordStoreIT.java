@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Real Hazelcast members with fake gossip. */
 @Timeout(180)
+@Tag("slow")
 class HazelcastRecordStoreIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Hazelcast stays split after gossip has healed, so a member must restart. */
 @Timeout(180)
+@Tag("slow")
 class HazelcastRepairIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that get little processor time because other programs use it. */
 @Timeout(600)
+@Tag("slow")
 class BusyMachineIT {
 
   private static final int PROGRAMS = 15;

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Normal operations log no warnings. */
 @Timeout(600)
+@Tag("slow")
 class HealthyLogIT {
 
   private static final int ATTEMPTS = 3;

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Names with real gossip, skewed clocks and a store that lags and loses records. {@code
  * -Dsim.seed=42} repeats one run.
  */
+@Tag("slow")
 class ClusterSimTest {
   private static final int QUIET_MILLIS = 30_000;
 

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Simulates one cluster per seed; {@code -Dsim.seed=42} repeats a run. */
+@Tag("slow")
 class WorkersScheduleTest {
 
   /** These faults never overlap, because the store needs time to restore its copies. */

@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Invalid input from a key holder is counted, closes its stream and changes nothing. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class HostileMemberIT {
 
   private static final NodeName A = new NodeName("a");

@@ -15,11 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Thirty nodes in one JVM, over real sockets. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class ManyNodesIT {
 
   private static final List<String> NAMES =

@@ -6,6 +6,7 @@ import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Ignores missed time limits, because they depend on the load of the machine. */
 @Requires(Requirement.NETNS)
 @Timeout(180)
+@Tag("slow")
 class GossipDrillIT {
 
   @TempDir Path logs;

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Requires(Requirement.NETNS)
 @Timeout(600)
+@Tag("slow")
 class PartitionDrillIT {
 
   private static final int LINK_PORT = NetnsHosts.GOSSIP_PORT + 100;

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the drill on real nodes. Ignores reply times, which depend on the machine. */
 @Timeout(300)
+@Tag("slow")
 class WorkerDrillIT {
 
   @TempDir Path logs;

@@ -7,7 +7,7 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 
 /** A minimal server: counts casts and replies with the count. */
-public final class EchoServer implements GenServer<Long, EchoServer.Message> {
+public final class BenchServer implements GenServer<Long, BenchServer.Message> {
 
   public sealed interface Message {}
 
