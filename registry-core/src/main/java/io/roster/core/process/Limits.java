@@ -1,6 +1,5 @@
 package io.roster.core.process;
 
-
 /**
  * The limits of a {@link ProcessSystem}.
  *

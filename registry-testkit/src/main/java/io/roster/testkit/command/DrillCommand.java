@@ -6,6 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+/** {@code roster drill}. */
 @Command(
     name = "drill",
     description = "Injects faults and attacks into real nodes and checks the result.",

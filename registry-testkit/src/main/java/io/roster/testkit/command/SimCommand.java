@@ -6,6 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+/** {@code roster sim}. */
 @Command(
     name = "sim",
     description = "Simulates many nodes in one thread, from a seed.",

@@ -1,6 +1,5 @@
 package io.roster.net.membership.discovery;
 
-
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.dns.DefaultDnsRawRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
