@@ -26,7 +26,7 @@ public final class BenchOptions {
   private boolean json;
 
   /** Runs the selected workloads, prints the results and returns the exit code. */
-  int run(Suite suite, CommandSpec spec) throws InterruptedException {
+  public int run(Suite suite, CommandSpec spec) throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     Effort effort = quick ? Effort.QUICK : Effort.FULL;

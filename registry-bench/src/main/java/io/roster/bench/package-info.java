@@ -1,4 +1,4 @@
-/** The {@code roster bench} command: runs workloads and compares them with other systems. */
+/** Runs workloads, compares them with other systems and prints the results. */
 @NullMarked
 package io.roster.bench;
 

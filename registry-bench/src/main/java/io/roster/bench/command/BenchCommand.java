@@ -1,5 +1,7 @@
-package io.roster.bench;
+package io.roster.bench.command;
 
+import io.roster.bench.BenchOptions;
+import io.roster.bench.Suite;
 import io.roster.bench.jmh.ProcessBenchmark;
 import io.roster.bench.local.FootprintWorkloads;
 import io.roster.bench.local.MessageWorkloads;
