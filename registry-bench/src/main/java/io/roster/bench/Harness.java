@@ -6,6 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerRef;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -19,6 +20,9 @@ public final class Harness {
 
   /** Longer than any round takes. */
   public static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** Only every fourth full GC compacts completely. The others may count garbage as used. */
+  private static final int COLLECTIONS = 5;
 
   private Harness() {}
 
@@ -70,5 +74,12 @@ public final class Harness {
 
   public static Pid idle(ProcessSystem system) {
     return server(system).pid().orElseThrow();
+  }
+
+  public static long liveHeapBytes() {
+    for (int i = 0; i < COLLECTIONS; i++) {
+      System.gc();
+    }
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }

@@ -62,7 +62,7 @@ public final class Session {
       theirs.put(asked.getKey(), theirs(group, asked.getKey(), asked.getValue()));
     }
     for (Workload work : group.workloads()) {
-      for (Workload.Comparison comparison : work.comparisons()) {
+      for (Workload.Comparison comparison : work.rows()) {
         Peer peer = comparison.peer();
         Double figure =
             peer == null ? null : theirs.getOrDefault(peer, Map.of()).get(comparison.key());

@@ -34,6 +34,11 @@ public record Workload(
     return versus(peer, key, new Threshold.Ratio(factor));
   }
 
+  /** The comparisons, or a row without a peer and a goal if there are none. */
+  List<Comparison> rows() {
+    return comparisons.isEmpty() ? withGoal(new Threshold.None()).comparisons : comparisons;
+  }
+
   /** Adds a row without a peer. */
   public Workload withGoal(Threshold goal) {
     return with(new Comparison(null, "", goal));

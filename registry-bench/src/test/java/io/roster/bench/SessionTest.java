@@ -39,6 +39,13 @@ class SessionTest {
   }
 
   @Test
+  void a_workload_without_a_peer_or_goal_has_a_row() throws Exception {
+    assertThat(run(FAST).rows())
+        .containsExactly(
+            new ResultRow("fast", "1/s", 300.0, null, null, null, new Threshold.None(), null));
+  }
+
+  @Test
   void a_failed_peer_is_reported() throws Exception {
     var result = run(FAST.versus(StubPeer.FAILING, "fast", 2));
 

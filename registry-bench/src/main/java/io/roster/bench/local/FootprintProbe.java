@@ -3,7 +3,6 @@ package io.roster.bench.local;
 import io.roster.bench.Harness;
 import io.roster.bench.ResultLines;
 import io.roster.core.process.ProcessSystem;
-import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 
@@ -13,9 +12,6 @@ import java.util.concurrent.CountDownLatch;
 final class FootprintProbe {
 
   private static final int ROUNDS = 3;
-
-  /** Only every fourth full GC compacts completely. The others may count garbage as used. */
-  private static final int COLLECTIONS = 5;
 
   private static final int WARM_UP_DIVISOR = 5;
 
@@ -55,9 +51,9 @@ final class FootprintProbe {
       }
     }
     try (var system = Harness.system()) {
-      long before = usedBytes();
+      long before = Harness.liveHeapBytes();
       filling.fill(system, count);
-      long after = usedBytes();
+      long after = Harness.liveHeapBytes();
       if (system.stats().processes() != count) {
         throw new IllegalStateException(
             "expected " + count + " processes, got: " + system.stats().processes());
@@ -77,7 +73,7 @@ final class FootprintProbe {
         servers(system, count);
         seconds[i] = (System.nanoTime() - started) / NANOS_PER_SECOND;
       }
-      usedBytes(); // the next round begins on a clean heap
+      Harness.liveHeapBytes(); // the next round begins on a clean heap
     }
     Arrays.sort(seconds);
     return seconds[ROUNDS / 2];
@@ -105,12 +101,5 @@ final class FootprintProbe {
               });
     }
     begun.await();
-  }
-
-  private static long usedBytes() {
-    for (int i = 0; i < COLLECTIONS; i++) {
-      System.gc();
-    }
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }

@@ -92,8 +92,7 @@ public final class RemoteWorkloads implements AutoCloseable {
   private List<Workload> latency() {
     Workload.Measurement bare = new PingPong()::micros;
     return List.of(
-        Workload.of("bare ping-pong of two JVMs, p50", Unit.MICROSECONDS, bare)
-            .withGoal(new Threshold.None()),
+        Workload.of("bare ping-pong of two JVMs, p50", Unit.MICROSECONDS, bare),
         Workload.of("call {name, node}, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
             .versus(new Baseline("bare", Map.of("p50", bare)), "p50", 1 / 1.3)
             .versus(PEER, "remote_call_p50", new Threshold.None()),
@@ -138,8 +137,7 @@ public final class RemoteWorkloads implements AutoCloseable {
     var peer =
         new Baseline("plain", Map.of("calls", plain::callsOfAll, "casts", plain::castsOfOne));
     return List.of(
-        Workload.of("TLS: call, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
-            .withGoal(new Threshold.None()),
+        Workload.of("TLS: call, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50)),
         Workload.rate("TLS: call, 100 clients", this::callsOfAll).versus(peer, "calls", 0.6),
         Workload.rate("TLS: cast 1→1", this::castsOfOne).versus(peer, "casts", 0.6));
   }

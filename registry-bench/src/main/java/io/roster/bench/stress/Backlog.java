@@ -7,7 +7,6 @@ import io.roster.bench.Harness;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
 import io.roster.core.server.ServerRef;
-import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,7 @@ final class Backlog {
   private static final int WARM_UPS = 20;
   private static final int CALLS = 20_000;
   private static final int THROUGH = 10_000_000;
-  private static final int COLLECTIONS = 3;
+  private static final int WARM_UP_DIVISOR = 3;
 
   private Backlog() {}
 
@@ -101,18 +100,11 @@ final class Backlog {
     int messages = effort.count(THROUGH);
     try (var system = Harness.system()) {
       var servers = List.of(Harness.server(system));
-      Clients.cast(system, servers, messages / COLLECTIONS);
-      long before = usedBytes();
+      Clients.cast(system, servers, messages / WARM_UP_DIVISOR);
+      long before = Harness.liveHeapBytes();
       Clients.cast(system, servers, messages);
-      return Math.max(0, usedBytes() - before);
+      return Math.max(0, Harness.liveHeapBytes() - before);
     }
-  }
-
-  private static long usedBytes() {
-    for (int i = 0; i < COLLECTIONS; i++) {
-      System.gc();
-    }
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
   private static long median(int rounds, LongSupplier nanos) {

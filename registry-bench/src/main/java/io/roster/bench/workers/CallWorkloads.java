@@ -7,7 +7,6 @@ import io.roster.bench.Group;
 import io.roster.bench.Harness;
 import io.roster.bench.Peer;
 import io.roster.bench.StoredCounter.Increment;
-import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.hazelcast.HazelcastPeer;
@@ -53,8 +52,7 @@ public final class CallWorkloads {
     return new Group(
         "calls",
         List.of(
-            Workload.of("plain call to another node, p50", Unit.MICROSECONDS, this::plainCall)
-                .withGoal(new Threshold.None()),
+            Workload.of("plain call to another node, p50", Unit.MICROSECONDS, this::plainCall),
             Workload.of(
                     "stored call, p50, beside a plain call and executeOnKey",
                     Unit.MICROSECONDS,
@@ -64,7 +62,7 @@ public final class CallWorkloads {
                 .versus(peer, HazelcastPeer.BATCHES, 0.5)));
   }
 
-  /** Plain Hazelcast. The latency of a plain Roster call is added to that of its write. */
+  /** Adds the latency of a plain Roster call to the latency of Hazelcast's write. */
   private final class CallAndHazelcast implements Peer {
 
     private final HazelcastPeer hazelcast = new HazelcastPeer();

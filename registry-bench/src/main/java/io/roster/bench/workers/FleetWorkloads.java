@@ -68,12 +68,11 @@ public final class FleetWorkloads {
 
   /** Returns how long the first start took. */
   private double warmUp(Effort effort) throws InterruptedException {
-    if (firstSeconds != 0) {
-      return firstSeconds;
-    }
-    for (int round = 0; round < WARM_UPS; round++) {
-      double seconds = startAndStop(effort);
-      firstSeconds = firstSeconds == 0 ? seconds : firstSeconds;
+    if (firstSeconds == 0) {
+      firstSeconds = startAndStop(effort);
+      for (int round = 1; round < WARM_UPS; round++) {
+        var _ = startAndStop(effort);
+      }
     }
     return firstSeconds;
   }
