@@ -32,8 +32,8 @@ class FuzzTest {
     var inputs = new Inputs(7, List.of(MESSAGE));
 
     assertThat(new Inputs(7, List.of(MESSAGE)).input(99)).isEqualTo(inputs.input(99));
-    assertThat(LongStream.range(0, 50).mapToObj(new Inputs(8, List.of(MESSAGE))::input).toList())
-        .isNotEqualTo(LongStream.range(0, 50).mapToObj(inputs::input).toList());
+    assertThat(LongStream.range(0, 50).mapToObj(new Inputs(8, List.of(MESSAGE))::input).toArray())
+        .isNotEqualTo(LongStream.range(0, 50).mapToObj(inputs::input).toArray());
   }
 
   @Test

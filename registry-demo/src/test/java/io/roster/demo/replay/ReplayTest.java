@@ -12,11 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class ReplayTest {
@@ -87,34 +90,42 @@ class ReplayTest {
     assertThat(result.acknowledgedTotal()).isEqualTo(8);
   }
 
-  @Test
-  void changes_are_made_at_a_third_and_at_two_thirds_while_posts_go_on() throws Exception {
+  @ParameterizedTest(name = "{0} rooms")
+  @ValueSource(ints = {1, 10})
+  void changes_start_after_each_third_while_posts_continue(int rooms) throws Exception {
     var posted = new AtomicInteger();
-    var atFirst = new AtomicInteger();
+    var sent = new AtomicInteger();
+    var atFirst = new CompletableFuture<Integer>();
     var duringFirst = new CountDownLatch(5);
-    var atSecond = new AtomicInteger();
+    var atSecond = new CompletableFuture<Integer>();
 
     var replay =
         new Replay(
-            input(10, 9),
+            input(rooms, 90 / rooms),
             (room, entry) -> {
-              posted.incrementAndGet();
-              if (atFirst.get() > 0) {
+              // Later posts wait for the change, because its thread may start late.
+              int number = sent.incrementAndGet();
+              if (number > 60) {
+                atSecond.join();
+              } else if (number > 30) {
+                atFirst.join();
                 duringFirst.countDown();
               }
+              posted.incrementAndGet();
               return hold(room, entry);
             },
             PACE,
             () -> {
-              atFirst.set(posted.get() + 1);
+              atFirst.complete(posted.get());
               duringFirst.await();
             },
-            () -> atSecond.set(posted.get() + 1));
+            () -> atSecond.complete(posted.get()));
     var result = replay.run();
 
     assertThat(result.acknowledgedTotal()).isEqualTo(90);
-    assertThat(atFirst.get()).isBetween(15, 32);
-    assertThat(atSecond.get()).isBetween(45, 62);
+    // Each of the other rooms may have a post in flight.
+    assertThat(atFirst.get()).isBetween(31 - rooms, 30);
+    assertThat(atSecond.get()).isBetween(61 - rooms, 60);
     assertThat(replay.acknowledged()).isEqualTo(90);
   }
 

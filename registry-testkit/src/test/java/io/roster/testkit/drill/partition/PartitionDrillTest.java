@@ -3,12 +3,13 @@ package io.roster.testkit.drill.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.core.time.Ticker;
 import io.roster.testkit.drill.Split;
 import io.roster.testkit.drill.partition.FakeDrillCluster.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,12 +20,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 class PartitionDrillTest {
 
-  /*
-   * Runs a thousand times faster than real time, to shorten the drill's timeouts.
-   */
-  private static final Ticker FAST = () -> System.nanoTime() * 1000;
+  private final AtomicLong seconds = new AtomicLong();
 
-  private final History history = new History(FAST);
+  /** Each reading advances the clock, so timeouts are short and do not depend on the machine. */
+  private final History history = new History(() -> TimeUnit.SECONDS.toNanos(seconds.addAndGet(3)));
+
   private final List<String> progress = new ArrayList<>();
 
   @ParameterizedTest(name = "{0}")
