@@ -122,7 +122,7 @@ final class Demo {
     cluster.kill(VICTIM);
     var placed = cluster.awaitInPlace(client, OBSERVER, Demo.NODES_AT_END);
     progress.step(
-        "%d ms later they run on the other nodes: %s"
+        "%d ms later its rooms run on the other nodes: %s"
             .formatted(
                 Duration.ofNanos(System.nanoTime() - killedNanos).toMillis(), format(placed)));
   }

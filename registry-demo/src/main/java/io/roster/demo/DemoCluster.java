@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * The demo's nodes: one local JVM each, with ephemeral ports and temporary secrets. Not
@@ -67,28 +66,14 @@ final class DemoCluster implements AutoCloseable {
     var arguments =
         new ArrayList<>(
             List.of(
-                "node",
-                "--json",
-                "--name=" + name,
                 "--cluster=" + CLUSTER,
                 "--port=0",
                 "--secret-file=" + secret.path(),
                 "--client-secret-file=" + clientSecret.path()));
-    if (!addresses.isEmpty()) {
-      arguments.add(
-          addresses.values().stream()
-              .map(ready -> ready.gossip().toString())
-              .collect(Collectors.joining(",", "--seeds=", "")));
-    }
-    /*
-     * Several JVMs share this machine, so each gets one GC thread.
-     */
-    var launch =
-        JvmLaunch.of(name, "io.roster.node.cli.Main", arguments)
-            .withJvmOptions(
-                List.of(
-                    "-Xmx" + heapMegabytes + "m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    nodes.put(name, jvms.start(launch));
+    addresses.values().forEach(ready -> arguments.add("--seeds=" + ready.gossip()));
+    // The last -Xmx takes effect.
+    var heap = List.of("-Xmx" + heapMegabytes + "m");
+    nodes.put(name, jvms.start(JvmLaunch.node(name, arguments).withJvmOptions(heap)));
   }
 
   private void awaitReady(String name) throws InterruptedException {

@@ -1,7 +1,6 @@
 package io.roster.demo;
 
 import io.roster.demo.input.ChatInput;
-import io.roster.demo.input.ChatInputException;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
@@ -58,20 +57,12 @@ public final class DemoCommand implements RosterCommand {
       throw CommandFailure.usage(
           "expected --heap of at least %d, got: %d".formatted(HEAP_MIN, heapMegabytes));
     }
-    var chat = read();
+    var chat = input == null ? ChatInput.sample() : ChatInput.read(input);
     var folder = DrillLogs.open(logs);
     var outcome = run(chat, folder.path());
     print(outcome);
     folder.close(outcome.result().isOk(), spec);
     return outcome.result().isOk() ? OK : FAILED;
-  }
-
-  private ChatInput read() {
-    try {
-      return input == null ? ChatInput.sample() : ChatInput.read(input);
-    } catch (ChatInputException e) {
-      throw CommandFailure.usage(String.valueOf(e.getMessage()));
-    }
   }
 
   private Demo.Outcome run(ChatInput chat, Path folder) throws InterruptedException {

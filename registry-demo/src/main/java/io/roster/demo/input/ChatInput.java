@@ -31,18 +31,21 @@ public record ChatInput(SequencedMap<String, List<ChatPost>> rooms) {
   private static final String SAMPLE = "sample.tsv";
   private static final int SHOWN_MAX = 60;
 
-  public static ChatInput read(Path file) throws ChatInputException {
+  /** Throws {@link IllegalArgumentException} if the file is missing or malformed. */
+  public static ChatInput read(Path file) {
     if (Files.isDirectory(file)) {
-      throw new ChatInputException("input %s: expected a file, got: a folder".formatted(file));
+      throw new IllegalArgumentException(
+          "input %s: expected a file, got: a folder".formatted(file));
     }
     try (var in = Files.newInputStream(file)) {
       return parse(file.toString(), in);
     } catch (NoSuchFileException e) {
-      throw new ChatInputException(
+      throw new IllegalArgumentException(
           "input %s: expected a file with lines of room<TAB>user<TAB>text, got: no such file"
               .formatted(file));
     } catch (IOException e) {
-      throw new ChatInputException("input %s: cannot be read: %s".formatted(file, e.getMessage()));
+      throw new IllegalArgumentException(
+          "input %s: cannot be read: %s".formatted(file, e.getMessage()));
     }
   }
 
@@ -51,12 +54,12 @@ public record ChatInput(SequencedMap<String, List<ChatPost>> rooms) {
     try (var in = ChatInput.class.getResourceAsStream(SAMPLE)) {
 
       return parse(SAMPLE, Objects.requireNonNull(in, SAMPLE));
-    } catch (IOException | ChatInputException e) {
+    } catch (IOException e) {
       throw new IllegalStateException("invariant: the sample can be read", e);
     }
   }
 
-  static ChatInput parse(String source, InputStream in) throws IOException, ChatInputException {
+  static ChatInput parse(String source, InputStream in) throws IOException {
     var decoder = StandardCharsets.UTF_8.newDecoder();
     var reader = new BufferedReader(new InputStreamReader(in, decoder));
     var rooms = new LinkedHashMap<String, List<ChatPost>>();
@@ -67,47 +70,47 @@ public record ChatInput(SequencedMap<String, List<ChatPost>> rooms) {
         add(rooms, parseLine(text, source + " line " + line), source, line);
       }
     } catch (CharacterCodingException e) {
-      throw new ChatInputException(
+      throw new IllegalArgumentException(
           "input %s: expected UTF-8, got: other bytes after line %d".formatted(source, line));
     }
     if (rooms.isEmpty()) {
-      throw new ChatInputException(
+      throw new IllegalArgumentException(
           "input %s: expected lines of room<TAB>user<TAB>text, got: no line".formatted(source));
     }
     return new ChatInput(rooms);
   }
 
-  private static void add(Map<String, List<ChatPost>> rooms, ChatPost post, String source, int line)
-      throws ChatInputException {
+  private static void add(
+      Map<String, List<ChatPost>> rooms, ChatPost post, String source, int line) {
     rooms.computeIfAbsent(post.room(), room -> new ArrayList<>()).add(post);
     if (rooms.size() > ROOMS_MAX || line > POSTS_MAX) {
-      throw new ChatInputException(
+      throw new IllegalArgumentException(
           "input %s line %d: expected at most %d rooms and %d posts"
               .formatted(source, line, ROOMS_MAX, POSTS_MAX));
     }
   }
 
-  private static ChatPost parseLine(String line, String where) throws ChatInputException {
+  private static ChatPost parseLine(String line, String where) {
     if (line.length() > LINE_MAX) {
-      throw new ChatInputException(
+      throw new IllegalArgumentException(
           "input %s: expected at most %d characters, got: %d"
               .formatted(where, LINE_MAX, line.length()));
     }
     var fields = line.split("\t", -1);
     if (fields.length != 3) {
-      throw new ChatInputException(
+      throw new IllegalArgumentException(
           "input %s: expected room<TAB>user<TAB>text, got %d field%s: \"%s\""
               .formatted(where, fields.length, fields.length == 1 ? "" : "s", shown(line)));
     }
     if (fields[0].isEmpty() || fields[1].isEmpty()) {
-      throw new ChatInputException(
+      throw new IllegalArgumentException(
           "input %s: expected a room and a user, got: \"%s\"".formatted(where, shown(line)));
     }
     try {
       var room = new ProcessName(fields[0]);
       return new ChatPost(room.value(), fields[1], fields[2]);
     } catch (IllegalArgumentException e) {
-      throw new ChatInputException(
+      throw new IllegalArgumentException(
           "input %s: expected the room to be a process name: %s".formatted(where, e.getMessage()));
     }
   }

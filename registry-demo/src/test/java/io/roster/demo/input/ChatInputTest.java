@@ -47,7 +47,7 @@ class ChatInputTest {
     var text = "fine\tann\thi\n" + line.replace('>', '\t') + "\n";
 
     assertThatThrownBy(() -> parse(text))
-        .isInstanceOf(ChatInputException.class)
+        .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("input test line 2: " + says.strip());
   }
 
@@ -60,7 +60,7 @@ class ChatInputTest {
   @Test
   void a_room_must_be_a_process_name() {
     assertThatThrownBy(() -> parse("a\u0007\tann\thi\n"))
-        .isInstanceOf(ChatInputException.class)
+        .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("input test line 1: expected the room to be a process name: ");
   }
 
@@ -83,7 +83,7 @@ class ChatInputTest {
     var bytes = new byte[] {'a', '\t', 'b', '\t', 'c', '\n', (byte) 0xff, (byte) 0xfe};
 
     assertThatThrownBy(() -> ChatInput.parse("test", new ByteArrayInputStream(bytes)))
-        .isInstanceOf(ChatInputException.class)
+        .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("input test: expected UTF-8");
   }
 
@@ -119,7 +119,7 @@ class ChatInputTest {
     assertThat(sample.rooms()).hasSizeBetween(12, 20);
   }
 
-  private static ChatInput parse(String text) throws IOException, ChatInputException {
+  private static ChatInput parse(String text) throws IOException {
     return ChatInput.parse("test", new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
   }
 }
