@@ -1,5 +1,6 @@
 package io.roster.testkit.cluster;
 
+import io.roster.node.config.HostPort;
 import java.util.regex.Pattern;
 
 /**
@@ -7,17 +8,9 @@ import java.util.regex.Pattern;
  *
  * @param arbiter the address of the Hazelcast member
  */
-public record ReadyLine(
-    HostAndPort gossip, HostAndPort link, HostAndPort admin, HostAndPort arbiter) {
+public record ReadyLine(HostPort gossip, HostPort link, HostPort admin, HostPort arbiter) {
 
   public static final String PREFIX = "{\"event\":\"ready\"";
-
-  public record HostAndPort(String host, int port) {
-    @Override
-    public String toString() {
-      return host + ":" + port;
-    }
-  }
 
   public static boolean is(String line) {
     return line.startsWith(PREFIX);
@@ -31,11 +24,11 @@ public record ReadyLine(
         address(line, "arbiter"));
   }
 
-  private static HostAndPort address(String line, String key) {
-    var matcher = Pattern.compile("\"" + key + "\":\"([^\"]+):(\\d+)\"").matcher(line);
+  private static HostPort address(String line, String key) {
+    var matcher = Pattern.compile("\"" + key + "\":\"([^\"]+)\"").matcher(line);
     if (!is(line) || !matcher.find()) {
       throw new IllegalArgumentException("expected a ready line with " + key + ", got: " + line);
     }
-    return new HostAndPort(matcher.group(1), Integer.parseInt(matcher.group(2)));
+    return HostPort.parse(matcher.group(1));
   }
 }

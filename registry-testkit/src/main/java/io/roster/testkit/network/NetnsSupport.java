@@ -36,9 +36,7 @@ public final class NetnsSupport {
     return Optional.empty();
   }
 
-  /**
-   * The command prefix for the first namespace. Other users than root also need a user namespace.
-   */
+  /** The command prefix for the first namespace. Non-root users also need a user namespace. */
   static List<String> unshareFirst() {
     return isRoot()
         ? List.of(tool("unshare"), "--net", "--")

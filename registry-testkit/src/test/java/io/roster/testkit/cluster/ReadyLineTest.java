@@ -3,6 +3,7 @@ package io.roster.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.node.config.HostPort;
 import org.junit.jupiter.api.Test;
 
 class ReadyLineTest {
@@ -15,7 +16,7 @@ class ReadyLineTest {
                 + "\"link\":\"[::1]:7101\",\"admin\":\"127.0.0.1:7201\",\"arbiter\":\"127.0.0.1:7301\"}");
 
     assertThat(ready.gossip()).hasToString("127.0.0.1:7001");
-    assertThat(ready.link()).isEqualTo(new ReadyLine.HostAndPort("[::1]", 7101));
+    assertThat(ready.link()).isEqualTo(new HostPort("::1", 7101));
     assertThat(ready.admin().port()).isEqualTo(7201);
     assertThat(ready.arbiter().port()).isEqualTo(7301);
   }

@@ -1,6 +1,6 @@
 package io.roster.testkit.drill.intruder;
 
-import io.roster.testkit.cluster.ReadyLine.HostAndPort;
+import io.roster.node.config.HostPort;
 import io.roster.testkit.drill.intruder.Attack.NotRefusedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** Attacks that need only the address of a port. */
-record Attacker(HostAndPort port) {
+record Attacker(HostPort port) {
 
   private static final int CLOSED_WITHIN_MILLIS = 20_000;
   private static final int CONNECTIONS = 20;

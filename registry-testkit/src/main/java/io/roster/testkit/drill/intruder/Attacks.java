@@ -17,8 +17,8 @@ import io.roster.net.wire.LinkMessage.Proof;
 import io.roster.net.wire.LinkMessage.Refused;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.RefusalCode;
+import io.roster.node.config.HostPort;
 import io.roster.testkit.cluster.JvmLaunch;
-import io.roster.testkit.cluster.ReadyLine.HostAndPort;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.drill.intruder.Attack.NotRefusedException;
 import java.io.DataInputStream;
@@ -44,10 +44,10 @@ final class Attacks {
   private static final Cookie GUESS = Cookie.of("a guess of sufficient length");
 
   private final IntruderCluster cluster;
-  private final HostAndPort gossip;
-  private final HostAndPort links;
-  private final HostAndPort hazelcast;
-  private final HostAndPort admin;
+  private final HostPort gossip;
+  private final HostPort links;
+  private final HostPort hazelcast;
+  private final HostPort admin;
   private final List<Attack> attacks = new ArrayList<>();
 
   private Attacks(IntruderCluster cluster) {
@@ -223,17 +223,16 @@ final class Attacks {
     var guess = SecretFile.create(cluster.jvms().folder(), "guess").path();
     var arguments =
         List.of(
-            "node",
-            "--name=intruder",
             "--cluster=" + IntruderCluster.NAME,
             "--port=0",
             "--seeds=" + gossip,
             "--secret-file=" + guess);
-    var intruder =
-        cluster.jvms().start(JvmLaunch.of("intruder", "io.roster.node.cli.Main", arguments));
+    var intruder = cluster.jvms().start(JvmLaunch.node("intruder", arguments));
     try {
-      if (intruder.awaitExit(REFUSED_WITHIN) != 1) {
-        throw new NotRefusedException("expected exit code 1, got: another");
+      // A node also exits with 1 if it fails before it contacts the seed.
+      if (intruder.awaitExit(REFUSED_WITHIN) != 1 || !intruder.logTail().contains("same secret")) {
+        throw new NotRefusedException(
+            "expected a refusal of the secret, got: " + intruder.logTail());
       }
       return intruder.logTail();
     } catch (TimeoutException e) {

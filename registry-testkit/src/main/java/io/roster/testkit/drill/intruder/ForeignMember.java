@@ -1,8 +1,8 @@
 package io.roster.testkit.drill.intruder;
 
+import io.roster.node.config.HostPort;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
-import io.roster.testkit.cluster.ReadyLine.HostAndPort;
 import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.intruder.Attack.NotRefusedException;
 import java.io.IOException;
@@ -20,7 +20,7 @@ final class ForeignMember {
   private ForeignMember() {}
 
   /** Starts the member and checks that it cannot join. */
-  static String join(JvmCluster jvms, String clusterName, HostAndPort member)
+  static String join(JvmCluster jvms, String clusterName, HostPort member)
       throws IOException, InterruptedException, NotRefusedException {
     var config = jvms.folder().resolve("foreign.yaml");
     Files.writeString(

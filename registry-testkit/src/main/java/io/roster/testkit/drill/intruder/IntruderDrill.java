@@ -88,7 +88,7 @@ public final class IntruderDrill {
     return complaints;
   }
 
-  /** Waits, because the node may still be working off the load of an attack. */
+  /** Waits, because the node may still be busy after an attack. */
   private static void awaitReady(URI health) throws IOException, InterruptedException {
     var request = HttpRequest.newBuilder(health).version(HttpClient.Version.HTTP_1_1).build();
     var text = HttpResponse.BodyHandlers.ofString();

@@ -1,6 +1,6 @@
 package io.roster.testkit.drill.intruder;
 
-import io.roster.testkit.cluster.ReadyLine.HostAndPort;
+import io.roster.node.config.HostPort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +19,7 @@ final class RecordingProxy implements AutoCloseable {
     this.server = server;
   }
 
-  static RecordingProxy before(HostAndPort node) throws IOException {
+  static RecordingProxy before(HostPort node) throws IOException {
     var recorder = new RecordingProxy(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
     Thread.ofVirtual().start(() -> recorder.pass(node));
     return recorder;
@@ -33,7 +33,7 @@ final class RecordingProxy implements AutoCloseable {
     return sent.toByteArray();
   }
 
-  private void pass(HostAndPort node) {
+  private void pass(HostPort node) {
     try (var client = server.accept();
         var upstream = new Socket(node.host(), node.port())) {
       Thread.ofVirtual().start(() -> copy(upstream, client, OutputStream.nullOutputStream()));

@@ -200,11 +200,11 @@ public final class PartitionDrill {
     return answered;
   }
 
-  private Set<Integer> ids(Class<? extends Event> kind) {
+  private Set<Integer> ids(Class<? extends Event.OfClaim> kind) {
     var ids = new HashSet<Integer>();
     for (var entry : history.entries()) {
       if (kind.isInstance(entry.event())) {
-        entry.event().claim().ifPresent(claim -> ids.add(claim.id()));
+        ids.add(kind.cast(entry.event()).of().id());
       }
     }
     return ids;
