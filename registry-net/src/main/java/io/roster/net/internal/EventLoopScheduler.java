@@ -1,22 +1,23 @@
 package io.roster.net.internal;
 
-import io.netty.util.concurrent.EventExecutor;
 import io.roster.core.machine.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link Scheduler} on a Netty event loop. Logs what tasks throw and drops tasks after shutdown.
+ * A {@link Scheduler} on a Netty event loop or another single-threaded executor. Logs what tasks
+ * throw and drops tasks after shutdown.
  */
 public final class EventLoopScheduler implements Scheduler {
   private static final Logger LOG = LoggerFactory.getLogger(EventLoopScheduler.class);
 
-  private final EventExecutor loop;
+  private final ScheduledExecutorService loop;
 
-  public EventLoopScheduler(EventExecutor loop) {
+  public EventLoopScheduler(ScheduledExecutorService loop) {
     this.loop = loop;
   }
 

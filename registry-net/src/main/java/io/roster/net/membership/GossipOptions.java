@@ -213,7 +213,10 @@ public final class GossipOptions implements Cloneable {
   }
 
   public GossipOptions withConfirmations(int value) {
-    requirePositive("confirmations", value, value > 0);
+    // Receivers reject an accusation with too many accusers.
+    if (value < 1 || value > 8) {
+      throw new IllegalArgumentException("expected 1 to 8 confirmations, got: " + value);
+    }
     return with(copy -> copy.confirmations = value);
   }
 

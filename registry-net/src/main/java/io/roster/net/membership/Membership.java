@@ -31,7 +31,9 @@ public interface Membership {
    * node, and then every change in order.
    *
    * <p>Each listener has its own thread and an unbounded queue. There is no order between
-   * listeners. {@link #members} is at least as recent as the event, and may be more recent.
+   * listeners. {@link #members} is at least as recent as the event, and may be more recent. Names,
+   * links and workers may react to a change before or after the listener. Closing the node drops
+   * queued events and interrupts the listener.
    */
   void subscribe(Listener listener);
 

@@ -65,6 +65,7 @@ class GossipOptionsTest {
   void an_invalid_option_is_rejected_with_its_name_and_value() {
     refuses(
         lan -> lan.withForgetAfter(Duration.ZERO), "expected a positive forgetAfter, got: PT0S");
+    refuses(lan -> lan.withConfirmations(9), "expected 1 to 8 confirmations, got: 9");
     refuses(lan -> lan.withMembersMax(-1), "expected a positive membersMax, got: -1");
   }
 

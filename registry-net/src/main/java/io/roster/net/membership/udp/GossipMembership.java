@@ -3,7 +3,6 @@ package io.roster.net.membership.udp;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultEventExecutor;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Host;
@@ -36,6 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -72,11 +73,17 @@ public final class GossipMembership implements Membership, AutoCloseable {
   private final CountDownLatch left = new CountDownLatch(1);
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  /** Starts its thread only if the settings have no background scheduler. */
+  private final ScheduledExecutorService ownBackground;
+
   private GossipMembership(GossipSettings settings, EventLoop loop) throws IOException {
     this.id = settings.self;
     this.settings = settings;
     this.loop = loop;
     scheduler = new EventLoopScheduler(loop);
+    ownBackground =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("gossip@" + id.name()).factory());
     log = new MembershipLog(id);
     keys =
         new LocalKeys(
@@ -115,7 +122,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     sockets.startReading(datagrams);
     var saved = settings.memory.map(NodeMemory::addresses).orElse(List.of());
     host.send(new GossipInput.Start(saved));
-    var background = settings.background.orElseGet(this::startBackgroundThread);
+    var background = settings.background.orElseGet(() -> new EventLoopScheduler(ownBackground));
     background.execute(
         new SeedWatch(
             background,
@@ -129,18 +136,6 @@ public final class GossipMembership implements Membership, AutoCloseable {
               }
             }));
     LOG.info("{} gossips at {} in cluster \"{}\"", id, self().gossipAddress(), settings.cluster);
-  }
-
-  private Scheduler startBackgroundThread() {
-    var thread =
-        new DefaultEventExecutor(
-            Thread.ofPlatform().daemon().name("gossip@" + id.name()).factory());
-    loop.terminationFuture()
-        .addListener(
-            _ -> {
-              var _ = thread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-            });
-    return new EventLoopScheduler(thread);
   }
 
   @Override
@@ -204,7 +199,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     return new KeyRotation(this, keys, new StreamClient(ciphers));
   }
 
-  /** Waits for the gossip thread. */
+  /** The current local health and round trips. Waits for the gossip thread. */
   public GossipPulse pulse() {
     return closed.get()
         ? GossipPulse.NONE
@@ -220,7 +215,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     return roundTrips;
   }
 
-  /** Waits for the gossip thread. */
+  /** The current counters. Waits for the gossip thread. */
   public GossipStats stats() {
     return closed.get()
         ? counters.stats(0, 0, 0)
@@ -240,6 +235,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
+      ownBackground.shutdownNow();
       loop.submit(
               () -> {
                 subscriptions.forEach(Subscription::close);

@@ -10,7 +10,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,18 +21,17 @@ class ClosedPortIT {
 
   @Test
   void a_closed_port_is_a_refusal() throws Exception {
-    int port;
-    try (var server = new ServerSocket(0)) {
-      port = server.getLocalPort();
-    }
+
     var threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    try {
+    try (var closed = new Socket()) {
+      // Bound but not listening, so that no other test can take the port.
+      closed.bind(GossipNodes.loopback(0));
       var connecting =
           new Bootstrap()
               .group(threads)
               .channel(NioSocketChannel.class)
               .handler(new ChannelInboundHandlerAdapter())
-              .connect(GossipNodes.loopback(port));
+              .connect(GossipNodes.loopback(closed.getLocalPort()));
 
       assertThat(connecting.await(GossipNodes.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
       assertThat(SocketErrors.isRefused(connecting.cause())).isTrue();

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.net.membership.MemberEvent;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,6 +56,32 @@ class ListenersIT {
       a.updateMetadata(metadata -> metadata.withWeight(2));
 
       await().until(() -> events.size() == 2);
+    }
+  }
+
+  @Test
+  void close_ends_all_threads_even_if_a_listener_and_a_seed_lookup_block() throws Exception {
+    var blocked = new CopyOnWriteArrayList<Thread>();
+    try (var nodes = new GossipNodes()) {
+      SeedDiscovery seeds =
+          () -> {
+            blockUntilInterrupted(blocked);
+            return List.of();
+          };
+      var a = nodes.start("a", 1, 0, settings -> settings.withSeeds(seeds));
+      a.subscribe(_ -> blockUntilInterrupted(blocked));
+      await().atMost(GossipNodes.TIMEOUT).until(() -> blocked.size() == 2);
+    }
+
+    await().untilAsserted(() -> assertThat(blocked).noneMatch(Thread::isAlive));
+  }
+
+  private static void blockUntilInterrupted(List<Thread> blocked) {
+    blocked.add(Thread.currentThread());
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 }
