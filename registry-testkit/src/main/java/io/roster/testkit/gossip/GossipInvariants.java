@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the invariants after every step of every node. A violation throws {@link AssertionError}.
@@ -33,7 +34,7 @@ final class GossipInvariants implements GossipSim.Observer {
       NameCheck name,
       SuspicionCheck suspicion,
       UnknownAddressCheck unknown,
-      RetransmitCheck spread,
+      RetransmitCheck retransmit,
       MergeCheck merge) {}
 
   GossipInvariants(GossipSim cluster) {
@@ -41,7 +42,7 @@ final class GossipInvariants implements GossipSim.Observer {
   }
 
   @Override
-  public void stepped(SimNode node, GossipInput input, List<GossipEffect> effects) {
+  public void stepped(SimNode node, @Nullable GossipInput input, List<GossipEffect> effects) {
     try {
       check(node, input, effects);
     } catch (AssertionError e) {
@@ -49,18 +50,18 @@ final class GossipInvariants implements GossipSim.Observer {
     }
   }
 
-  private void check(SimNode node, GossipInput input, List<GossipEffect> effects) {
+  private void check(SimNode node, @Nullable GossipInput input, List<GossipEffect> effects) {
     versions.merge(node.id(), node.swim().self().version(), Math::max);
-    var heard = ReceivedRumors.by(node, input);
+    var received = ReceivedRumors.by(node, input);
     long now = cluster.simulation().nowNanos();
-    var watch = checks.computeIfAbsent(node, this::watch);
-    watch.clock().stepped(now, effects);
-    watch.name().stepped(heard, effects);
-    watch.suspicion().stepped(effects);
-    watch.unknown().stepped(input, effects);
-    watch.spread().stepped(input, heard, effects);
-    watch.merge().stepped(heard.news(), effects);
-    bounded(node);
+    var own = checks.computeIfAbsent(node, this::newChecks);
+    own.clock().stepped(now, effects);
+    own.name().stepped(received, effects);
+    own.suspicion().stepped(effects);
+    own.unknown().stepped(input, effects);
+    own.retransmit().stepped(input, received, effects);
+    own.merge().stepped(received.rumors(), effects);
+    checkBounds(node);
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Send(_, Packet packet)) {
         sent(node, packet);
@@ -70,7 +71,7 @@ final class GossipInvariants implements GossipSim.Observer {
     }
   }
 
-  private NodeChecks watch(SimNode node) {
+  private NodeChecks newChecks(SimNode node) {
     var merge = new MergeCheck(node, cluster.options().membersMax());
     return new NodeChecks(
         new ClockCheck(node, cluster.simulation().nowNanos()),
@@ -82,7 +83,7 @@ final class GossipInvariants implements GossipSim.Observer {
   }
 
   /** I7: the number of members bounds the state. */
-  private static void bounded(SimNode node) {
+  private static void checkBounds(SimNode node) {
     var swim = node.swim();
     Invariant.I7.require(
         swim.suspicions() < swim.upCount() && swim.pendingRumors() <= swim.digest().members(),

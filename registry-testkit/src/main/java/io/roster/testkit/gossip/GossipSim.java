@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster of simulated nodes that run gossip. */
 public final class GossipSim {
@@ -51,7 +52,7 @@ public final class GossipSim {
 
   private final Map<InetSocketAddress, SimNode> byAddress = new LinkedHashMap<>();
   private final List<Observer> observers = new ArrayList<>();
-  private Driver driver = (node, input, nowNanos) -> node.swim().handle(input, nowNanos);
+  private Driver driver = SimNode::step;
   private ToLongFunction<SimNode> clock = SimNode::nowNanos;
 
   /** Caches the encoded packet sizes of the current step. */
@@ -63,15 +64,15 @@ public final class GossipSim {
   @FunctionalInterface
   public interface Observer {
 
-    /** Called after each step of a node, before its effects are performed. */
-    void stepped(SimNode node, GossipInput input, List<GossipEffect> effects);
+    /** Called after each step of a node, before its effects are performed. A tick has no input. */
+    void stepped(SimNode node, @Nullable GossipInput input, List<GossipEffect> effects);
   }
 
-  /** Passes an input to a machine. Tests replace it to inject bugs. */
+  /** Runs one step of a machine. Tests replace it to inject bugs. */
   @FunctionalInterface
   interface Driver {
 
-    List<GossipEffect> step(SimNode node, GossipInput input, long nowNanos);
+    List<GossipEffect> step(SimNode node, @Nullable GossipInput input, long nowNanos);
   }
 
   public GossipSim(
@@ -278,7 +279,7 @@ public final class GossipSim {
     clock = other;
   }
 
-  List<GossipEffect> drive(SimNode node, GossipInput input, long nowNanos) {
+  List<GossipEffect> drive(SimNode node, @Nullable GossipInput input, long nowNanos) {
     var effects = driver.step(node, input, nowNanos);
     sizes.clear();
     for (Observer observer : observers) {
@@ -331,7 +332,7 @@ public final class GossipSim {
       case GossipEffect.Open(long stream, InetSocketAddress to, var first) ->
           streams.open(node, stream, to, first);
       case GossipEffect.Write(long stream, var message, boolean last) ->
-          streams.say(node, stream, message, last);
+          streams.write(node, stream, message, last);
       case GossipEffect.Close(long stream) -> streams.close(node, stream);
     }
   }

@@ -49,23 +49,23 @@ final class MergeCheck {
     return Optional.ofNullable(rows.get(name));
   }
 
-  void stepped(List<Rumor> heard, List<GossipEffect> effects) {
+  void stepped(List<Rumor> received, List<GossipEffect> effects) {
     var next = node.swim().digest();
     boolean changed = !next.equals(digest);
-    if (node.swim().isStopped() || (!changed && heard.isEmpty())) {
+    if (node.swim().isStopped() || (!changed && received.isEmpty())) {
       return;
     }
-    for (Rumor rumor : heard) {
+    for (Rumor rumor : received) {
       if (!rumor.about().name().equals(node.name())) {
-        checkMerged(rumor, heard);
+        checkMerged(rumor, received);
       }
     }
     boolean explained = next.members() < digest.members();
     if (explained) {
       rows.keySet().removeIf(name -> node.swim().member(name).isEmpty());
     }
-    for (NodeName name : touched(heard, effects)) {
-      explained |= checkChange(name, heard);
+    for (NodeName name : touched(received, effects)) {
+      explained |= checkChange(name, received);
     }
     Invariant.I2.require(
         !changed || explained,
@@ -73,10 +73,10 @@ final class MergeCheck {
     digest = next;
   }
 
-  private Set<NodeName> touched(List<Rumor> heard, List<GossipEffect> effects) {
+  private Set<NodeName> touched(List<Rumor> received, List<GossipEffect> effects) {
     var touched = new LinkedHashSet<NodeName>();
     touched.add(node.name());
-    for (Rumor rumor : heard) {
+    for (Rumor rumor : received) {
       touched.add(rumor.about().name());
     }
     for (GossipEffect effect : effects) {
@@ -88,7 +88,7 @@ final class MergeCheck {
   }
 
   /** Checks that the row is at least as new as a credible rumor. */
-  private void checkMerged(Rumor rumor, List<Rumor> heard) {
+  private void checkMerged(Rumor rumor, List<Rumor> received) {
     var name = rumor.about().name();
     var before = Optional.ofNullable(rows.get(name));
     var now = node.swim().member(name);
@@ -107,7 +107,7 @@ final class MergeCheck {
                       .isPresent();
           case Rumor.Accused(NodeId about, long version, MemberState state, _) ->
               before
-                      .filter(row -> row.id().equals(about) && isCredible(row, state, heard))
+                      .filter(row -> row.id().equals(about) && isCredible(row, state, received))
                       .isEmpty()
                   || now.filter(row -> !isBefore(row, about, version, state)).isPresent();
         };
@@ -120,14 +120,14 @@ final class MergeCheck {
     return since == 0 || (row.state() == MemberState.ALIVE && row.version() >= since);
   }
 
-  private static boolean isCredible(Member row, MemberState state, List<Rumor> heard) {
+  private static boolean isCredible(Member row, MemberState state, List<Rumor> received) {
     return state == MemberState.LEFT
         || (state == MemberState.SUSPECT
             && row.isUp()
-            && heard.stream().noneMatch(news -> says(news, MemberState.DEAD)));
+            && received.stream().noneMatch(news -> reports(news, MemberState.DEAD)));
   }
 
-  private static boolean says(Rumor rumor, MemberState state) {
+  static boolean reports(Rumor rumor, MemberState state) {
     return switch (rumor) {
       case Rumor.Told(Member member) -> member.state() == state;
       case Rumor.Accused(_, _, MemberState accused, _) -> accused == state;
@@ -136,7 +136,7 @@ final class MergeCheck {
   }
 
   /** Checks that the row is neither older nor invented. Returns whether it changed. */
-  private boolean checkChange(NodeName name, List<Rumor> heard) {
+  private boolean checkChange(NodeName name, List<Rumor> received) {
     var before = Optional.ofNullable(rows.get(name));
     var now = node.swim().member(name);
     if (now.isEmpty()) {
@@ -155,33 +155,25 @@ final class MergeCheck {
             .isEmpty(),
         () -> "%s held %s, but holds %s".formatted(node.id(), before.orElse(null), row));
     boolean own = name.equals(node.name());
+    boolean sameVersion = before.filter(old -> hasSameVersion(old, row)).isPresent();
     boolean unseen = before.isEmpty() && !complete;
     Invariant.I2.require(
-        own || unseen || before.filter(old -> stays(old, row)).isPresent() || isFrom(heard, row),
+        own || unseen || sameVersion || received.stream().anyMatch(rumor -> isFrom(rumor, row)),
         () -> "%s holds %s, which it never received".formatted(node.id(), row));
     rows.put(name, row);
     return true;
   }
 
-  private static boolean stays(Member old, Member row) {
+  private static boolean hasSameVersion(Member old, Member row) {
     return old.id().equals(row.id())
         && old.version() == row.version()
         && (old.state() == MemberState.LEFT) == (row.state() == MemberState.LEFT);
   }
 
-  private static boolean isFrom(List<Rumor> heard, Member row) {
-    for (Rumor rumor : heard) {
-      if (isFrom(rumor, row)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   private static boolean isFrom(Rumor rumor, Member row) {
     return rumor.about().equals(row.id())
         && (row.state() == MemberState.LEFT
-            ? says(rumor, MemberState.LEFT)
+            ? reports(rumor, MemberState.LEFT)
             : rumor.version() == row.version());
   }
 

@@ -23,11 +23,11 @@ final class NameCheck {
     this.node = node;
   }
 
-  void stepped(ReceivedRumors heard, List<GossipEffect> effects) {
+  void stepped(ReceivedRumors received, List<GossipEffect> effects) {
     Invariant.I10.require(
         effects.isEmpty() || !replaced,
         () -> "%s was replaced, and still emits %s".formatted(node.id(), effects));
-    boolean superseded = isSuperseded(heard);
+    boolean superseded = isSuperseded(received);
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Superseded(NodeId by)) {
         Invariant.I10.require(
@@ -39,9 +39,9 @@ final class NameCheck {
         replaced || !superseded, () -> "%s was superseded but keeps running".formatted(node.id()));
   }
 
-  private boolean isSuperseded(ReceivedRumors heard) {
-    boolean superseded = heard.from().isPresent() && isLater(heard.from().get());
-    for (Rumor rumor : heard.news()) {
+  private boolean isSuperseded(ReceivedRumors received) {
+    boolean superseded = received.from().isPresent() && isLater(received.from().get());
+    for (Rumor rumor : received.rumors()) {
       superseded |= isLater(rumor.about()) || isTwinBefore(rumor) || hasTwinLeft(rumor);
     }
     return superseded;
@@ -62,16 +62,8 @@ final class NameCheck {
 
   private boolean hasTwinLeft(Rumor rumor) {
     return rumor.about().equals(node.id())
-        && isLeave(rumor)
+        && MergeCheck.reports(rumor, MemberState.LEFT)
         && node.swim().self().state() != MemberState.LEFT;
-  }
-
-  private static boolean isLeave(Rumor rumor) {
-    return switch (rumor) {
-      case Rumor.Told(Member member) -> member.state() == MemberState.LEFT;
-      case Rumor.Accused(_, _, MemberState state, _) -> state == MemberState.LEFT;
-      case Rumor.Refuted _ -> false;
-    };
   }
 
   private boolean isLater(NodeId other) {

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * I7: a node retransmits a rumor at most {@code multiplier * ceil(log10(members + 1))} times.
@@ -43,9 +44,9 @@ final class RetransmitCheck {
     this.node = node;
   }
 
-  void stepped(GossipInput input, ReceivedRumors heard, List<GossipEffect> effects) {
+  void stepped(@Nullable GossipInput input, ReceivedRumors received, List<GossipEffect> effects) {
     mostUp = Math.max(mostUp, node.swim().upCount());
-    for (Rumor rumor : heard.news()) {
+    for (Rumor rumor : received.rumors()) {
       if (rumor.about().equals(node.id())) {
         passed.remove(node.name());
       }
@@ -77,7 +78,7 @@ final class RetransmitCheck {
         () -> "%s retransmits %s %d times, limit %d".formatted(node.id(), rumor, last.times, most));
   }
 
-  private boolean concerns(Rumor rumor, GossipEffect.Send send, GossipInput input) {
+  private boolean concerns(Rumor rumor, GossipEffect.Send send, @Nullable GossipInput input) {
     var about = rumor.about().name();
     if (isOf(about, send.to())
         || (about.equals(node.name()) && input instanceof GossipInput.Leave)) {

@@ -30,18 +30,13 @@ public enum Scenario {
   RESTART;
 
   public static Scenario named(String name) {
-    return Arrays.stream(values())
-        .filter(scenario -> scenario.title().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "expected a scenario of %s, got: %s"
-                        .formatted(
-                            Arrays.stream(values())
-                                .map(Scenario::title)
-                                .collect(Collectors.joining(", ")),
-                            name)));
+    for (Scenario scenario : values()) {
+      if (scenario.title().equals(name)) {
+        return scenario;
+      }
+    }
+    var titles = Arrays.stream(values()).map(Scenario::title).collect(Collectors.joining(", "));
+    throw new IllegalArgumentException("expected a scenario of " + titles + ", got: " + name);
   }
 
   /** The name on the command line. */

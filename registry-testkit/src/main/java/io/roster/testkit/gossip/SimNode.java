@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One incarnation of a simulated node: the production machine and host on a simulated scheduler.
@@ -88,6 +89,11 @@ public final class SimNode {
 
   public boolean isRunning() {
     return state == State.RUNNING;
+  }
+
+  /** Passes an input to the machine, or a tick if it is null. */
+  List<GossipEffect> step(@Nullable GossipInput input, long nowNanos) {
+    return input == null ? swim.tick(nowNanos) : swim.handle(input, nowNanos);
   }
 
   long nowNanos() {
@@ -185,14 +191,14 @@ public final class SimNode {
   /** Routes every step through the cluster's clock, driver and observers. */
   private final class ObservedSwim implements Machine<GossipInput, GossipEffect> {
     @Override
-    public List<GossipEffect> handle(GossipInput input, long nowNanos) {
+    public List<GossipEffect> handle(@Nullable GossipInput input, long nowNanos) {
       steppedAtNanos = cluster.clockNanos(SimNode.this);
       return cluster.drive(SimNode.this, input, steppedAtNanos);
     }
 
     @Override
     public List<GossipEffect> tick(long nowNanos) {
-      return handle(new GossipInput.Wake(), nowNanos);
+      return handle(null, nowNanos);
     }
 
     @Override

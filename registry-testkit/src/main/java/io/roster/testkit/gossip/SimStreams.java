@@ -57,7 +57,7 @@ final class SimStreams {
                     () -> fail(opener, false)));
   }
 
-  void say(SimNode node, long stream, StreamMessage message, boolean last) {
+  void write(SimNode node, long stream, StreamMessage message, boolean last) {
     var from = new End(node, stream);
     var pipe = ends.get(from);
     if (pipe == null) {

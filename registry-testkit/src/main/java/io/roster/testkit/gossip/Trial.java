@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a scenario with one seed. */
 public final class Trial {
@@ -181,7 +182,7 @@ public final class Trial {
         healMillis);
   }
 
-  private void observe(SimNode node, GossipInput input, List<GossipEffect> effects) {
+  private void observe(SimNode node, @Nullable GossipInput input, List<GossipEffect> effects) {
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Announce(MemberEvent.Down(var member))) {
         classifyDeath(node, member.id(), member.state());
@@ -216,8 +217,8 @@ public final class Trial {
     return subject.isRunning() || subject.state() == SimNode.State.PAUSED;
   }
 
-  private void await(SimNode observer, Set<NodeName> removeOne) {
-    awaited.put(observer.id(), new HashSet<>(removeOne));
+  private void await(SimNode observer, Set<NodeName> names) {
+    awaited.put(observer.id(), new HashSet<>(names));
   }
 
   private void watch() {

@@ -7,6 +7,7 @@ import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.Rumor;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * I9: rumors go only to known members, and an ack to an unknown address is no larger than the ping.
@@ -25,7 +26,7 @@ final class UnknownAddressCheck {
   }
 
   /** Must run before {@link MergeCheck} records the step. */
-  void stepped(GossipInput input, List<GossipEffect> effects) {
+  void stepped(@Nullable GossipInput input, List<GossipEffect> effects) {
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Send(var to, Packet packet)
           && (!packet.rumors().isEmpty() || packet.body() instanceof Packet.Ack)
@@ -35,7 +36,7 @@ final class UnknownAddressCheck {
     }
   }
 
-  private void sent(GossipInput input, InetSocketAddress to, Packet packet) {
+  private void sent(@Nullable GossipInput input, InetSocketAddress to, Packet packet) {
     boolean brief =
         packet.rumors().isEmpty()
             || (packet.body() instanceof Packet.RumorsOnly

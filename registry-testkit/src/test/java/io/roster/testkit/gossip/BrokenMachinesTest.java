@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,8 +47,8 @@ class BrokenMachinesTest {
             cluster.setDriver(
                 (node, input, now) ->
                     node.id().equals(FIRST)
-                        ? mapRumors(node.swim().handle(input, now), BrokenMachinesTest::raised)
-                        : node.swim().handle(input, now)),
+                        ? mapRumors(node.step(input, now), BrokenMachinesTest::raised)
+                        : node.step(input, now)),
         cluster -> {
           publish(cluster);
           cluster.simulation().runFor(SOON);
@@ -63,8 +64,8 @@ class BrokenMachinesTest {
             cluster.setDriver(
                 (node, input, now) -> {
                   boolean late = node.id().equals(FIRST);
-                  return node.swim()
-                      .handle(late ? without(input, BrokenMachinesTest::isUpdate) : input, now);
+                  return node.step(
+                      late ? without(input, BrokenMachinesTest::isUpdate) : input, now);
                 }),
         cluster -> {
           publish(cluster);
@@ -80,8 +81,8 @@ class BrokenMachinesTest {
         cluster ->
             cluster.setDriver(
                 (node, input, now) -> {
-                  boolean invents = node.id().equals(FIRST) && input instanceof GossipInput.Wake;
-                  return node.swim().handle(invents ? inventedRumor(cluster) : input, now);
+                  boolean invents = node.id().equals(FIRST) && input == null;
+                  return node.step(invents ? inventedRumor(cluster) : input, now);
                 }),
         cluster -> cluster.simulation().runFor(SOON));
   }
@@ -120,7 +121,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.setDriver(
                 (node, input, now) -> {
-                  var effects = new ArrayList<>(node.swim().handle(input, now));
+                  var effects = new ArrayList<>(node.step(input, now));
                   if (node.id().equals(FIRST) && losesSubject(effects)) {
                     effects.add(new GossipEffect.Announce(new MemberEvent.Up(subject(cluster))));
                   }
@@ -154,7 +155,7 @@ class BrokenMachinesTest {
             cluster.setDriver(
                 (node, input, now) ->
                     changed(
-                        node.swim().handle(input, now),
+                        node.step(input, now),
                         packet ->
                             packet.body() instanceof Packet.Ping
                                 ? new Packet(packet.from(), packet.body(), List.of())
@@ -173,7 +174,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.setDriver(
                 (node, input, now) -> {
-                  var effects = node.swim().handle(input, now);
+                  var effects = node.step(input, now);
                   boolean secret = node.id().equals(SUBJECT) && node.swim().self().version() > 0;
                   return secret ? kept(effects) : effects;
                 }),
@@ -192,7 +193,7 @@ class BrokenMachinesTest {
             cluster.setDriver(
                 (node, input, now) ->
                     changed(
-                        node.swim().handle(input, now),
+                        node.step(input, now),
                         packet ->
                             node.id().equals(FIRST) && now(cluster) > SOON.toNanos()
                                 ? new Packet(
@@ -211,7 +212,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.setDriver(
                 (node, input, now) ->
-                    mapRumors(node.swim().handle(input, now), BrokenMachinesTest::doubled)),
+                    mapRumors(node.step(input, now), BrokenMachinesTest::doubled)),
         cluster -> {
           cluster.pause(cluster.node("n3"), Duration.ofMillis(600));
           cluster.simulation().runFor(LATE);
@@ -228,7 +229,7 @@ class BrokenMachinesTest {
             cluster.setDriver(
                 (node, input, now) ->
                     changed(
-                        node.swim().handle(input, now),
+                        node.step(input, now),
                         packet ->
                             input instanceof GossipInput.Received(var from, _)
                                     && from.equals(stranger)
@@ -253,7 +254,7 @@ class BrokenMachinesTest {
                 (node, input, now) -> {
                   boolean deaf =
                       node.id().equals(FIRST) && names(ReceivedRumors.by(node, input), 7);
-                  return node.swim().handle(deaf ? new GossipInput.Wake() : input, now);
+                  return node.step(deaf ? null : input, now);
                 }),
         cluster -> {
           cluster.start(id("n1", 7), 9, List.of(GossipSim.address(0)));
@@ -269,7 +270,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.setDriver(
                 (node, input, now) -> {
-                  var effects = new ArrayList<>(node.swim().handle(input, now));
+                  var effects = new ArrayList<>(node.step(input, now));
                   if (node.id().equals(FIRST) && input instanceof GossipInput.Publish) {
                     effects.add(new GossipEffect.Superseded(id("n1", 2)));
                   }
@@ -302,7 +303,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.setDriver(
                 (node, input, now) ->
-                    node.swim().handle(input, now).stream()
+                    node.step(input, now).stream()
                         .map(effect -> leakTimestamp(effect, node))
                         .toList()),
         cluster -> {
@@ -321,7 +322,7 @@ class BrokenMachinesTest {
         cluster ->
             cluster.setDriver(
                 (node, input, now) -> {
-                  var effects = new ArrayList<>(node.swim().handle(input, now));
+                  var effects = new ArrayList<>(node.step(input, now));
                   if (node.id().equals(FIRST)) {
                     effects.removeIf(BrokenMachinesTest::losesSubject);
                   }
@@ -372,18 +373,17 @@ class BrokenMachinesTest {
   private static void neverRefute(GossipSim cluster) {
     cluster.setDriver(
         (node, input, now) ->
-            node.swim()
-                .handle(
-                    node.id().equals(SUBJECT)
-                        ? without(input, news -> news.about().equals(SUBJECT))
-                        : input,
-                    now));
+            node.step(
+                node.id().equals(SUBJECT)
+                    ? without(input, news -> news.about().equals(SUBJECT))
+                    : input,
+                now));
   }
 
   /** Fakes an ack for every ping to n3. */
   private static List<GossipEffect> answered(
-      GossipSim cluster, SimNode node, GossipInput input, long now) {
-    var effects = node.swim().handle(input, now);
+      GossipSim cluster, SimNode node, @Nullable GossipInput input, long now) {
+    var effects = node.step(input, now);
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Send(var to, Packet packet)
           && packet.body() instanceof Packet.Ping(long sequence, _)
@@ -483,7 +483,8 @@ class BrokenMachinesTest {
     return effect;
   }
 
-  private static GossipInput without(GossipInput input, Predicate<Rumor> which) {
+  private static @Nullable GossipInput without(
+      @Nullable GossipInput input, Predicate<Rumor> which) {
     return switch (input) {
       case GossipInput.Received(var source, Packet packet) ->
           new GossipInput.Received(
@@ -501,7 +502,7 @@ class BrokenMachinesTest {
                       .filter(known -> !which.test(new Rumor.Told(known.member())))
                       .toList(),
                   rows.wants()));
-      default -> input;
+      case null, default -> input;
     };
   }
 
@@ -509,9 +510,9 @@ class BrokenMachinesTest {
     return news.about().equals(SUBJECT) && news.version() > 0;
   }
 
-  private static boolean names(ReceivedRumors heard, long incarnation) {
-    return heard.from().filter(from -> from.incarnation() == incarnation).isPresent()
-        || heard.news().stream().anyMatch(news -> news.about().incarnation() == incarnation);
+  private static boolean names(ReceivedRumors received, long incarnation) {
+    return received.from().filter(from -> from.incarnation() == incarnation).isPresent()
+        || received.rumors().stream().anyMatch(news -> news.about().incarnation() == incarnation);
   }
 
   /** A rumor with a version that the member never issued. */

@@ -10,7 +10,6 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.swim.GossipEffect;
-import io.roster.net.membership.swim.GossipInput;
 import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.Rumor;
 import io.roster.testkit.sim.LinkQuality;
@@ -29,7 +28,7 @@ class GossipInvariantsTest {
 
   @Test
   void detects_a_forged_version() {
-    invariants.stepped(cluster.node("n1"), new GossipInput.Wake(), List.of());
+    invariants.stepped(cluster.node("n1"), null, List.of());
 
     holds(told(peer));
     breaks(told(as(MemberState.ALIVE, 1)), "sends version 1");
@@ -104,7 +103,7 @@ class GossipInvariantsTest {
   }
 
   private void stepped(GossipEffect effect) {
-    invariants.stepped(observer, new GossipInput.Wake(), List.of(effect));
+    invariants.stepped(observer, null, List.of(effect));
   }
 
   private Member as(MemberState state, long version) {

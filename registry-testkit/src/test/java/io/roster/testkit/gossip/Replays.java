@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records datagrams and replays them. Replay protection only stops a repeat at the same receiver,
@@ -33,7 +34,7 @@ final class Replays implements GossipSim.Observer {
   }
 
   @Override
-  public void stepped(SimNode node, GossipInput input, List<GossipEffect> effects) {
+  public void stepped(SimNode node, @Nullable GossipInput input, List<GossipEffect> effects) {
     for (GossipEffect effect : effects) {
       if (effect instanceof GossipEffect.Send(var to, Packet packet)) {
         record(new Recorded(node, to, packet));

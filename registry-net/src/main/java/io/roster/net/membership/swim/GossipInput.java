@@ -13,9 +13,6 @@ public sealed interface GossipInput {
   /** Join through {@code seeds} and start probing. */
   record Start(List<InetSocketAddress> seeds) implements GossipInput {}
 
-  /** Only runs the expired timers. */
-  record Wake() implements GossipInput {}
-
   /** An authenticated datagram. */
   record Received(InetSocketAddress source, Packet packet) implements GossipInput {}
 

@@ -20,7 +20,7 @@ final class LocalMember {
   /** Shorter pauses do not explain why others declared this node dead. */
   private static final long PAUSE_NANOS_MIN = Duration.ofSeconds(1).toNanos();
 
-  /** Nor do older pauses: others notify this node as soon as it resumes. */
+  /** Older pauses explain no death, because others notify this node as soon as it resumes. */
   private static final long PAUSE_KEPT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Context context;

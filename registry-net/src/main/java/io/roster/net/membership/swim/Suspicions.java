@@ -81,7 +81,7 @@ final class Suspicions {
     of(id).ifPresent(suspicion -> suspicion.acceptedAtNanos = context.nowNanos);
   }
 
-  /** If so, another connection would only add load. */
+  /** Whether the suspect's host has just accepted a connection. Another would only add load. */
   boolean isJustAccepted(Member member) {
     var suspicion = running.get(member.id().name());
     return suspicion != null && suspicion.acceptedAtNanos >= context.nowNanos - ACCEPTED_NANOS;

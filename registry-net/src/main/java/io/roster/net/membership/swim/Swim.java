@@ -79,20 +79,25 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   @Override
   public List<GossipEffect> handle(GossipInput input, long nowNanos) {
+    return step(nowNanos, () -> apply(input));
+  }
+
+  @Override
+  public List<GossipEffect> tick(long nowNanos) {
+    return step(nowNanos, () -> {});
+  }
+
+  /** Runs the action before the expired timers, so that a queued ack beats its timeout. */
+  private List<GossipEffect> step(long nowNanos, Runnable action) {
     if (context.isStopped()) {
       return List.of();
     }
     noticePause(nowNanos);
     context.nowNanos = nowNanos - pausedNanos;
-    apply(input);
+    action.run();
     while (!context.isStopped() && context.agenda.runNext(context.nowNanos)) {}
     suspicions.updateTimers();
     return context.drainEffects();
-  }
-
-  @Override
-  public List<GossipEffect> tick(long nowNanos) {
-    return handle(new GossipInput.Wake(), nowNanos);
   }
 
   @Override
@@ -123,9 +128,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     return context.table.get(name);
   }
 
-  /**
-   * Sets the callback for each entry that changes or is removed. It runs inside {@link #handle}.
-   */
+  /** Sets the callback for each entry that changes or is removed. It runs during the step. */
   public void watch(Consumer<NodeName> watcher) {
     context.table.watch(watcher);
   }
@@ -164,7 +167,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   private void apply(GossipInput input) {
     switch (input) {
       case GossipInput.Start(List<InetSocketAddress> seeds) -> start(seeds);
-      case GossipInput.Wake() -> {}
+
       case GossipInput.Received(InetSocketAddress source, Packet packet) ->
           received(source, packet);
       case GossipInput.StreamReceived(long stream, StreamMessage message) ->

@@ -26,9 +26,7 @@ final class View {
   private final LocalMember local;
   private final Suspicions suspicions;
 
-  /**
-   * The version of the stored metadata, where an accusation raised the entry's version above it.
-   */
+  /** The version of a member's stored metadata, if it is older than the member's entry. */
   private final Map<NodeName, Long> metadataVersions = new HashMap<>();
 
   private final BiConsumer<NodeName, Prober.Check> prober;

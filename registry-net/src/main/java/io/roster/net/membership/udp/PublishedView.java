@@ -47,7 +47,11 @@ final class PublishedView implements Machine<GossipInput, GossipEffect> {
 
   @Override
   public List<GossipEffect> tick(long nowNanos) {
-    return handle(new GossipInput.Wake(), nowNanos);
+    try {
+      return swim.tick(nowNanos);
+    } finally {
+      publish();
+    }
   }
 
   @Override

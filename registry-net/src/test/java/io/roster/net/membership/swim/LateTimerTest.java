@@ -28,7 +28,7 @@ class LateTimerTest extends OneMachine {
 
   private void wakeAfter(long millis) {
     now += Duration.ofMillis(millis).toNanos();
-    step(new GossipInput.Wake());
+    tick();
   }
 
   @Test
@@ -47,7 +47,7 @@ class LateTimerTest extends OneMachine {
     var opened = new ArrayList<GossipEffect.Open>();
     for (long end = now + time.toNanos(); now < end; ) {
       now = Math.max(now, swim.wakeNanos());
-      opened.addAll(opens(step(new GossipInput.Wake())));
+      opened.addAll(opens(tick()));
     }
     return opened.stream().filter(open -> open.first() instanceof StreamMessage.Probe).count();
   }

@@ -40,7 +40,7 @@ class LimitedMachineTest extends OneMachine {
     long until = now + GossipOptions.lan().probeInterval().toNanos() * 10;
     while (swim.wakeNanos() < until) {
       now = Math.max(now, swim.wakeNanos());
-      effects.addAll(step(new GossipInput.Wake()));
+      effects.addAll(tick());
     }
 
     // The others get only ping requests, because routine probing has not started.

@@ -70,7 +70,7 @@ class ManySuspectsTest extends OneMachine {
     while (state(members.getFirst()) == MemberState.ALIVE) {
       now = swim.wakeNanos();
       effects.clear();
-      effects.addAll(step(new GossipInput.Wake()));
+      effects.addAll(tick());
     }
 
     assertThat(probed(effects)).hasSize(12);
@@ -130,7 +130,7 @@ class ManySuspectsTest extends OneMachine {
     long until = now + nanos;
     while (swim.wakeNanos() < until) {
       now = Math.max(now, swim.wakeNanos());
-      into.addAll(step(new GossipInput.Wake()));
+      into.addAll(tick());
     }
     now = until;
   }

@@ -41,6 +41,10 @@ abstract class OneMachine {
     return swim.handle(input, now);
   }
 
+  List<GossipEffect> tick() {
+    return swim.tick(now);
+  }
+
   List<GossipEffect> packet(Member from, Packet.Body body, Rumor... rumors) {
     return step(
         new GossipInput.Received(
@@ -54,7 +58,7 @@ abstract class OneMachine {
     now += 10_000_000_000L;
     for (int i = 0; i < 20; i++) {
       now = Math.min(Math.max(now, swim.wakeNanos()), now + 1_000_000_000L);
-      step(new GossipInput.Wake());
+      tick();
     }
   }
 

@@ -50,7 +50,7 @@ class PauseTest extends OneMachine {
     pause(Duration.ofSeconds(3));
     for (long end = now + Duration.ofSeconds(6).toNanos(); now < end; ) {
       now = Math.max(now, swim.wakeNanos());
-      step(new GossipInput.Wake());
+      tick();
     }
     assertThat(deaths(MemberState.DEAD)).isEmpty();
   }
@@ -75,7 +75,7 @@ class PauseTest extends OneMachine {
   private long ask() {
     while (true) {
       now = Math.max(now + 1, swim.wakeNanos());
-      var probes = bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class);
+      var probes = bodies(sentTo(tick(), PEER), Packet.Ping.class);
       if (!probes.isEmpty()) {
         return ((Packet.Ping) probes.getFirst().body()).sequence();
       }
@@ -93,7 +93,7 @@ class PauseTest extends OneMachine {
 
   private List<GossipEffect> pause(Duration time) {
     now = swim.wakeNanos() + time.toNanos();
-    return step(new GossipInput.Wake());
+    return tick();
   }
 
   /** The pauses that the node blames when it is accused. */
@@ -135,7 +135,7 @@ class PauseTest extends OneMachine {
     opens(all).forEach(open -> step(new GossipInput.StreamAccepted(open.stream())));
     while (swim.wakeNanos() <= end) {
       now = Math.max(now, swim.wakeNanos());
-      var effects = step(new GossipInput.Wake());
+      var effects = tick();
       for (var request : bodies(sentTo(effects, OTHER), Packet.PingRequest.class)) {
         packet(OTHER, new Packet.Nack(((Packet.PingRequest) request.body()).sequence()));
       }
@@ -178,7 +178,7 @@ class PauseTest extends OneMachine {
           opens(effects).forEach(open -> step(new GossipInput.StreamAccepted(open.stream())));
         }
         now = Math.max(now, swim.wakeNanos()) + late.toNanos();
-        effects = step(new GossipInput.Wake());
+        effects = tick();
         since = since == 0 && state(PEER) == MemberState.SUSPECT ? now : since;
       }
       return Duration.ofNanos(now - since);

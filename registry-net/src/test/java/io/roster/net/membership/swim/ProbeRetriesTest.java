@@ -25,7 +25,7 @@ class ProbeRetriesTest extends OneMachine {
 
     var probe = firstPing(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     now = swim.wakeNanos();
-    var again = step(new GossipInput.Wake());
+    var again = tick();
     var answered = pingsTo(OTHER, packet(OTHER, new Packet.Ack(probe.sequence(), OTHER.id())));
     var unanswered = pingsTo(PEER, step(new GossipInput.Check(PEER.id().name())));
 
@@ -45,7 +45,7 @@ class ProbeRetriesTest extends OneMachine {
     long askedAt = now;
     var first = firstPing(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     now = swim.wakeNanos();
-    var again = firstPing(OTHER, step(new GossipInput.Wake()));
+    var again = firstPing(OTHER, tick());
     long gap = now - askedAt;
     now += 1_000_000;
 
@@ -63,7 +63,7 @@ class ProbeRetriesTest extends OneMachine {
     var probe = firstPing(OTHER, step(new GossipInput.Check(OTHER.id().name())));
     for (int repeat = 1; repeat <= 2; repeat++) {
       now = swim.wakeNanos();
-      assertThat(sentTo(step(new GossipInput.Wake()), OTHER)).hasSize(1);
+      assertThat(sentTo(tick(), OTHER)).hasSize(1);
     }
     var answered = packet(OTHER, new Packet.Ack(probe.sequence(), OTHER.id()));
 
@@ -78,7 +78,7 @@ class ProbeRetriesTest extends OneMachine {
 
     for (int wake = 0; wake < 5; wake++) {
       now = swim.wakeNanos();
-      step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
+      tick().forEach(effect -> noteEcho(effect, echoes));
     }
 
     assertThat(echoes).hasSizeGreaterThan(1);
@@ -92,12 +92,12 @@ class ProbeRetriesTest extends OneMachine {
     var before = new ArrayList<GossipEffect>();
     while (swim.wakeNanos() < lateAt) {
       now = swim.wakeNanos();
-      before.addAll(step(new GossipInput.Wake()));
+      before.addAll(tick());
     }
     assertThat(opens(before)).isEmpty();
 
     now = lateAt;
-    var beside = step(new GossipInput.Wake());
+    var beside = tick();
     var answered = packet(PEER, new Packet.Ack(firstPing(PEER, first).sequence(), PEER.id()));
 
     assertThat(opens(beside))
@@ -160,7 +160,7 @@ class ProbeRetriesTest extends OneMachine {
 
     packet(OTHER, ping(), accused(PEER, 0, MemberState.DEAD));
     now = swim.wakeNanos();
-    var again = bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class);
+    var again = bodies(sentTo(tick(), PEER), Packet.Ping.class);
 
     assertThat(again).extracting(Packet::rumors).containsExactly(List.of(two));
   }
@@ -212,7 +212,7 @@ class ProbeRetriesTest extends OneMachine {
 
     packet(OTHER, ping(), accused(PEER, 3, MemberState.SUSPECT));
     now = swim.wakeNanos();
-    var again = step(new GossipInput.Wake());
+    var again = tick();
 
     assertThat(bodies(sentTo(again, PEER), Packet.Ping.class))
         .isNotEmpty()
@@ -270,7 +270,7 @@ class ProbeRetriesTest extends OneMachine {
     long until = this.now + 10_000_000_000L;
     while (swim.wakeNanos() < until) {
       this.now = Math.max(this.now, swim.wakeNanos());
-      effects.addAll(step(new GossipInput.Wake()));
+      effects.addAll(tick());
     }
     return bodies(sentTo(effects, member), Packet.Ping.class);
   }

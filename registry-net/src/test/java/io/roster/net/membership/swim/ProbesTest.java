@@ -24,7 +24,7 @@ class ProbesTest extends OneMachine {
 
     for (int i = 0; i < 200 && state(PEER) != MemberState.DEAD; i++) {
       now = Math.max(now, swim.wakeNanos());
-      events.addAll(events(step(new GossipInput.Wake())));
+      events.addAll(events(tick()));
     }
 
     assertThat(events)
@@ -42,7 +42,7 @@ class ProbesTest extends OneMachine {
 
     while (state(PEER) == MemberState.ALIVE) {
       now = swim.wakeNanos();
-      effects = step(new GossipInput.Wake());
+      effects = tick();
     }
 
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
@@ -57,7 +57,7 @@ class ProbesTest extends OneMachine {
     step(new GossipInput.StreamFailed(opened.getFirst().stream(), true));
     assertThat(state(PEER)).isEqualTo(MemberState.ALIVE);
     now += GossipOptions.lan().probeTimeout().toNanos() * (swim.localHealth() + 1);
-    step(new GossipInput.Wake());
+    tick();
 
     assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
   }
@@ -88,7 +88,7 @@ class ProbesTest extends OneMachine {
         packet(OTHER, new Packet.Ack(((Packet.Ping) probed.body()).sequence(), OTHER.id()));
       }
       now = Math.max(now, swim.wakeNanos());
-      effects = step(new GossipInput.Wake());
+      effects = tick();
     }
 
     assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
@@ -104,7 +104,7 @@ class ProbesTest extends OneMachine {
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     for (long until = now + 20_000_000_000L; now < until; now = swim.wakeNanos()) {
-      step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
+      tick().forEach(effect -> noteEcho(effect, echoes));
     }
 
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
@@ -125,7 +125,7 @@ class ProbesTest extends OneMachine {
     var sentAt = new ArrayList<Long>();
     for (long until = now + 20_000_000_000L; now < until; now = swim.wakeNanos()) {
       int before = echoes.size();
-      step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
+      tick().forEach(effect -> noteEcho(effect, echoes));
       echoes.subList(before, echoes.size()).forEach(_ -> sentAt.add(now));
     }
 
@@ -142,7 +142,7 @@ class ProbesTest extends OneMachine {
         now < until && state(PEER) != MemberState.DEAD;
         now = swim.wakeNanos()) {
       echoes.clear();
-      step(new GossipInput.Wake()).forEach(effect -> noteEcho(effect, echoes));
+      tick().forEach(effect -> noteEcho(effect, echoes));
       echoes.forEach(this::echo);
     }
     assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
@@ -182,7 +182,7 @@ class ProbesTest extends OneMachine {
     int probed = 0;
 
     for (long until = now + 20 * options.probeInterval().toNanos(); now < until; now += step) {
-      for (Packet probe : bodies(sentTo(step(new GossipInput.Wake()), PEER), Packet.Ping.class)) {
+      for (Packet probe : bodies(sentTo(tick(), PEER), Packet.Ping.class)) {
         probed++;
         packet(PEER, new Packet.Ack(((Packet.Ping) probe.body()).sequence(), PEER.id()));
       }
@@ -204,7 +204,7 @@ class ProbesTest extends OneMachine {
     packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
 
     now += Duration.ofMinutes(5).toNanos();
-    step(new GossipInput.Wake());
+    tick();
 
     assertThat(state(PEER)).isEqualTo(MemberState.SUSPECT);
     assertThat(swim.localHealth()).isPositive();

@@ -67,7 +67,7 @@ class SettlingTest extends OneMachine {
     long until = now + time.toNanos();
     while (swim.wakeNanos() <= until) {
       now = Math.max(now, swim.wakeNanos());
-      for (var open : opens(step(new GossipInput.Wake()))) {
+      for (var open : opens(tick())) {
         if (open.first() instanceof StreamMessage.Compare) {
           comparedAfter.add(Duration.ofNanos(now - begunNanos));
         }

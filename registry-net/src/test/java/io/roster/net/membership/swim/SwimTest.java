@@ -19,10 +19,10 @@ class SwimTest extends OneMachine {
         List.of(
             new GossipInput.Start(List.of(PEER.gossipAddress())),
             new GossipInput.Received(
-                PEER.gossipAddress(), new Packet(PEER.id(), ping(), List.of())),
-            new GossipInput.Wake())) {
+                PEER.gossipAddress(), new Packet(PEER.id(), ping(), List.of())))) {
       assertThat(twin.handle(input, now)).isEqualTo(swim.handle(input, now));
       now += 1_000_000_000L;
     }
+    assertThat(twin.tick(now)).isEqualTo(tick());
   }
 }

@@ -119,7 +119,7 @@ class TwinsTest extends OneMachine {
     step(new GossipInput.Check(member.id().name()));
     for (int i = 0; i < 1_000 && state(member) != MemberState.DEAD; i++) {
       now = Math.max(now, swim.wakeNanos());
-      step(new GossipInput.Wake());
+      tick();
     }
     assertThat(state(member)).isEqualTo(MemberState.DEAD);
   }

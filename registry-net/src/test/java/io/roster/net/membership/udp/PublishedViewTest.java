@@ -67,11 +67,15 @@ class PublishedViewTest {
 
   private void wake() {
     now = Math.max(now, swim.wakeNanos());
-    step(new GossipInput.Wake());
+    perform(view.tick(now));
   }
 
   private void step(GossipInput input) {
-    for (var effect : view.handle(input, now)) {
+    perform(view.handle(input, now));
+  }
+
+  private void perform(List<GossipEffect> effects) {
+    for (var effect : effects) {
       if (effect instanceof GossipEffect.Echo(long sequence)) {
         // The machine needs its self-ping before it suspects a member.
         var own = new Packet.Ping(sequence, new Packet.Named(swim.self().id().name()));

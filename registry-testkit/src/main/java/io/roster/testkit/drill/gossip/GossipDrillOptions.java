@@ -38,7 +38,7 @@ public record GossipDrillOptions(
     }
   }
 
-  /** The target of a round. Rounds are numbered from 0. */
+  /** The node that a round targets. Rounds are numbered from 0. */
   int victim(int round) {
     return nodes - round % nodes;
   }

@@ -22,15 +22,10 @@ public final class GossipJson {
   public static String line(String scenario, long seed, SweepRun.Outcome outcome) {
     var rows = outcome.rows();
     var detected = largest(rows, Sweep.NODES, Scenario.CRASH);
+    var nodes = rows.stream().filter(CellResult::hasRuns).mapToLong(CellResult::nodes).max();
     var json =
         new JsonLine()
-            .put(
-                "nodes",
-                rows.stream()
-                    .filter(CellResult::hasRuns)
-                    .mapToLong(CellResult::nodes)
-                    .max()
-                    .orElse(0))
+            .put("nodes", nodes.orElse(0))
             .put("scenario", scenario)
             .put("seed", seed)
             .put("seeds", sum(rows, row -> row.runs().size()))
@@ -55,10 +50,10 @@ public final class GossipJson {
 
   private static Optional<CellResult> largest(
       List<CellResult> rows, Sweep sweep, Scenario scenario) {
-    return seen(rows, sweep, scenario).max(Comparator.comparingInt(CellResult::nodes));
+    return select(rows, sweep, scenario).max(Comparator.comparingInt(CellResult::nodes));
   }
 
-  private static Stream<CellResult> seen(List<CellResult> rows, Sweep sweep, Scenario scenario) {
+  private static Stream<CellResult> select(List<CellResult> rows, Sweep sweep, Scenario scenario) {
     return rows.stream()
         .filter(CellResult::hasRuns)
         .filter(
@@ -70,7 +65,7 @@ public final class GossipJson {
   /** The slowest heal among the splits of the largest cluster. */
   private static OptionalLong healMillis(List<CellResult> rows) {
     int nodes = largest(rows, Sweep.SPLITS, Scenario.CUT).map(CellResult::nodes).orElse(0);
-    return seen(rows, Sweep.SPLITS, Scenario.CUT)
+    return select(rows, Sweep.SPLITS, Scenario.CUT)
         .filter(row -> row.nodes() == nodes)
         .flatMapToLong(row -> row.quantile(0.99, TrialResult::healMillis).stream())
         .max();

@@ -112,7 +112,7 @@ public final class SweepGoals {
     var worst =
         rows.stream()
             .filter(row -> row.hasRuns() || !row.failures().isEmpty())
-            .mapToDouble(row -> value.applyAsDouble(row))
+            .mapToDouble(value)
             .max();
     return new SweepGoal(name, bound, true, worst, unit, runs(rows), isComplete(rows));
   }

@@ -67,8 +67,8 @@ final class SweepPlan {
           var trial =
               new TrialOptions(
                   nodes, scenario, GossipOptions.preset(preset), link, MINUTE, 1, true);
-          int few = scenario == Scenario.QUIET ? 10 : 50;
-          add(Sweep.PRESETS, preset, trial, seeds(nodes, 10, few));
+          int seedsMax = scenario == Scenario.QUIET ? 10 : 50;
+          add(Sweep.PRESETS, preset, trial, seeds(nodes, 10, seedsMax));
         }
       }
     }
@@ -80,7 +80,7 @@ final class SweepPlan {
         var gossip = components.of(GossipOptions.preset(preset));
         var trial = new TrialOptions(100, Scenario.SLOW, gossip, LAN, MINUTE, SLOW_NODES, true);
         var name = variant(preset, components);
-        cells.add(new Cell(Optional.of(Sweep.ABLATION), name, trial, 3));
+        add(Sweep.ABLATION, name, trial, 3);
       }
     }
     for (int millis : SHORT_BLOCKS_MILLIS) {
@@ -90,7 +90,7 @@ final class SweepPlan {
         var trial =
             new TrialOptions(100, Scenario.SLOW, gossip, LAN, MINUTE, SLOW_NODES, anomaly, true);
         var name = variant("lan, %,d ms".formatted(millis), components);
-        cells.add(new Cell(Optional.of(Sweep.ABLATION), name, trial, 2));
+        add(Sweep.ABLATION, name, trial, 2);
       }
     }
   }
@@ -103,8 +103,8 @@ final class SweepPlan {
           var hold = Duration.ofSeconds(nodes > 10 ? 10 : 60);
           var trial = new TrialOptions(nodes, scenario, GossipOptions.lan(), link, hold, 1, true);
           var variant = "%.0f %% lost".formatted(share * 100);
-          int few = scenario == Scenario.QUIET ? 10 : 100;
-          cells.add(new Cell(Optional.of(Sweep.LOSS), variant, trial, seeds(nodes, 10, few)));
+          int seedsMax = scenario == Scenario.QUIET ? 10 : 100;
+          add(Sweep.LOSS, variant, trial, seeds(nodes, 10, seedsMax));
         }
       }
     }
@@ -116,10 +116,10 @@ final class SweepPlan {
     splits(Duration.ofHours(1), 5);
   }
 
-  private void splits(Duration hold, int few) {
+  private void splits(Duration hold, int seedsMax) {
     for (int nodes : List.of(3, 5, 10, 100, 1_000)) {
       var trial = trial(nodes, Scenario.CUT, hold);
-      add(Sweep.SPLITS, "split of " + text(hold), trial, seeds(nodes, 50, few));
+      add(Sweep.SPLITS, "split of " + text(hold), trial, seeds(nodes, 50, seedsMax));
     }
   }
 

@@ -29,7 +29,7 @@ public final class SweepRun {
   private final long firstSeed;
   private final Ticker ticker;
   private final Consumer<String> progress;
-  private final Map<Cell, List<TrialResult>> figures = new LinkedHashMap<>();
+  private final Map<Cell, List<TrialResult>> results = new LinkedHashMap<>();
   private final Map<Cell, List<String>> failures = new LinkedHashMap<>();
   private final Map<Cell, Integer> skipped = new LinkedHashMap<>();
 
@@ -102,14 +102,14 @@ public final class SweepRun {
 
   private void run(Task task) {
     long from = ticker.nowNanos();
-    TrialResult seen = null;
+    TrialResult result = null;
     String failed = "";
     try {
-      seen = new Trial(task.cell().options(), firstSeed + task.index()).run();
+      result = new Trial(task.cell().options(), firstSeed + task.index()).run();
     } catch (AssertionError e) {
       failed = String.valueOf(e.getMessage());
     } finally {
-      finished(task, seen, failed, ticker.nowNanos() - from);
+      finished(task, result, failed, ticker.nowNanos() - from);
     }
   }
 
@@ -138,9 +138,9 @@ public final class SweepRun {
   }
 
   private synchronized void finished(
-      Task task, @Nullable TrialResult seen, String failed, long nanos) {
-    if (seen != null) {
-      figures.computeIfAbsent(task.cell(), _ -> new ArrayList<>()).add(seen);
+      Task task, @Nullable TrialResult result, String failed, long nanos) {
+    if (result != null) {
+      results.computeIfAbsent(task.cell(), _ -> new ArrayList<>()).add(result);
     } else {
       failures.computeIfAbsent(task.cell(), _ -> new ArrayList<>()).add(failed);
     }
@@ -175,7 +175,7 @@ public final class SweepRun {
     var missing = new ArrayList<String>();
     for (Cell cell : cells) {
       var runs =
-          figures.getOrDefault(cell, List.of()).stream()
+          results.getOrDefault(cell, List.of()).stream()
               .sorted(Comparator.comparingLong(TrialResult::seed))
               .toList();
       rows.add(new CellResult(cell, runs, List.copyOf(failures.getOrDefault(cell, List.of()))));
