@@ -6,8 +6,6 @@ import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
-import io.roster.net.tls.Certificates;
-import io.roster.net.transport.netty.LinkOptions;
 import io.roster.testkit.drill.DrillHosts;
 import io.roster.testkit.drill.Split;
 import java.io.IOException;
@@ -102,10 +100,7 @@ final class ContainerHosts implements DrillHosts {
   }
 
   RosterClient client(MessageTypes types, int... numbers) {
-    var builder =
-        RosterClient.builder(
-                LinkOptions.of(CLUSTER, Certificates.in(certificates("client", Role.CLIENT))))
-            .types(types);
+    var builder = RosterClient.builder(CLUSTER, certificates("client", Role.CLIENT)).types(types);
     for (int number : numbers) {
       var container = node(number).container();
       builder.address(container.getHost(), container.getMappedPort(ContainerNode.LINK_PORT));

@@ -6,8 +6,6 @@ import io.roster.demo.chat.Lobby;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.netty.Cookie;
-import io.roster.net.transport.netty.LinkOptions;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
@@ -84,7 +82,7 @@ final class DemoCluster implements AutoCloseable {
 
   RosterClient client() {
     var builder =
-        RosterClient.builder(LinkOptions.of(CLUSTER, Cookie.of(clientSecret.text())))
+        RosterClient.builder(CLUSTER, clientSecret.text())
             .label("demo")
             .types(MessageTypes.builder().registerAll(ChatModule.MESSAGES).build());
     addresses.values().forEach(ready -> builder.address(ready.link().host(), ready.link().port()));

@@ -19,8 +19,6 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.netty.Cookie;
-import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyTransport;
 import io.roster.node.admin.NodeView;
 import io.roster.node.config.ClusterSecurity;
@@ -163,7 +161,7 @@ class ClusterIT {
             .findFirst()
             .orElseThrow();
     try (var client =
-        RosterClient.builder(LinkOptions.of("roster", Cookie.of(Secret.DEVELOPMENT.text())))
+        RosterClient.builder("roster", Secret.DEVELOPMENT.text())
             .address(entry.linkAddress())
             .types(MessageTypes.builder().register("counter", CounterModule.Message.class).build())
             .open()) {

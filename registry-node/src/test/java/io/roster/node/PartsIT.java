@@ -12,8 +12,6 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.netty.Cookie;
-import io.roster.net.transport.netty.LinkOptions;
 import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
@@ -170,7 +168,7 @@ class PartsIT {
   }
 
   private static RosterClient client(RosterNode node) {
-    return RosterClient.builder(LinkOptions.of("roster", Cookie.of(Secret.DEVELOPMENT.text())))
+    return RosterClient.builder("roster", Secret.DEVELOPMENT.text())
         .address(node.linkAddress())
         .types(MessageTypes.builder().register("counter", CounterModule.Message.class).build())
         .open();

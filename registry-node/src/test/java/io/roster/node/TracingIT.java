@@ -9,8 +9,6 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.netty.Cookie;
-import io.roster.net.transport.netty.LinkOptions;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
@@ -32,7 +30,7 @@ class TracingIT {
     try (var a = start("a");
         var b = start("b", HostPort.of(a.gossipAddress()));
         var client =
-            RosterClient.builder(LinkOptions.of("roster", Cookie.of(Secret.DEVELOPMENT.text())))
+            RosterClient.builder("roster", Secret.DEVELOPMENT.text())
                 .address(a.linkAddress())
                 .types(
                     MessageTypes.builder().register("counter", CounterModule.Message.class).build())

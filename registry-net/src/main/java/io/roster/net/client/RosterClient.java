@@ -13,13 +13,16 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.options.Cookie;
+import io.roster.net.options.LinkOptions;
+import io.roster.net.tls.Certificates;
 import io.roster.net.tracing.Tracings;
 import io.roster.net.transport.ClientDialer;
-import io.roster.net.transport.netty.LinkOptions;
 import io.roster.net.transport.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,11 +67,17 @@ public final class RosterClient implements AutoCloseable {
             builder.label, builder.addresses, dialer, handles.timers(), builder.options);
   }
 
-  /**
-   * Starts building a client.
-   *
-   * @param options the cluster name, and either the client's certificates or the client cookie
-   */
+  /** Starts building a client that authenticates with the client secret, without encryption. */
+  public static Builder builder(String cluster, String clientSecret) {
+    return builder(LinkOptions.of(cluster, Cookie.of(clientSecret)));
+  }
+
+  /** Starts building a client that uses TLS, with the {@link Certificates} in a folder. */
+  public static Builder builder(String cluster, Path certificates) {
+    return builder(LinkOptions.of(cluster, Certificates.in(certificates)));
+  }
+
+  /** Starts building a client with custom limits or timeouts. */
   public static Builder builder(LinkOptions options) {
     return new Builder(options);
   }

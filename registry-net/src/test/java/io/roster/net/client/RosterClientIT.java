@@ -12,8 +12,8 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientNode.SharedNames;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.entry.NameResolver;
-import io.roster.net.transport.netty.Cookie;
-import io.roster.net.transport.netty.LinkOptions;
+import io.roster.net.options.Cookie;
+import io.roster.net.options.LinkOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -327,7 +327,7 @@ class RosterClientIT {
     var address = down.address();
     down.close();
     var stranger =
-        RosterClient.builder(LinkOptions.of("test", Cookie.of("another")))
+        RosterClient.builder("test", "another")
             .types(ClientMessages.TYPES)
             .address(a.address())
             .address(address)

@@ -12,8 +12,6 @@ import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.nodes.NodeEvent;
-import io.roster.net.transport.netty.Cookie;
-import io.roster.net.transport.netty.LinkOptions;
 import io.roster.node.RosterNode;
 import io.roster.node.groups.GroupEvent;
 import java.time.Duration;
@@ -71,9 +69,7 @@ public final class TrafficAgent {
     var options = node.options();
     var client =
         RosterClient.builder(
-                LinkOptions.of(
-                    options.cluster(),
-                    Cookie.of(options.security().clientSecret().orElseThrow().text())))
+                options.cluster(), options.security().clientSecret().orElseThrow().text())
             .address(node.linkAddress())
             .types(MessageTypes.builder().register(EchoServer.ALIAS, EchoServer.Ask.class).build())
             .open();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Host;
-import io.roster.net.transport.LinkTimes;
+import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.link.Link;
 import io.roster.net.transport.link.LinkEffect;
 import io.roster.net.transport.link.LinkEffect.Dial;

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.roster.core.identity.NodeId;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.TlsFailure;
 import io.roster.net.transport.RefusalLog;
 import io.roster.net.wire.LinkMessage.Accepted;

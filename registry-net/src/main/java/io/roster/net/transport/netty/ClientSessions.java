@@ -2,10 +2,10 @@ package io.roster.net.transport.netty;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.ClientPort.ClientListener;
 import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.transport.Feature;
-import io.roster.net.transport.LinkTimes;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.RefusalCode;
 import java.util.Set;

@@ -20,6 +20,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.link.LinkEffect;
 import io.roster.net.transport.link.LinkMachine;
 import io.roster.net.transport.netty.DialHandshake.Callbacks;

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.roster.core.identity.NodeId;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.TlsFailure;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Challenge;

@@ -8,6 +8,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.roster.net.options.Cookie;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.Certificates;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;

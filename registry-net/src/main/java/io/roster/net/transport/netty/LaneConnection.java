@@ -9,6 +9,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.link.Link;

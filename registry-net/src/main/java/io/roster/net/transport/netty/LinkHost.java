@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Host;
 import io.roster.net.internal.EventLoopScheduler;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport.LinkListener;
 import io.roster.net.transport.link.Link;

@@ -2,9 +2,10 @@ package io.roster.net.transport.netty;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.net.options.LinkOptions;
+import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Feature;
-import io.roster.net.transport.LinkTimes;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.LinkMessage.Dialler;
 import java.net.InetSocketAddress;

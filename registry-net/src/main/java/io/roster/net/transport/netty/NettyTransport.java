@@ -3,6 +3,7 @@ package io.roster.net.transport.netty;
 import io.netty.channel.Channel;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.transport.LinkTimes;
+import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.link.LinkEffect.Dial;
 import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Route;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.options.Cookie;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Challenge;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.roster.net.options.LinkOptions;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

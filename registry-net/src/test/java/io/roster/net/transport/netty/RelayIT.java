@@ -5,9 +5,10 @@ import static io.roster.net.transport.Lane.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.net.options.LinkOptions;
+import io.roster.net.options.LinkTimes;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
-import io.roster.net.transport.LinkTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

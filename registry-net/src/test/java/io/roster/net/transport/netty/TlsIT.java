@@ -3,6 +3,7 @@ package io.roster.net.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.tls.Certificates;

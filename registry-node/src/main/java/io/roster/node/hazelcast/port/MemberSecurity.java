@@ -1,7 +1,7 @@
 package io.roster.node.hazelcast.port;
 
+import io.roster.net.options.Cookie;
 import io.roster.net.tls.Certificates;
-import io.roster.net.transport.netty.Cookie;
 import java.util.Optional;
 
 /** The credentials of a Hazelcast member. Without certificates, connections are not encrypted. */

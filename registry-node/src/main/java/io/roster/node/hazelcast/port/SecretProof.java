@@ -1,6 +1,6 @@
 package io.roster.node.hazelcast.port;
 
-import io.roster.net.transport.netty.Cookie;
+import io.roster.net.options.Cookie;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

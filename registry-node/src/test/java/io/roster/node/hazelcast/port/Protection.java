@@ -1,9 +1,9 @@
 package io.roster.node.hazelcast.port;
 
+import io.roster.net.options.Cookie;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.tls.Certificates;
-import io.roster.net.transport.netty.Cookie;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.roster.node.hazelcast.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.net.transport.netty.Cookie;
+import io.roster.net.options.Cookie;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

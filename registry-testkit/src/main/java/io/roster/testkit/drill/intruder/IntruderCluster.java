@@ -2,11 +2,11 @@ package io.roster.testkit.drill.intruder;
 
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.options.Cookie;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.tls.Certificates;
-import io.roster.net.transport.netty.Cookie;
-import io.roster.net.transport.netty.LinkOptions;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.agent.EchoServer;
 import io.roster.testkit.cluster.JvmCluster;

@@ -1,4 +1,4 @@
-package io.roster.net.transport.netty;
+package io.roster.net.options;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,9 +1,8 @@
-package io.roster.net.transport.netty;
+package io.roster.net.options;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.net.tls.Certificates;
-import io.roster.net.transport.LinkTimes;
 import java.util.Optional;
 
 /**
@@ -59,8 +58,8 @@ public record LinkOptions(
     return new LinkOptions(cluster, cookie, clientCookie, certificates, limits, times);
   }
 
-  /** Empty if this node accepts no clients. */
-  Optional<Cookie> cookieOfClients() {
+  /** The cookie that clients must prove. Empty if this node accepts no clients. */
+  public Optional<Cookie> cookieOfClients() {
     return certificates.isPresent() ? Optional.of(CERTIFIED) : clientCookie;
   }
 

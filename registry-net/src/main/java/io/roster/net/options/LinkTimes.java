@@ -1,4 +1,4 @@
-package io.roster.net.transport;
+package io.roster.net.options;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
