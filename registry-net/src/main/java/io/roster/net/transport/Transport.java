@@ -46,7 +46,10 @@ public interface Transport {
     void onFrame(NodeId from, Frame frame);
   }
 
-  /** Up and down alternate for each node name. They run on an event loop and must not block. */
+  /**
+   * Up and down alternate for each node name. Listeners must not block: their thread also sends the
+   * heartbeats.
+   */
   interface LinkListener {
 
     /** Called before the link's first frame. */

@@ -87,7 +87,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   private void announceLeave() {
     parts.arbiter().leave();
     // The other nodes close their links now. Reconnecting would look like a rejoin.
-    parts.transport().makeNoLinks();
+    parts.transport().stopLinking();
     try {
       if (!parts.membership().leave(ANNOUNCE_TIMEOUT)) {
         LOG.warn("{}: timed out announcing that this node leaves", parts.system().node());

@@ -53,7 +53,7 @@ final class Connector {
 
   private static final LaneInfo NO_LINK = new LaneInfo(0, 0, 1, Optional.empty());
 
-  final EventLoopGroup loops;
+  private final EventLoopGroup loops;
   private final Dialler self;
   private final String name;
   private final LinkOptions options;
@@ -75,7 +75,7 @@ final class Connector {
     return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }
 
-  private static ThreadFactory threads(String role, String owner) {
+  static ThreadFactory threads(String role, String owner) {
     var next = new AtomicInteger();
     return task ->
         Thread.ofPlatform()

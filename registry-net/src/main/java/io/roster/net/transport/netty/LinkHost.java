@@ -1,5 +1,6 @@
 package io.roster.net.transport.netty;
 
+import io.netty.util.concurrent.DefaultEventExecutor;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Host;
@@ -21,30 +22,33 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link LinkMachine} on an event loop and performs its effects. Only that loop writes the
- * maps; any thread may read them.
+ * Runs the {@link LinkMachine} on its own thread (ADR 182) and performs its effects. Only that
+ * thread writes the maps; any thread may read them.
  */
 final class LinkHost {
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkHost.class);
+  private static final long CLOSE_SECONDS = 5;
 
   final Map<NodeName, OpenLink> open = new ConcurrentHashMap<>();
   final Map<NodeName, LinkProblem> problems = new ConcurrentHashMap<>();
   final List<LinkListener> listeners = new CopyOnWriteArrayList<>();
-  final CompletableFuture<Boolean> terminated = new CompletableFuture<>();
 
+  private final CompletableFuture<Boolean> terminated = new CompletableFuture<>();
+  private final DefaultEventExecutor thread;
   private final NodeId self;
   private final Connector connector;
   private final BiConsumer<NodeId, Data> receiver;
   private final Host<LinkInput, LinkEffect> host;
 
-  /** What senders need of a link that is up. */
+  /** A link that is up, with the connections that senders write to. */
   record OpenLink(Link link, List<LaneConnection> lanes, Optional<NodeName> relay) {
 
     LaneConnection connection(Lane lane) {
@@ -64,11 +68,21 @@ final class LinkHost {
     this.receiver = receiver;
     var machine =
         new LinkMachine(self, options.limits().dataLanes(), options.times(), new SecureRandom());
-    host = new Host<>(machine, new EventLoopScheduler(connector.loops.next()), this::perform);
+    thread = new DefaultEventExecutor(Connector.threads("links", self.name().value()));
+    host = new Host<>(machine, new EventLoopScheduler(thread), this::perform);
   }
 
   void send(LinkInput input) {
     host.send(input);
+  }
+
+  /** Closes all links, waits until they are down, and stops the thread. */
+  void shutdown() {
+    send(new LinkInput.Shutdown());
+    if (!terminated.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
+      LOG.warn("{}: links did not close within {} s", self, CLOSE_SECONDS);
+    }
+    var _ = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   private void perform(LinkEffect effect) {

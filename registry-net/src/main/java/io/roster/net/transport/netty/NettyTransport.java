@@ -41,7 +41,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
 
   private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
   private static final int IO_THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
-  private static final long CLOSE_SECONDS = 5;
+
   private static final int HANDSHAKES_MAX = 1024;
 
   /** High, because all clients behind one address may reconnect together. */
@@ -153,7 +153,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   }
 
   /** Stops dialling and accepting nodes. Existing links stay up. */
-  public void makeNoLinks() {
+  public void stopLinking() {
     links.send(new LinkInput.StopLinking());
   }
 
@@ -249,10 +249,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     }
     var _ = server.close().awaitUninterruptibly();
     clients.close();
-    links.send(new LinkInput.Shutdown());
-    if (!links.terminated.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
-      LOG.warn("{}: links did not close within {} s", self, CLOSE_SECONDS);
-    }
+    links.shutdown();
     connector.close();
   }
 }

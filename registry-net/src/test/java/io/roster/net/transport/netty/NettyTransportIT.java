@@ -11,9 +11,11 @@ import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
 import java.net.BindException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -274,6 +276,27 @@ class NettyTransportIT {
 
     assertThat(sent).isEqualTo(new Sent.NotConnected());
     assertThat(a.next()).isEqualTo("down b#1");
+  }
+
+  @Test
+  void a_slow_link_listener_does_not_delay_the_frames_of_other_links() throws Exception {
+    var a = start("a", 1);
+    // Enough peers to use every event loop.
+    var peers = List.of(linked(a, "b", 1), linked(a, "c", 1), linked(a, "d", 1), linked(a, "e", 1));
+    var lost = linked(a, "f", 1);
+    var resume = new Semaphore(0);
+    a.transport.onLinks(Transport.LinkListener.of(_ -> {}, _ -> resume.acquireUninterruptibly()));
+
+    try {
+      lost.close();
+      assertThat(a.next()).isEqualTo("down f#1");
+      for (var peer : peers) {
+        peer.send(a, Lane.control(), "hello");
+        assertThat(a.next()).isEqualTo(peer.id() + " says hello");
+      }
+    } finally {
+      resume.release(Integer.MAX_VALUE);
+    }
   }
 
   @Test
