@@ -1,5 +1,6 @@
 package io.roster.net.codec;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.WireFormat;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Named;
@@ -13,8 +14,8 @@ import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,33 +23,17 @@ import org.jspecify.annotations.Nullable;
  * {@code Duration}.
  */
 enum IdentityCodecs implements MessageBody {
-  NODE_ID,
-  PID,
-  REF,
-  ALIAS,
-  NAMED,
-  REPLY,
-  INSTANT,
-  DURATION;
+  NODE_ID(NodeId.class),
+  PID(Pid.class),
+  REF(Ref.class),
+  ALIAS(Alias.class),
+  NAMED(Named.class),
+  REPLY(ReplyTo.class),
+  INSTANT(Instant.class),
+  DURATION(Duration.class);
 
   static final Map<Class<?>, IdentityCodecs> BY_TYPE =
-      Map.of(
-          NodeId.class,
-          NODE_ID,
-          Pid.class,
-          PID,
-          Ref.class,
-          REF,
-          Alias.class,
-          ALIAS,
-          Named.class,
-          NAMED,
-          ReplyTo.class,
-          REPLY,
-          Instant.class,
-          INSTANT,
-          Duration.class,
-          DURATION);
+      Maps.uniqueIndex(List.of(values()), codec -> codec.type);
 
   private static final int NODE_NAME = (1 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final int NODE_INCARNATION = (2 << 3) | WireFormat.WIRETYPE_FIXED64;
@@ -56,6 +41,21 @@ enum IdentityCodecs implements MessageBody {
   private static final int SECOND_BYTES = (2 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final int FIRST_NUMBER = (1 << 3) | WireFormat.WIRETYPE_VARINT;
   private static final int SECOND_NUMBER = (2 << 3) | WireFormat.WIRETYPE_VARINT;
+
+  private final Class<?> type;
+
+  IdentityCodecs(Class<?> type) {
+    this.type = type;
+  }
+
+  // BiFunction would box the numbers.
+  private interface IdFactory<T> {
+    T apply(NodeId node, long number);
+  }
+
+  private interface TimeFactory {
+    Object apply(long seconds, long nanos);
+  }
 
   @Override
   public void writeBody(WireWriter out, Object value) throws CodecException {
@@ -143,7 +143,7 @@ enum IdentityCodecs implements MessageBody {
     out.varint(number);
   }
 
-  private static <T> T readNumbered(WireReader in, BiFunction<NodeId, Long, T> create)
+  private static <T> T readNumbered(WireReader in, IdFactory<T> create)
       throws CodecException, IOException {
     @Nullable Object node = null;
     long number = 0;
@@ -167,8 +167,7 @@ enum IdentityCodecs implements MessageBody {
     out.varint(nanos);
   }
 
-  private static Object readTime(WireReader in, BiFunction<Long, Long, Object> create)
-      throws IOException {
+  private static Object readTime(WireReader in, TimeFactory create) throws IOException {
     long seconds = 0;
     long nanos = 0;
     for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
