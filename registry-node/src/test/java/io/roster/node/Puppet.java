@@ -20,8 +20,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A process that uses the toolbox of its node as a test tells it to, and passes other messages on
- * to that test.
+ * A process that runs a test's commands on its node's toolbox, and forwards other messages to the
+ * test.
  */
 record Puppet(Pid master) implements GenServer<ProcessContext, Puppet.Order> {
 
@@ -70,7 +70,7 @@ record Puppet(Pid master) implements GenServer<ProcessContext, Puppet.Order> {
     return RosterNode.builder(NodeOptions.loopback(name, seeds)).module(new Puppets()).start();
   }
 
-  /** Runs a node of a name and a seed until its input ends. */
+  /** Runs a node until standard input closes. The arguments are its name and a seed. */
   public static void main(String[] arguments) throws Exception {
     try (var _ = node(arguments[0], HostPort.parse(arguments[1]))) {
       var _ = System.in.readAllBytes();

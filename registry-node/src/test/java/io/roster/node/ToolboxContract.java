@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the toolbox promises, wherever the other end is. */
+/** The guarantees of the toolbox, both within a node and between nodes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before all tests
 abstract class ToolboxContract {
@@ -165,7 +165,7 @@ abstract class ToolboxContract {
   }
 
   @Test
-  void a_monitor_of_a_scope_hears_of_all_its_groups_until_it_stops() throws Exception {
+  void a_scope_monitor_gets_the_events_of_all_groups_until_it_is_removed() throws Exception {
     inProcess(
         self -> {
           var scope = here.groups().scope("watched");
@@ -209,7 +209,7 @@ abstract class ToolboxContract {
   }
 
   @Test
-  void a_full_subscriber_holds_up_neither_the_publisher_nor_others() throws Exception {
+  void a_full_subscriber_delays_neither_the_publisher_nor_others() throws Exception {
     inProcess(
         self -> {
           Pid stuck =

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class ToolboxOverLoopbackIT extends ToolboxContract {
 
-  /** Without a seed: it is connected afterwards. */
+  /** Starts the node without a seed and connects it afterwards. */
   @Override
   String startOther(Path folder) throws Exception {
     var other = Puppet.node("there");

@@ -73,9 +73,9 @@ final class ClientConnection implements AutoCloseable {
   private final Set<Dial> dialing = new HashSet<>();
   private final List<InetSocketAddress> untried = new ArrayList<>();
   private volatile List<InetSocketAddress> members = List.of();
-  private volatile @Nullable NodeConnection line;
+  private volatile @Nullable NodeConnection connection;
 
-  /** The dial that opened {@link #line}. */
+  /** The dial that opened {@link #connection}. */
   private @Nullable Dial current;
 
   /** The latest refusal in the current round over all addresses. */
@@ -136,7 +136,7 @@ final class ClientConnection implements AutoCloseable {
     long nanos = timeout.toNanos();
     lock.lock();
     try {
-      while (line == null || leaving) {
+      while (connection == null || leaving) {
         if (nanos <= 0 || closed || refusal != null) {
           return false;
         }
@@ -152,7 +152,7 @@ final class ClientConnection implements AutoCloseable {
   }
 
   Optional<NodeId> node() {
-    return Optional.ofNullable(line).map(NodeConnection::node);
+    return Optional.ofNullable(connection).map(NodeConnection::node);
   }
 
   Optional<String> refusal() {
@@ -193,14 +193,14 @@ final class ClientConnection implements AutoCloseable {
   }
 
   private void send(Pending pending) {
-    if (line == null || leaving || !unsent.isEmpty()) {
+    if (connection == null || leaving || !unsent.isEmpty()) {
       unsent.put(pending.id, pending);
       return;
     }
     long millis =
         Math.max(1, TimeUnit.NANOSECONDS.toMillis(pending.deadlineNanos - System.nanoTime()));
     var request = new Request(pending.id, pending.operation, millis, pending.traceparent);
-    switch (line.send(ClientWire.encode(request))) {
+    switch (connection.send(ClientWire.encode(request))) {
       case Sent.Queued() -> sent.put(pending.id, pending);
       // onClosed follows. The request waits for the next connection.
       case Sent.NotConnected() -> unsent.put(pending.id, pending);
@@ -219,8 +219,8 @@ final class ClientConnection implements AutoCloseable {
       fail(waiting, new CallFailure.NotSent("no connection to any node in time" + cause));
     } else if (pending != null) {
       fail(pending, new CallFailure.Unknown("no reply in time"));
-      if (line != null) {
-        line.send(ClientWire.encode(new Request(id, new Operation.Cancel(), 1, "")));
+      if (connection != null) {
+        connection.send(ClientWire.encode(new Request(id, new Operation.Cancel(), 1, "")));
       }
       leaveIfDrained();
     }
@@ -251,7 +251,7 @@ final class ClientConnection implements AutoCloseable {
 
   /** Each round dials every address once, in random order, and the previous node last. */
   private void dialNext() {
-    if (closed || line != null || (untried.isEmpty() && !dialing.isEmpty())) {
+    if (closed || connection != null || (untried.isEmpty() && !dialing.isEmpty())) {
       return;
     }
     if (untried.isEmpty()) {
@@ -287,7 +287,7 @@ final class ClientConnection implements AutoCloseable {
     failedRounds = 0;
     leaving = false;
     current = dial;
-    line = opened;
+    connection = opened;
     var queued = List.copyOf(unsent.values());
     unsent.clear();
     queued.forEach(this::send);
@@ -341,13 +341,13 @@ final class ClientConnection implements AutoCloseable {
   }
 
   private void reconnect(Dial from, String reason) {
-    var old = line;
+    var old = connection;
     if (from != current || old == null) {
       return;
     }
     LOG.debug("{}: disconnected from {}: {}", label, from.address, reason);
     failSent(reason);
-    line = null;
+    connection = null;
     current = null;
     leaving = false;
     lastAddress = from.address;
@@ -364,8 +364,8 @@ final class ClientConnection implements AutoCloseable {
           closed = true;
           failUnsent("the client is closed");
           failSent("the client was closed");
-          if (line != null) {
-            line.close();
+          if (connection != null) {
+            connection.close();
           }
         });
   }

@@ -29,7 +29,7 @@ public final class ClientAcceptor {
   final MessageTypes types;
   final NameResolver names;
   final Part part;
-  private final Map<Long, ClientConversation> conversations = new ConcurrentHashMap<>();
+  private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
   private volatile ByteString members = announcement(new Result.Members(List.of()));
   private volatile boolean leaving;
 
@@ -41,11 +41,11 @@ public final class ClientAcceptor {
   }
 
   public static ClientAcceptor start(
-      ProcessSystem system, ClientPort gate, MessageTypes types, NameResolver names) {
+      ProcessSystem system, ClientPort port, MessageTypes types, NameResolver names) {
     var acceptor = new ClientAcceptor(system, types, names);
     // A crash may have interrupted an announcement. Repeating one is harmless.
     acceptor.part.onRestart(acceptor::announceToAll);
-    gate.onClients(acceptor.new Sessions());
+    port.onClients(acceptor.new Sessions());
     return acceptor;
   }
 
@@ -87,13 +87,13 @@ public final class ClientAcceptor {
     public void onOpen(ClientSession session) {
       var conversation = new ClientConversation(session, ClientAcceptor.this);
       // Added first, so that the client misses no later announcement.
-      conversations.put(session.id(), conversation);
+      conversations.put(session, conversation);
       part.execute(() -> announce(conversation));
     }
 
     @Override
     public void onFrame(ClientSession session, ByteString payload) {
-      var conversation = conversations.get(session.id());
+      var conversation = conversations.get(session);
       if (conversation != null) {
         conversation.receive(payload);
       }
@@ -101,7 +101,7 @@ public final class ClientAcceptor {
 
     @Override
     public void onClose(ClientSession session) {
-      var conversation = conversations.remove(session.id());
+      var conversation = conversations.remove(session);
       if (conversation != null) {
         part.execute(conversation::cancelAll);
       }

@@ -84,7 +84,7 @@ final class Delivery {
   private CompletableFuture<?> forwardAfter(
       CompletionStage<Optional<Pid>> lookup, ProcessName name) {
     var future = lookup.toCompletableFuture();
-    // The thread that completes a lookup belongs to the names and must not work for clients.
+    // A pending lookup completes on the thread of another part. Do not forward on that thread.
     Executor executor = future.isDone() ? Runnable::run : node.part;
     return future.whenCompleteAsync(
         (owner, error) -> {

@@ -46,6 +46,7 @@ public final class RemoteSignals implements RemoteRouter {
   private static final int FORWARDS_BYTES = 2;
 
   private final ProcessSystem system;
+  private final SignalGateway gateway;
   private final Transport transport;
   private final MessageTypes types;
   private final CrashDetails details;
@@ -54,6 +55,7 @@ public final class RemoteSignals implements RemoteRouter {
 
   private RemoteSignals(ProcessSystem system, Transport transport, MessageTypes types) {
     this.system = system;
+    this.gateway = SignalGateway.of(system);
     this.transport = transport;
     this.types = types;
     this.full = new FullMailboxes(system.timers());
@@ -68,8 +70,8 @@ public final class RemoteSignals implements RemoteRouter {
           "expected links of " + system.node() + ", got: those of " + transport.self());
     }
     var signals = new RemoteSignals(system, transport, types);
-    SignalGateway.of(system).connect(signals);
-    transport.onLinks(Transport.LinkListener.of(_ -> {}, SignalGateway.of(system)::nodeDown));
+    signals.gateway.connect(signals);
+    transport.onLinks(Transport.LinkListener.of(_ -> {}, signals.gateway::nodeDown));
     transport.onFrames(Feature.SIGNALS, signals::onFrame);
     return signals;
   }
@@ -93,9 +95,7 @@ public final class RemoteSignals implements RemoteRouter {
   }
 
   private CallMonitor monitorOfReply(Destination to) {
-    return to instanceof Alias alias
-            && callsCarryMonitors(to)
-            && SignalGateway.of(system).endMonitor(alias)
+    return to instanceof Alias alias && callsCarryMonitors(to) && gateway.endMonitor(alias)
         ? CallMonitor.ENDED
         : CallMonitor.NONE;
   }
@@ -228,9 +228,9 @@ public final class RemoteSignals implements RemoteRouter {
 
   private void onSignal(Pid from, SignalEnvelope envelope, Signal signal) throws WireException {
     if (signal instanceof Signal.Down down) {
-      SignalGateway.of(system).deliver(down);
+      gateway.deliver(down);
     } else {
-      var _ = SignalGateway.of(system).deliver(from, destination(envelope), signal);
+      var _ = gateway.deliver(from, destination(envelope), signal);
     }
   }
 
@@ -241,10 +241,9 @@ public final class RemoteSignals implements RemoteRouter {
       }
       system.report(new RemoteReport.MessageRefused(peer, refusal.type(), refusal.why()));
     } else if (refusal.isReply()) {
-      SignalGateway.of(system)
-          .replyLost(refusal.replyTo().get(), "the reply cannot be sent: " + refusal.why());
+      gateway.replyLost(refusal.replyTo().get(), "the reply cannot be sent: " + refusal.why());
     } else {
-      var _ = SignalGateway.of(system).refuse(refusal.replyTo().get(), refusal.why());
+      var _ = gateway.refuse(refusal.replyTo().get(), refusal.why());
     }
   }
 
@@ -256,8 +255,7 @@ public final class RemoteSignals implements RemoteRouter {
     if (body.isFromClient()) {
       return types.decodeFromClient(new Encoded(body.type(), body.value(), body.replyTo()), system);
     }
-    if (to instanceof Alias alias
-        && SignalGateway.of(system).requestBody(alias).orElse(null) instanceof Encoded) {
+    if (to instanceof Alias alias && gateway.requestBody(alias).orElse(null) instanceof Encoded) {
       return new Encoded(body.type(), body.value(), body.replyTo());
     }
     return types.decode(body.type(), body.value(), replies);
@@ -274,15 +272,15 @@ public final class RemoteSignals implements RemoteRouter {
     // The caller's monitor has the id of its reply alias.
     Ref monitor = body.replyTo().map(alias -> new Ref(alias.node(), alias.id())).orElse(null);
     if (body.monitor() == CallMonitor.BEGINS && monitor != null) {
-      var _ = SignalGateway.of(system).deliver(from, to, new Signal.Monitor(monitor));
+      var _ = gateway.deliver(from, to, new Signal.Monitor(monitor));
     } else if (body.monitor() == CallMonitor.ENDED && to instanceof Alias answered) {
-      SignalGateway.of(system).forgetMonitor(answered);
+      gateway.forgetMonitor(answered);
     }
     var arrived =
         Signal.Message.withBudget(message, body.budgetMillis())
             .withMonitor(monitor)
             .withTrace(traceparent);
-    switch (SignalGateway.of(system).deliver(from, to, arrived)) {
+    switch (gateway.deliver(from, to, arrived)) {
       case SendResult.Delivered _ -> {}
       // Dropped silently. A caller is notified by its monitor.
       case SendResult.NoSuchProcess _ -> {}
@@ -302,13 +300,13 @@ public final class RemoteSignals implements RemoteRouter {
     system.report(new RemoteReport.MessageNotTaken(from.node(), body.type(), why));
     if (to instanceof Alias alias) {
       // The message is a reply, so the caller is on this node.
-      SignalGateway.of(system).replyLost(alias, "the reply was refused: " + why);
+      gateway.replyLost(alias, "the reply was refused: " + why);
       return;
     }
     // The caller may be on a third node.
     var node = body.replyTo().map(Alias::nodeName).orElse(from.nodeName());
     if (node.equals(system.node().name())) {
-      body.replyTo().ifPresent(waiting -> SignalGateway.of(system).refuse(waiting, why));
+      body.replyTo().ifPresent(waiting -> gateway.refuse(waiting, why));
       return;
     }
     // The refusal of a cast may be dropped: a flood of casts must not close the link.

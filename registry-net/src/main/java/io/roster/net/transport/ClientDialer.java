@@ -16,7 +16,7 @@ public interface ClientDialer extends AutoCloseable {
   /** Callbacks for one connection. They run in order on one thread and must not block. */
   interface Listener {
 
-    void onOpen(NodeConnection line);
+    void onOpen(NodeConnection connection);
 
     void onFrame(ByteString payload);
 

@@ -21,12 +21,6 @@ public interface ClientPort {
   /** The node's end of a connection. Thread-safe and non-blocking; frames stay in order. */
   interface ClientSession {
 
-    /** Unique within this incarnation of the node. */
-    long id();
-
-    /** The client's name and address, for logs. */
-    String label();
-
     Sent send(ByteString payload);
 
     void close(String reason);

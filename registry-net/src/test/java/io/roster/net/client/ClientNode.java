@@ -4,8 +4,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.naming.NameRegistry;
-import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.entry.ClientAcceptor;
@@ -21,14 +19,19 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A minimal node that serves clients. All nodes of a test share one name registry. */
 final class ClientNode implements AutoCloseable {
 
+  /** Differs per JVM, because a redial can reach a port that a parallel test has taken. */
+  static final String SECRET = "secret " + ProcessHandle.current().pid();
+
   static final LinkOptions OPTIONS =
-      LinkOptions.of("test", Cookie.of("a cookie for tests"))
-          .withClientCookie(Cookie.of("a cookie for tests"))
+      LinkOptions.of("test", Cookie.of(SECRET))
+          .withClientCookie(Cookie.of(SECRET))
           .withTimes(
               new LinkTimes(
                   Duration.ofMillis(200),
@@ -66,24 +69,25 @@ final class ClientNode implements AutoCloseable {
     system.close();
   }
 
-  static final class SharedNames implements NameRegistry {
-
+  static final class SharedNames implements NameResolver {
     private final Map<ProcessName, Pid> owners = new ConcurrentHashMap<>();
 
-    @Override
-    public Registration register(ProcessName name, Pid pid) {
-      owners.put(name, pid);
-      return new Registration.Registered(name, pid);
-    }
-
-    @Override
-    public boolean unregister(ProcessName name, Pid pid) {
-      return owners.remove(name, pid);
-    }
-
-    @Override
-    public Optional<Pid> whereis(ProcessName name) {
+    Optional<Pid> whereis(ProcessName name) {
       return Optional.ofNullable(owners.get(name));
+    }
+
+    void register(ProcessName name, Pid pid) {
+      owners.put(name, pid);
+    }
+
+    @Override
+    public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget) {
+      return CompletableFuture.completedFuture(whereis(name));
+    }
+
+    @Override
+    public CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget) {
+      return resolve(name, budget).thenApply(owner -> owner.filter(pid -> !pid.equals(gone)));
     }
   }
 }

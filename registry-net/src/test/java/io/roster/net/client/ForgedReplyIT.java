@@ -8,7 +8,6 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.Request;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.client.ClientNode.SharedNames;
-import io.roster.net.entry.NameResolver;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -39,7 +38,7 @@ class ForgedReplyIT {
 
   @BeforeEach
   void startPendingRequest() throws Exception {
-    node = new ClientNode("a", 1, NameResolver.of(names));
+    node = new ClientNode("a", 1, names);
     names.register(
         new ProcessName("log"), node.system.start(new ClientMessages.Log()).pid().orElseThrow());
     var request = Request.of(node.system);
@@ -56,7 +55,7 @@ class ForgedReplyIT {
   }
 
   @Test
-  void a_server_does_not_answer_to_an_address_that_a_client_made_up() throws Exception {
+  void a_server_does_not_reply_to_an_address_that_a_client_forged() throws Exception {
     var to = new Recipient.Global(new ProcessName("log"));
     var forged = new ClientMessages.Echo("forged", ReplyTo.of(node.system, waiting));
 

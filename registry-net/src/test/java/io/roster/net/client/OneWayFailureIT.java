@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.roster.net.client.ClientNode.SharedNames;
-import io.roster.net.entry.NameResolver;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.ClientDialer;
@@ -51,7 +50,7 @@ class OneWayFailureIT {
 
   @Test
   void the_client_disconnects_from_a_node_that_sends_but_ignores_heartbeats() throws Exception {
-    try (var node = new ClientNode("a", 1, NameResolver.of(new SharedNames()));
+    try (var node = new ClientNode("a", 1, new SharedNames());
         var dialer = new NettyClientDialer("client", SHORT_TIMEOUT);
         var relay = new Relay(node.address())) {
       dialer.dial(relay.address(), new RecordingListener());

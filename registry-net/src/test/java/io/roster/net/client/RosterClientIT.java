@@ -14,6 +14,10 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.entry.NameResolver;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +47,7 @@ class RosterClientIT {
   private final List<AutoCloseable> opened = new ArrayList<>();
 
   private ClientNode node(String name, long incarnation) throws Exception {
-    return node(name, incarnation, NameResolver.of(names));
+    return node(name, incarnation, names);
   }
 
   private ClientNode node(String name, long incarnation, NameResolver resolver) throws Exception {
@@ -60,6 +64,14 @@ class RosterClientIT {
     var client = builder.open();
     opened.add(client);
     return client;
+  }
+
+  /** A port that is bound, so that no other test takes it, but does not listen. */
+  private InetSocketAddress refusingAddress() throws IOException {
+    var socket = new Socket();
+    opened.add(socket);
+    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    return (InetSocketAddress) socket.getLocalSocketAddress();
   }
 
   private void link(ClientNode one, ClientNode other) {
@@ -108,7 +120,7 @@ class RosterClientIT {
 
   @Test
   void the_entry_node_forwards_a_call_without_decoding_it() throws Exception {
-    var entry = new ClientNode("a", 1, NameResolver.of(names), MessageTypes.standard());
+    var entry = new ClientNode("a", 1, names, MessageTypes.standard());
     opened.add(entry);
     var owner = node("b", 1);
     link(entry, owner);
@@ -121,7 +133,7 @@ class RosterClientIT {
   @Test
   void a_client_cannot_send_the_messages_of_rpc() throws Exception {
     var types = MessageTypes.builder().register("roster.rpc", ClientMessages.class).build();
-    var node = new ClientNode("a", 1, NameResolver.of(names), types);
+    var node = new ClientNode("a", 1, names, types);
     opened.add(node);
     log(node);
 
@@ -299,9 +311,7 @@ class RosterClientIT {
 
   @Test
   void a_request_fails_as_not_sent_without_any_node() throws Exception {
-    var a = node("a", 1);
-    var address = a.address();
-    a.close();
+    var address = refusingAddress();
     var client =
         RosterClient.builder(ClientNode.OPTIONS)
             .types(ClientMessages.TYPES)
@@ -309,23 +319,25 @@ class RosterClientIT {
             .open();
     opened.add(client);
 
-    var outcome = client.send(LOG, new ClientMessages.Append(1), Duration.ofMillis(300));
-
-    assertThat(outcome)
-        .isInstanceOfSatisfying(
-            CallResult.Failed.class,
-            failed ->
-                assertThat(failed.failure().toString())
-                    .contains("no connection to any node in time (" + address.getHostString() + ":")
-                    .contains("Connection refused"));
+    // On a slow machine, a request can time out before the first dial has failed.
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> {
+              var outcome = client.send(LOG, new ClientMessages.Append(1), Duration.ofMillis(300));
+              assertThat(outcome.toString())
+                  .contains("NotSent", "Connection refused")
+                  .contains(
+                      "no connection to any node in time ("
+                          + address.getAddress().getHostAddress()
+                          + ":");
+            });
   }
 
   @Test
   void a_refusal_is_reported_immediately_even_if_another_node_is_down() throws Exception {
     var a = node("a", 1);
-    var down = node("b", 1);
-    var address = down.address();
-    down.close();
+    var address = refusingAddress();
     var stranger =
         RosterClient.builder("test", "another")
             .types(ClientMessages.TYPES)
@@ -342,7 +354,7 @@ class RosterClientIT {
   void a_call_waits_for_a_name_whose_process_has_moved() throws Exception {
     var moved = new CompletableFuture<Optional<Pid>>();
     var retried = new CompletableFuture<Pid>();
-    var plain = NameResolver.of(names);
+
     var a =
         node(
             "a",
@@ -350,7 +362,7 @@ class RosterClientIT {
             new NameResolver() {
               @Override
               public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget) {
-                return plain.resolve(name, budget);
+                return names.resolve(name, budget);
               }
 
               @Override
@@ -404,7 +416,7 @@ class RosterClientIT {
     var strangers =
         List.of(
             LinkOptions.of("test", Cookie.of("another")),
-            LinkOptions.of("elsewhere", Cookie.of("a cookie for tests")));
+            LinkOptions.of("elsewhere", Cookie.of(ClientNode.SECRET)));
 
     for (LinkOptions options : strangers) {
       var builder = RosterClient.builder(options).types(ClientMessages.TYPES);

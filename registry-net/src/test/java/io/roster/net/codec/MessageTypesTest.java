@@ -357,7 +357,7 @@ class MessageTypesTest {
     }
 
     @Test
-    void keys_that_were_chosen_to_have_one_hash_code_are_refused() throws Exception {
+    void keys_with_colliding_hash_codes_are_refused() throws Exception {
       var pairs = IntStream.range(0, 300).mapToObj(i -> List.of(i, -31 * i)).toList();
       var map = pairs.stream().collect(Collectors.toMap(pair -> pair, List::size));
 

@@ -106,16 +106,6 @@ class ClientAcceptorTest {
     }
 
     @Override
-    public long id() {
-      return 1;
-    }
-
-    @Override
-    public String label() {
-      return "test";
-    }
-
-    @Override
     public Sent send(ByteString payload) {
       if (failOnce.getAndSet(false)) {
         throw new IllegalStateException("injected");

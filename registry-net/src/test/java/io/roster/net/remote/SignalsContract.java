@@ -165,7 +165,7 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_stop_by_pid_or_by_name_runs_terminate_and_tells_the_reason() {
+  default void a_stop_by_pid_or_by_name_runs_terminate_and_reports_the_reason() {
     var reasons = List.of(ExitReason.normal(), new ExitReason.Shutdown("enough"));
     for (ExitReason reason : reasons) {
       for (boolean byName : List.of(true, false)) {

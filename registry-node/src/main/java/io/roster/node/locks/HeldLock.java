@@ -6,7 +6,7 @@ public interface HeldLock extends AutoCloseable {
   /** The fencing token, which grows with each holder. The resource should refuse lower ones. */
   long token();
 
-  /** False after the release, or once this node learns that a split or pause cost it the lock. */
+  /** False after the release, or once the lock is known to be lost after a split or pause. */
   boolean isHeld();
 
   /** Releases this acquisition. Further calls do nothing. */

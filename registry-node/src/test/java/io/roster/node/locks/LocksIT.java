@@ -131,7 +131,7 @@ class LocksIT {
   }
 
   @Test
-  void a_token_is_greater_than_those_of_a_store_that_is_lost() {
+  void tokens_still_grow_after_the_store_is_lost() {
     long before = onA.tryLock("l").orElseThrow().token();
     long taken = System.currentTimeMillis();
     await().until(() -> System.currentTimeMillis() > taken);

@@ -11,7 +11,6 @@ import io.roster.net.wire.RefusalCode;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,11 +27,11 @@ final class ClientSessions {
   private final NodeId self;
   private final LinkTimes times;
   private final AtomicReference<@Nullable ClientListener> registered = new AtomicReference<>();
-  private final AtomicLong nextId = new AtomicLong(1);
+
   private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
   private volatile boolean isClosing;
 
-  private record Session(long id, String label, LaneConnection lane) implements ClientSession {
+  private record Session(String label, LaneConnection lane) implements ClientSession {
     @Override
     public Sent send(ByteString payload) {
       return lane.send(Feature.CLIENT, payload, 0);
@@ -68,7 +67,7 @@ final class ClientSessions {
       lane.refuse(RefusalCode.FULL, self + " already has " + sessions.size() + " clients");
     } else {
       var label = name + "@" + lane.channel.remoteAddress();
-      open(new Session(nextId.getAndIncrement(), label, lane), listener);
+      open(new Session(label, lane), listener);
     }
   }
 

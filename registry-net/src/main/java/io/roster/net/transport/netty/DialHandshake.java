@@ -27,7 +27,10 @@ final class DialHandshake extends Handshake {
   private final boolean isDataLane;
   private @Nullable Challenge challenge;
 
-  /** They run on the channel's event loop. Either {@code onOpen} or {@code onFailed} runs, once. */
+  /**
+   * The callbacks run on the channel's event loop. Either {@code onOpen} or {@code onFailed} runs,
+   * once.
+   */
   record Callbacks(
       Runnable onHello,
       BiConsumer<LaneConnection, NodeId> onOpen,

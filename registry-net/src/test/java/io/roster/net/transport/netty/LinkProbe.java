@@ -26,8 +26,11 @@ final class LinkProbe implements AutoCloseable {
   /** The secret of clients without a certificate. */
   static final Cookie CLIENT_COOKIE = Cookie.of("a cookie for clients");
 
+  /** Differs per JVM, because a redial can reach a port that a parallel test has taken. */
+  static final String SECRET = "secret " + ProcessHandle.current().pid();
+
   static final LinkOptions OPTIONS =
-      LinkOptions.of("test", Cookie.of("a cookie for tests"))
+      LinkOptions.of("test", Cookie.of(SECRET))
           .withClientCookie(CLIENT_COOKIE)
           .withTimes(
               new LinkTimes(
