@@ -85,8 +85,7 @@ public final class Host<I, E> {
     }
     long now = scheduler.nowNanos();
     if (timer != null) {
-      // An expired timer keeps its place in the queue; otherwise a stream of inputs could starve
-      // it.
+      // Keep an expired timer too: a stream of inputs could otherwise delay the tick forever.
       if (timerNanos <= now || (timerNanos < wakeNanos && wakeNanos < timerNanos + EARLY_NANOS)) {
         return;
       }

@@ -2,21 +2,24 @@ package io.roster.core.machine;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessReport;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
 import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
+import io.roster.core.signal.ExitReason;
 import io.roster.core.supervisor.RestartLimit;
 import io.roster.core.supervisor.Supervisor;
 import io.roster.core.supervisor.SupervisorRef;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +34,14 @@ public final class Part implements Scheduler, AutoCloseable {
   private static final RestartLimit RESTARTS = RestartLimit.of(100, Duration.ofSeconds(5));
 
   private final ProcessSystem system;
+  private final String name;
   private final ScheduledThreadPoolExecutor thread;
-  private final BlockingQueue<Pid> starts = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Pid> restarts = new LinkedBlockingQueue<>();
   private volatile Runnable recovery = () -> {};
   private volatile boolean isStarted;
 
-  /**
-   * The process that tasks run for; null from a crash until the restart. Confined to the thread.
-   */
-  private @Nullable Pid process;
+  /** The process that tasks run for; null from a crash until the restart. */
+  private volatile @Nullable Pid process;
 
   private record Root(SupervisorRef supervisor, Pid pid) {
     static Root of(ProcessSystem system) {
@@ -56,6 +58,7 @@ public final class Part implements Scheduler, AutoCloseable {
 
   private Part(ProcessSystem system, String name) {
     this.system = system;
+    this.name = "roster." + name;
     var threads = Thread.ofPlatform().daemon().name(name + "@" + system.node().name()).factory();
     thread = new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
     thread.setRemoveOnCancelPolicy(true);
@@ -67,8 +70,8 @@ public final class Part implements Scheduler, AutoCloseable {
     var root = Root.of(system);
     var _ =
         root.supervisor()
-            .startChild(name, () -> part.new NodePart(), child -> child.named("roster." + name));
-    part.process = part.starts.remove();
+            .startChild(name, () -> part.new NodePart(), child -> child.named(part.name));
+
     system.whenExited(root.pid(), _ -> part.close());
     return part;
   }
@@ -97,8 +100,20 @@ public final class Part implements Scheduler, AutoCloseable {
 
   @Override
   public Scheduled after(Duration delay, Runnable task) {
-    var timer = thread.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-    return () -> timer.cancel(false);
+    // An expired timer may still wait for a restart. The inner task keeps it cancellable.
+    var isPending = new AtomicBoolean(true);
+    Runnable once =
+        () -> {
+          if (isPending.getAndSet(false)) {
+            task.run();
+          }
+        };
+    var timer =
+        thread.schedule(() -> run(once), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+    return () -> {
+      timer.cancel(false);
+      return isPending.getAndSet(false);
+    };
   }
 
   @Override
@@ -108,12 +123,15 @@ public final class Part implements Scheduler, AutoCloseable {
 
   private void run(Runnable task) {
     try {
-      while (process == null || !system.isAlive(process)) {
-        process = starts.take();
-        runFor(process, recovery);
-      }
-      if (!thread.isShutdown()) {
-        runFor(process, task);
+      while (!thread.isShutdown()) {
+        Pid pid = process;
+        if (pid != null && system.isAlive(pid)) {
+          runFor(pid, task);
+          return;
+        }
+        pid = restarts.take();
+        process = pid;
+        runFor(pid, recovery);
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
@@ -126,32 +144,40 @@ public final class Part implements Scheduler, AutoCloseable {
     } catch (Throwable thrown) { // an Error too: the executor would swallow it
       process = null;
       if (!thread.isShutdown()) {
-        system.inform(pid, new ExecutionException(thrown));
+        // Report here, because the process may have been killed during the task.
+        var reason = new ExitReason.Crashed(String.valueOf(thrown));
+        var ancestors = List.of(supervisor(system));
+        system.report(new ProcessReport.Crashed(pid, name, reason, ancestors, List.of(), thrown));
+        system.inform(pid, reason);
       }
     }
   }
 
-  /** Drops all waiting tasks and stops the thread. The process exits with its supervisor. */
+  /**
+   * Drops the waiting tasks and interrupts the running one. The process exits with its supervisor.
+   */
   @Override
   public void close() {
     thread.shutdownNow();
   }
 
-  private final class NodePart implements GenServer<Part, ExecutionException> {
+  private final class NodePart implements GenServer<Part, ExitReason.Crashed> {
 
     @Override
     public Init<Part> init(ProcessContext self) {
-      starts.add(self.pid());
       if (isStarted) {
+        restarts.add(self.pid());
         execute(() -> {}); // runs the recovery even if the part is idle
+      } else {
+        process = self.pid();
+        isStarted = true;
       }
-      isStarted = true;
       return Init.ok(Part.this);
     }
 
     @Override
-    public Next<Part> handle(ExecutionException failure, Part part) throws ExecutionException {
-      throw failure;
+    public Next<Part> handle(ExitReason.Crashed reason, Part part) {
+      return Next.stop(reason, part);
     }
   }
 }

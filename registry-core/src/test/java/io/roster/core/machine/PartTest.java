@@ -7,7 +7,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.support.LocalNode;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -57,5 +59,52 @@ class PartTest {
     part.execute(PartTest::fail);
 
     assertThat(system.awaitExit(Part.supervisor(system), LocalNode.DEADLINE)).isPresent();
+  }
+
+  @Test
+  void a_failure_is_reported_even_if_the_process_was_killed_during_the_task() throws Exception {
+    part.execute(
+        () -> {
+          system.exit(pid(), ExitReason.killed());
+          fail();
+        });
+    part.execute(() -> events.add("task"));
+
+    assertThat(events.take()).isEqualTo("task");
+    assertThat(node.reports().toString()).contains("a bug");
+  }
+
+  @Test
+  void the_recovery_can_cancel_a_timer_that_waits_for_the_restart() throws Exception {
+    part.execute(
+        () -> {
+          var timer = part.after(Duration.ZERO, () -> events.add("timer"));
+          part.onRestart(() -> events.add("cancelled: " + timer.cancel()));
+          part.execute(() -> events.add("task"));
+          fail();
+        });
+
+    assertThat(events.take()).isEqualTo("cancelled: true");
+    assertThat(events.take()).isEqualTo("task");
+  }
+
+  @Test
+  void close_stops_the_thread_even_if_the_recovery_consumes_the_interrupt() throws Exception {
+    var thread = new CompletableFuture<Thread>();
+    part.onRestart(
+        () -> {
+          thread.complete(Thread.currentThread());
+          try {
+            var _ = events.take();
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
+    part.execute(PartTest::fail);
+    Thread recovering = thread.get();
+
+    part.close();
+
+    assertThat(recovering.join(LocalNode.DEADLINE)).isTrue();
   }
 }

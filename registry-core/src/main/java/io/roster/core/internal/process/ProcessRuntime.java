@@ -1,5 +1,7 @@
 package io.roster.core.internal.process;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Named;
@@ -344,7 +346,15 @@ public final class ProcessRuntime implements ProcessSystem {
 
   @Override
   public <T> T extension(Class<T> type, Supplier<T> factory) {
-    return type.cast(extensions.computeIfAbsent(type, _ -> factory.get()));
+    if (!extensions.containsKey(type)) {
+      // Not computeIfAbsent: a factory may block or use other extensions.
+      synchronized (extensions) {
+        if (!extensions.containsKey(type)) {
+          extensions.put(type, factory.get());
+        }
+      }
+    }
+    return type.cast(requireNonNull(extensions.get(type)));
   }
 
   @Override
