@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A reference to a local {@link PartitionSupervisor}. Thread-safe.
  *
- * <p>A reference from {@code of} calls the supervisor at its first use and after each restart, and
- * throws {@code CallException} if that fails. So a partition cannot use it in {@code init} while
- * the supervisor starts.
+ * <p>A reference that {@code of} created calls the supervisor at its first use and after each
+ * restart, and throws {@code CallException} if that fails. So a partition cannot use it in {@code
+ * init} while the supervisor starts.
  */
 public final class PartitionSupervisorRef {
 

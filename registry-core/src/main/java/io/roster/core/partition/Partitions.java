@@ -68,17 +68,11 @@ final class Partitions implements NameRegistry {
 
   private static int partitionOf(Object key, int present) {
     return switch (key) {
-      case Byte number -> partitionOf(number.longValue(), present);
-      case Short number -> partitionOf(number.longValue(), present);
-      case Integer number -> partitionOf(number.longValue(), present);
-      case Long number -> partitionOf(number.longValue(), present);
+      case Byte _, Short _, Integer _, Long _ ->
+          (int) Math.abs(((Number) key).longValue() % present);
       case BigInteger number -> number.abs().mod(BigInteger.valueOf(present)).intValue();
       default -> Math.floorMod(spread(key.hashCode()), present);
     };
-  }
-
-  private static int partitionOf(long number, int count) {
-    return (int) Math.abs(number % count);
   }
 
   /** Spreads the adjacent hash codes of similar keys. */
@@ -118,7 +112,7 @@ final class Partitions implements NameRegistry {
   private ResizeResult start(SupervisorRef supervisor, int wanted) {
     for (int i = count; i < wanted; i++) {
       ChildResult started = supervisor.restartChild(String.valueOf(i));
-      if (!isThere(started)) {
+      if (!isSuccess(started)) {
         return new ResizeResult.NotStarted(i, started);
       }
     }
@@ -126,7 +120,7 @@ final class Partitions implements NameRegistry {
   }
 
   /** A partition may choose not to run, as at the supervisor's start. */
-  private static boolean isThere(ChildResult started) {
+  private static boolean isSuccess(ChildResult started) {
     return switch (started) {
       case ChildResult.Started _,
           ChildResult.Ignored _,

@@ -12,11 +12,7 @@ public sealed interface StartResult<H> {
 
   record Started<H>(Pid pid, H handle) implements StartResult<H> {}
 
-  /**
-   * {@code init} chose not to run.
-   *
-   * @param <H> the handle's type
-   */
+  /** {@code init} chose not to run. */
   record Ignored<H>() implements StartResult<H> {}
 
   /** The process {@code pid} already has the name. */
@@ -25,12 +21,7 @@ public sealed interface StartResult<H> {
   /** {@code init} stopped or threw, or the process was terminated during the start. */
   record Failed<H>(ExitReason reason) implements StartResult<H> {}
 
-  /**
-   * {@code init} took too long; the process was killed.
-   *
-   * @param waited how long it was given
-   * @param <H> the handle's type
-   */
+  /** {@code init} took too long, so the process was killed. */
   record TimedOut<H>(Duration waited) implements StartResult<H> {}
 
   /** Returns the handle or throws {@link StartException}. */

@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Counters<K> {
 
   private final ProcessSystem system;
-  private final ConcurrentHashMap<Pid, ConcurrentHashMap<K, Long>> own = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Pid, ConcurrentHashMap<K, Long>> byPid =
+      new ConcurrentHashMap<>();
   private final ConcurrentHashMap<K, Sum> sums = new ConcurrentHashMap<>();
   private final ExitHook hook = this::release;
 
@@ -39,7 +40,7 @@ public final class Counters<K> {
     // compute() serializes all changes for one process, including its exit.
     long[] after = {0};
     var numbers =
-        own.compute(
+        byPid.compute(
             pid,
             (_, present) -> {
               if (present == null && !system.onExit(pid, hook)) {
@@ -56,14 +57,14 @@ public final class Counters<K> {
 
   /** Removes a counter. Returns whether it existed. */
   public boolean remove(K key, Pid pid) {
-    boolean[] was = {false};
-    own.computeIfPresent(
+    boolean[] existed = {false};
+    byPid.computeIfPresent(
         pid,
         (_, of) -> {
           Long number = of.remove(key);
           if (number != null) {
-            was[0] = true;
-            takeOut(key, number);
+            existed[0] = true;
+            subtract(key, number);
           }
           if (!of.isEmpty()) {
             return of;
@@ -71,24 +72,24 @@ public final class Counters<K> {
           system.removeOnExit(pid, hook);
           return null;
         });
-    return was[0];
+    return existed[0];
   }
 
   private void release(Pid pid, ExitReason reason) {
-    own.computeIfPresent(
+    byPid.computeIfPresent(
         pid,
         (_, of) -> {
-          of.forEach(this::takeOut);
+          of.forEach(this::subtract);
           return null;
         });
   }
 
-  private void takeOut(K key, long number) {
+  private void subtract(K key, long number) {
     sums.computeIfPresent(key, (_, sum) -> sum.parts == 1 ? null : sum.plus(-number, -1));
   }
 
   public long value(K key, Pid pid) {
-    ConcurrentHashMap<K, Long> of = own.get(pid);
+    ConcurrentHashMap<K, Long> of = byPid.get(pid);
     return of == null ? 0 : of.getOrDefault(key, 0L);
   }
 

@@ -30,8 +30,8 @@ public final class DuplicateRegistry<K, V> {
 
   private final ProcessSystem system;
   private final Holders<K, V>[] partitions;
-  private final HeldKeys<K> own;
-  private final RegistryListeners<K, V> announcer;
+  private final HeldKeys<K> keysByPid;
+  private final RegistryListeners<K, V> listeners;
   private final KeyLocks<K> locks;
   private final Metadata metadata = new Metadata();
 
@@ -44,8 +44,8 @@ public final class DuplicateRegistry<K, V> {
     this.system = system;
     this.partitions = new Holders[partitions];
     Arrays.setAll(this.partitions, _ -> new Holders<K, V>());
-    own = new HeldKeys<>(system, this::drop);
-    announcer = new RegistryListeners<>(system);
+    keysByPid = new HeldKeys<>(system, this::drop);
+    listeners = new RegistryListeners<>(system);
     locks = new KeyLocks<>(system);
   }
 
@@ -90,33 +90,33 @@ public final class DuplicateRegistry<K, V> {
   }
 
   public DuplicateRegistry<K, V> listen(RegistryListener<K, V> listener) {
-    announcer.listen(listener);
+    listeners.listen(listener);
     return this;
   }
 
   /** Adds an entry for a local process. Returns false if the process is dead. */
   public boolean register(K key, Pid pid, V value) {
-    return own.add(key, pid) && announcer.inOrder(pid, () -> enter(key, pid, value));
+    return keysByPid.add(key, pid) && listeners.inOrder(pid, () -> insert(key, pid, value));
   }
 
-  private boolean enter(K key, Pid pid, V value) {
+  private boolean insert(K key, Pid pid, V value) {
     partition(pid).add(key, pid, value);
     if (!system.isAlive(pid)) {
       // The exit may have missed this entry. Earlier entries go with it, so report their removal.
       boolean earlier = values(key, pid).size() > 1;
-      if (remove(key, pid) && earlier) {
-        announcer.unregistered(key, pid);
+      if (partition(pid).remove(key, pid) > 0 && earlier) {
+        listeners.unregistered(key, pid);
       }
       return false;
     }
-    announcer.registered(key, pid, value);
+    listeners.registered(key, pid, value);
     return true;
   }
 
   /** Removes all entries of {@code pid} for {@code key}. Returns whether there were any. */
   public boolean unregister(K key, Pid pid) {
     // Forget the key first, so that a concurrent registration stays tracked.
-    own.remove(key, pid);
+    keysByPid.remove(key, pid);
     return drop(key, pid);
   }
 
@@ -124,36 +124,32 @@ public final class DuplicateRegistry<K, V> {
   public int unregister(K key, Pid pid, Predicate<? super V> unwanted) {
     int[] taken = {0};
     boolean gone =
-        announcer.inOrder(
+        listeners.inOrder(
             pid,
             () -> {
               taken[0] = partition(pid).remove(key, pid, unwanted);
               boolean last = taken[0] > 0 && values(key, pid).isEmpty();
               if (last) {
-                announcer.unregistered(key, pid);
+                listeners.unregistered(key, pid);
               }
               return last;
             });
     if (gone) {
-      own.remove(key, pid);
+      keysByPid.remove(key, pid);
     }
     return taken[0];
   }
 
   private boolean drop(K key, Pid pid) {
-    return announcer.inOrder(
+    return listeners.inOrder(
         pid,
         () -> {
-          boolean dropped = remove(key, pid);
+          boolean dropped = partition(pid).remove(key, pid) > 0;
           if (dropped) {
-            announcer.unregistered(key, pid);
+            listeners.unregistered(key, pid);
           }
           return dropped;
         });
-  }
-
-  private boolean remove(K key, Pid pid) {
-    return partition(pid).remove(key, pid) > 0;
   }
 
   /** The entries for {@code key}, unordered. */
@@ -171,7 +167,7 @@ public final class DuplicateRegistry<K, V> {
   }
 
   public Set<K> keys(Pid pid) {
-    return own.of(pid);
+    return keysByPid.of(pid);
   }
 
   /** The number of processes registered for {@code key}. */

@@ -35,7 +35,7 @@ final class KeyWaiters<K> {
     }
   }
 
-  <T> Optional<T> await(K key, Supplier<Optional<T>> look, Duration timeout) {
+  <T> Optional<T> await(K key, Supplier<Optional<T>> lookup, Duration timeout) {
     long begun = System.nanoTime();
     long nanos = TimeUnit.NANOSECONDS.convert(timeout); // saturates
     while (true) {
@@ -49,10 +49,10 @@ final class KeyWaiters<K> {
               });
       try {
         // Look up after installing the gate: a registration is either seen here or opens it.
-        Optional<T> found = look.get();
+        Optional<T> found = lookup.get();
         long left = nanos - (System.nanoTime() - begun);
         if (found.isPresent() || !gate.claimed.await(left, TimeUnit.NANOSECONDS)) {
-          return found.isPresent() ? found : look.get();
+          return found.isPresent() ? found : lookup.get();
         }
       } catch (InterruptedException e) {
         throw system.interrupted("waiting for " + key);

@@ -16,8 +16,7 @@ final class NamedRegistries {
 
   static <R> R add(ProcessSystem system, String name, R registry) {
     if (of(system).registries.putIfAbsent(name, registry) != null) {
-      throw new IllegalStateException(
-          "expected a name that no registry has, got: \"" + name + "\"");
+      throw new IllegalStateException("expected an unused registry name, got: \"" + name + "\"");
     }
     return registry;
   }

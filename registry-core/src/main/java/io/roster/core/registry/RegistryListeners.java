@@ -2,6 +2,7 @@ package io.roster.core.registry;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,9 +25,7 @@ final class RegistryListeners<K, V> {
 
   RegistryListeners(ProcessSystem system) {
     this.system = system;
-    for (int i = 0; i < LOCKS; i++) {
-      locks[i] = new ReentrantLock();
-    }
+    Arrays.setAll(locks, _ -> new ReentrantLock());
   }
 
   void listen(RegistryListener<K, V> listener) {
@@ -65,16 +64,16 @@ final class RegistryListeners<K, V> {
   }
 
   void registered(K key, Pid pid, V value) {
-    tell(listener -> listener.registered(key, pid, value));
+    notifyListeners(listener -> listener.registered(key, pid, value));
   }
 
   void unregistered(K key, Pid pid) {
-    tell(listener -> listener.unregistered(key, pid));
+    notifyListeners(listener -> listener.unregistered(key, pid));
   }
 
-  private void tell(Consumer<RegistryListener<K, V>> news) {
+  private void notifyListeners(Consumer<RegistryListener<K, V>> event) {
     for (RegistryListener<K, V> listener : listeners) {
-      system.guarded("registry listener", () -> news.accept(listener));
+      system.guarded("registry listener", () -> event.accept(listener));
     }
   }
 }

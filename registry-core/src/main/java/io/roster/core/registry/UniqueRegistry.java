@@ -31,8 +31,8 @@ public final class UniqueRegistry<K, V> {
 
   private final ProcessSystem system;
   private final ConcurrentHashMap<K, Entry<V>> entries = new ConcurrentHashMap<>();
-  private final HeldKeys<K> own;
-  private final RegistryListeners<K, V> announcer;
+  private final HeldKeys<K> keysByPid;
+  private final RegistryListeners<K, V> listeners;
   private final KeyLocks<K> locks;
   private final KeyWaiters<K> waiters;
   private final Metadata metadata = new Metadata();
@@ -53,8 +53,8 @@ public final class UniqueRegistry<K, V> {
 
   public UniqueRegistry(ProcessSystem system) {
     this.system = system;
-    own = new HeldKeys<>(system, this::clear);
-    announcer = new RegistryListeners<>(system);
+    keysByPid = new HeldKeys<>(system, this::clear);
+    listeners = new RegistryListeners<>(system);
     locks = new KeyLocks<>(system);
     waiters = new KeyWaiters<>(system);
   }
@@ -75,18 +75,18 @@ public final class UniqueRegistry<K, V> {
   }
 
   public UniqueRegistry<K, V> listen(RegistryListener<K, V> listener) {
-    announcer.listen(listener);
+    listeners.listen(listener);
     return this;
   }
 
   /** Registers {@code key} for a local process. */
   public Claim register(K key, Pid pid, V value) {
-    if (!own.add(key, pid)) {
+    if (!keysByPid.add(key, pid)) {
       return new Claim.NotAlive();
     }
-    var mine = new Entry<>(pid, value);
+    var entry = new Entry<>(pid, value);
     while (true) {
-      Optional<Claim> claim = announcer.inOrder(pid, () -> enter(key, mine));
+      Optional<Claim> claim = listeners.inOrder(pid, () -> insert(key, entry));
       if (claim.isPresent()) {
         return claim.get();
       }
@@ -95,23 +95,23 @@ public final class UniqueRegistry<K, V> {
   }
 
   /** Returns empty if a dead process still holds the key. */
-  private Optional<Claim> enter(K key, Entry<V> mine) {
-    Entry<V> holder = entries.putIfAbsent(key, mine);
+  private Optional<Claim> insert(K key, Entry<V> entry) {
+    Entry<V> holder = entries.putIfAbsent(key, entry);
     if (holder == null) {
       // A concurrent failed registration may have removed the key from the index.
-      if (!own.add(key, mine.pid)) {
-        entries.remove(key, mine);
+      if (!keysByPid.add(key, entry.pid)) {
+        entries.remove(key, entry);
         return Optional.of(new Claim.NotAlive());
       }
-      announcer.registered(key, mine.pid, mine.value);
+      listeners.registered(key, entry.pid, entry.value);
       waiters.claimed(key);
       return Optional.of(new Claim.Held());
     }
-    if (holder.pid.equals(mine.pid)) {
-      return Optional.of(new Claim.AlreadyRegistered(mine.pid));
+    if (holder.pid.equals(entry.pid)) {
+      return Optional.of(new Claim.AlreadyRegistered(entry.pid));
     }
     if (system.isAlive(holder.pid)) {
-      settle(key, mine.pid);
+      syncIndex(key, entry.pid);
       return Optional.of(new Claim.AlreadyRegistered(holder.pid));
     }
     return Optional.empty();
@@ -121,13 +121,13 @@ public final class UniqueRegistry<K, V> {
    * Makes the index by pid agree with the entry. Every change calls this last, so the two agree
    * after concurrent changes.
    */
-  private void settle(K key, Pid pid) {
+  private void syncIndex(K key, Pid pid) {
     boolean holds;
     do {
       holds = holds(key, pid);
       if (!holds) {
-        own.remove(key, pid);
-      } else if (!own.add(key, pid)) {
+        keysByPid.remove(key, pid);
+      } else if (!keysByPid.add(key, pid)) {
         clear(key, pid);
       }
     } while (holds(key, pid) != holds);
@@ -157,7 +157,7 @@ public final class UniqueRegistry<K, V> {
         holder != null && holder.pid.equals(pid) && unwanted.test(holder.value);
         holder = entries.get(key)) {
       if (drop(key, holder)) {
-        settle(key, pid);
+        syncIndex(key, pid);
         return true;
       }
     }
@@ -165,12 +165,12 @@ public final class UniqueRegistry<K, V> {
   }
 
   private boolean drop(K key, Entry<V> entry) {
-    return announcer.inOrder(
+    return listeners.inOrder(
         entry.pid,
         () -> {
           boolean dropped = entries.remove(key, entry);
           if (dropped) {
-            announcer.unregistered(key, entry.pid);
+            listeners.unregistered(key, entry.pid);
           }
           return dropped;
         });
@@ -192,13 +192,13 @@ public final class UniqueRegistry<K, V> {
    * @return false if {@code from} does not hold the key or {@code to} is dead
    */
   public boolean giveAway(K key, Pid from, Pid to) {
-    if (!holds(key, from) || from.equals(to) || !own.add(key, to)) {
+    if (!holds(key, from) || from.equals(to) || !keysByPid.add(key, to)) {
       return false;
     }
     boolean given = handOver(key, from, to);
-    settle(key, from);
+    syncIndex(key, from);
     // The new holder's exit may have missed the entry.
-    settle(key, to);
+    syncIndex(key, to);
     if (given) {
       waiters.claimed(key);
     }
@@ -212,14 +212,14 @@ public final class UniqueRegistry<K, V> {
       Entry<V> present = held;
       var given = new Entry<>(to, present.value);
       boolean replaced =
-          announcer.inOrder(
+          listeners.inOrder(
               from,
               to,
               () -> {
                 boolean changed = entries.replace(key, present, given);
                 if (changed) {
-                  announcer.unregistered(key, from);
-                  announcer.registered(key, to, given.value);
+                  listeners.unregistered(key, from);
+                  listeners.registered(key, to, given.value);
                 }
                 return changed;
               });
@@ -232,10 +232,10 @@ public final class UniqueRegistry<K, V> {
 
   /** Waits until a process holds {@code key}. Returns empty on timeout. */
   public Optional<Entry<V>> await(K key, Duration timeout) {
-    return waiters.await(key, () -> living(key), timeout);
+    return waiters.await(key, () -> liveEntry(key), timeout);
   }
 
-  private Optional<Entry<V>> living(K key) {
+  private Optional<Entry<V>> liveEntry(K key) {
     return lookup(key).filter(entry -> system.isAlive(entry.pid));
   }
 
@@ -251,7 +251,7 @@ public final class UniqueRegistry<K, V> {
   }
 
   public Set<K> keys(Pid pid) {
-    return own.of(pid);
+    return keysByPid.of(pid);
   }
 
   public int size() {

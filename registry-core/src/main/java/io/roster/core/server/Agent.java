@@ -116,11 +116,11 @@ public final class Agent<S extends @Nullable Object> implements Startable<Agent.
     }
 
     public <R extends @Nullable Object> CallResult<R> get(
-        Function<? super S, ? extends R> look, Duration timeout) {
+        Function<? super S, ? extends R> query, Duration timeout) {
       return ref.call(
           replyTo ->
               value -> {
-                replyTo.reply(look.apply(value));
+                replyTo.reply(query.apply(value));
                 return value;
               },
           timeout);

@@ -25,6 +25,7 @@ public sealed interface CallResult<R extends @Nullable Object> {
     };
   }
 
+  /** Internal: public only for the network layer. */
   @SuppressWarnings({"unchecked", "NullAway"}) // the ReplyTo fixed the type of the reply
   static <R extends @Nullable Object> CallResult<R> of(Request.Outcome outcome) {
     return switch (outcome) {

@@ -26,15 +26,15 @@ public record MultiCall<M, R>(
       Collection<ServerRef<M>> servers,
       Function<ReplyTo<R>, ? extends M> request,
       Duration timeout) {
-    var asked = new ArrayList<PendingReply<R>>(servers.size());
+    var pending = new ArrayList<PendingReply<R>>(servers.size());
     for (ServerRef<M> server : servers) {
-      asked.add(server.ask(request, timeout));
+      pending.add(server.ask(request, timeout));
     }
     var replies = new LinkedHashMap<ServerRef<M>, R>();
     var failures = new LinkedHashMap<ServerRef<M>, CallFailure>();
     int at = 0;
     for (ServerRef<M> server : servers) {
-      switch (asked.get(at++).await(timeout)) {
+      switch (pending.get(at++).await(timeout)) {
         case CallResult.Replied<R>(R value) -> replies.put(server, value);
         case CallResult.Failed<R>(CallFailure failure) -> failures.put(server, failure);
       }

@@ -30,7 +30,7 @@ public final class PendingReplies<L, R> {
   /** Adds a request. Throws if a pending request has the same label. */
   public void add(L label, PendingReply<R> reply) {
     if (open.putIfAbsent(label, reply) != null) {
-      throw new IllegalArgumentException("expected labels that differ, got twice: " + label);
+      throw new IllegalArgumentException("expected unique labels, got a duplicate: " + label);
     }
     reply.whenDone(result -> answers.add(new Answer<>(label, result)));
   }

@@ -1,5 +1,7 @@
 package io.roster.core.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.Alias;
 import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessSystem;
@@ -36,13 +38,7 @@ public final class ReplyTo<R extends @Nullable Object> {
 
   /** The wire form. It is valid until the caller gets a reply or stops waiting. */
   public Alias alias() {
-    if (alias != null) {
-      return alias;
-    }
-    if (request == null) {
-      throw new IllegalStateException("invariant: a reply handle has a request or an alias");
-    }
-    return request.alias();
+    return alias != null ? alias : requireNonNull(request).alias();
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.roster.core.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.Labelled;
 import io.roster.core.internal.process.ProcessRuntime;
@@ -73,7 +75,8 @@ final class ServerReactor<S, M> implements Reactor {
     return switch (server.init(context)) {
       case Init.Ok<S>(S first, Follow follow) -> {
         state = first;
-        if (answerStart(new StartResult.Started<>(context.pid(), ref(context)))) {
+        ServerRef<M> ref = ServerRef.of(context.system(), context.pid());
+        if (completeStart(new StartResult.Started<>(context.pid(), ref))) {
           yield follow(follow);
         }
         // Killed or timed out, and init swallowed the interrupt. The exit completes the start.
@@ -92,12 +95,8 @@ final class ServerReactor<S, M> implements Reactor {
         refusal = new StartResult.Failed<>(reason);
         yield new Reaction.Stop(ExitReason.normal());
       }
-      case null -> throw nothing("init", "Init");
+      case null -> throw returnedNull("init", "Init");
     };
-  }
-
-  private ServerRef<M> ref(ProcessContext context) {
-    return ServerRef.of(context.system(), context.pid());
   }
 
   @Override
@@ -116,7 +115,7 @@ final class ServerReactor<S, M> implements Reactor {
       case IdleTimer.Fired _ -> Reaction.CONTINUE;
       default ->
           messageType.isInstance(item)
-              ? apply(server.handle(message(item), held()), "handle", item)
+              ? apply(server.handle(message(item), currentState()), "handle", item)
               : signal(new ServerSignal.Stray(item));
     };
   }
@@ -127,7 +126,7 @@ final class ServerReactor<S, M> implements Reactor {
   }
 
   private Reaction signal(ServerSignal signal) throws Exception {
-    return apply(server.handleSignal(signal, held()), "handleSignal", signal);
+    return apply(server.handleSignal(signal, currentState()), "handleSignal", signal);
   }
 
   private Reaction apply(@Nullable Next<S> next, String method, Object cause) throws Exception {
@@ -148,7 +147,7 @@ final class ServerReactor<S, M> implements Reactor {
         state = after;
         yield new Reaction.Stop(reason);
       }
-      case null -> throw nothing(method, "Next");
+      case null -> throw returnedNull(method, "Next");
     };
   }
 
@@ -169,7 +168,7 @@ final class ServerReactor<S, M> implements Reactor {
   private Reaction continueWith(Object first) throws Exception {
     Object message = first;
     while (context().system().isAlive(context().pid())) {
-      Next<S> next = server.handle(message(message), held());
+      Next<S> next = server.handle(message(message), currentState());
       if (!(next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more)))) {
         return apply(next, "handle", message);
       }
@@ -192,12 +191,12 @@ final class ServerReactor<S, M> implements Reactor {
 
   @Override
   public void ended(ExitReason reason) {
-    StartResult<ServerRef<M>> told = refusal;
-    var _ = answerStart(told == null ? new StartResult.Failed<>(reason) : told);
+    StartResult<ServerRef<M>> result = refusal;
+    var _ = completeStart(result == null ? new StartResult.Failed<>(reason) : result);
   }
 
   /** Returns whether the result was accepted. */
-  private boolean answerStart(StartResult<ServerRef<M>> outcome) {
+  private boolean completeStart(StartResult<ServerRef<M>> outcome) {
     StartPromise<ServerRef<M>> pending = starting;
     if (pending == null || !pending.complete(outcome)) {
       return false;
@@ -206,23 +205,15 @@ final class ServerReactor<S, M> implements Reactor {
     return true;
   }
 
-  private S held() {
-    S present = state;
-    if (present == null) {
-      throw new IllegalStateException("invariant: a server that runs has a state");
-    }
-    return present;
+  private S currentState() {
+    return requireNonNull(state);
   }
 
   private ProcessContext context() {
-    ProcessContext present = self;
-    if (present == null) {
-      throw new IllegalStateException("invariant: a server that runs has a context");
-    }
-    return present;
+    return requireNonNull(self);
   }
 
-  private IllegalStateException nothing(String method, String type) {
+  private IllegalStateException returnedNull(String method, String type) {
     return new IllegalStateException(
         "expected " + label() + "." + method + " to return a " + type + ", got: null");
   }

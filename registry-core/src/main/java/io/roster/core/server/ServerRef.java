@@ -1,5 +1,6 @@
 package io.roster.core.server;
 
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
@@ -72,7 +73,7 @@ public final class ServerRef<M> {
                   case Pid pid -> Optional.of(pid);
                   case Named named when named.node().equals(system.node().name()) ->
                       system.whereis(named.name());
-                  case Named _, io.roster.core.identity.Alias _ -> Optional.empty();
+                  case Named _, Alias _ -> Optional.empty();
                 });
   }
 
@@ -100,13 +101,13 @@ public final class ServerRef<M> {
    * Sends a request and waits for the reply.
    *
    * @param request builds the message from the reply address, for example {@code Get::new}
-   * @param timeout after it the outcome is unknown: a request that is still queued is dropped, and
-   *     so is a late reply
+   * @param timeout when it expires, the outcome is unknown: a request that is still queued is
+   *     dropped, and so is a late reply
    */
   public <R extends @Nullable Object> CallResult<R> call(
       Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
-    Request asked = Request.of(system);
-    Pid self = asked.from();
+    Request pending = Request.of(system);
+    Pid self = pending.from();
     Optional<Destination> to = destination();
     if (to.isEmpty()) {
       return CallResult.failed(noSuchName());
@@ -114,7 +115,8 @@ public final class ServerRef<M> {
     if (to.get().equals(self) || pid().filter(self::equals).isPresent()) {
       return CallResult.failed(new CallFailure.CallingSelf(self));
     }
-    return CallResult.of(asked.call(to.get(), request.apply(ReplyTo.of(system, asked)), timeout));
+    return CallResult.of(
+        pending.call(to.get(), request.apply(ReplyTo.of(system, pending)), timeout));
   }
 
   /**
@@ -130,13 +132,13 @@ public final class ServerRef<M> {
     return ask(Request.of(system).expiringAfter(timeout), request);
   }
 
-  private <R> PendingReply<R> ask(Request asked, Function<ReplyTo<R>, ? extends M> request) {
+  private <R> PendingReply<R> ask(Request pending, Function<ReplyTo<R>, ? extends M> request) {
     Optional<Destination> to = destination();
     if (to.isEmpty()) {
-      return PendingReply.failed(asked, noSuchName());
+      return PendingReply.failed(pending, noSuchName());
     }
-    asked.send(to.get(), request.apply(ReplyTo.of(system, asked)));
-    return PendingReply.of(asked);
+    pending.send(to.get(), request.apply(ReplyTo.of(system, pending)));
+    return PendingReply.of(pending);
   }
 
   private CallFailure noSuchName() {

@@ -1,5 +1,7 @@
 package io.roster.core.supervisor;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ExitWatch;
 import io.roster.core.process.PendingStart;
@@ -18,7 +20,7 @@ final class Child {
 
   private final ChildSpec spec;
 
-  /** Links of the list in {@link Children}. */
+  /** The neighbours in the linked list of {@link Children}. */
   @Nullable Child earlier;
 
   @Nullable Child later;
@@ -41,7 +43,7 @@ final class Child {
   /** Whether the current start is a restart, which is retried on failure. */
   private boolean restarted;
 
-  /** Whether a request has already waited for the present start. */
+  /** Whether a request has already waited for the current start. */
   private boolean awaited;
 
   /** True until the first start completes. A new child that fails to start is removed. */
@@ -104,12 +106,12 @@ final class Child {
     return failures;
   }
 
-  void starting(PendingStart<?> begun, ExitWatch end) {
+  void starting(PendingStart<?> pending, ExitWatch end) {
     earlyExit = null;
     awaited = false;
-    start = begun;
+    start = pending;
     watch = end;
-    become(ChildInfo.Status.STARTING, begun.pid());
+    become(ChildInfo.Status.STARTING, pending.pid());
   }
 
   /** The pid, if the status is still STARTING but the start has succeeded. */
@@ -123,19 +125,19 @@ final class Child {
 
   /** Waits for a restart in progress, at most once per restart. Returns false on timeout. */
   boolean awaitRestart(long endNanos) {
-    PendingStart<?> begun = start;
-    if (!restarted || awaited || status != ChildInfo.Status.STARTING || begun == null) {
+    PendingStart<?> pending = start;
+    if (!restarted || awaited || status != ChildInfo.Status.STARTING || pending == null) {
       return true;
     }
     awaited = true;
-    return begun.await(Duration.ofNanos(endNanos - System.nanoTime())).isPresent();
+    return pending.await(Duration.ofNanos(endNanos - System.nanoTime())).isPresent();
   }
 
   /** The result of an unsuccessful restart that the supervisor has not handled yet. */
   Optional<StartResult<?>> failedRestart() {
-    PendingStart<?> begun = start;
-    return restarted && status == ChildInfo.Status.STARTING && begun != null
-        ? begun
+    PendingStart<?> pending = start;
+    return restarted && status == ChildInfo.Status.STARTING && pending != null
+        ? pending
             .outcome()
             .<StartResult<?>>map(result -> result)
             .filter(result -> !(result instanceof StartResult.Started))
@@ -228,11 +230,7 @@ final class Child {
   }
 
   ExitWatch watch() {
-    ExitWatch present = watch;
-    if (present == null) {
-      throw new IllegalStateException("invariant: a child with a process has a watch on it");
-    }
-    return present;
+    return requireNonNull(watch);
   }
 
   /**
@@ -286,9 +284,9 @@ final class Child {
   }
 
   void answer(ChildResult result) {
-    List<ReplyTo<ChildResult>> told = waiting;
+    List<ReplyTo<ChildResult>> callers = waiting;
     waiting = List.of();
-    told.forEach(replyTo -> replyTo.reply(result));
+    callers.forEach(replyTo -> replyTo.reply(result));
   }
 
   ChildInfo info() {

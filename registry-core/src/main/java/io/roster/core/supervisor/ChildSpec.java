@@ -136,7 +136,7 @@ public record ChildSpec(
       H kept = handle.get();
       if (kept == null) {
         throw new IllegalStateException(
-            "expected the start of child " + id + " to be left as it was, got another: " + started);
+            "child " + id + " (" + started + ") has no handle: its start function was replaced");
       }
       return kept;
     }

@@ -212,10 +212,6 @@ final class Children {
     return walked;
   }
 
-  List<Child> reversed() {
-    return inOrder().reversed();
-  }
-
   boolean isSignificantLeft() {
     return significant.stream().anyMatch(child -> !child.is(ChildInfo.Status.DOWN));
   }

@@ -47,7 +47,7 @@ public final class DynamicSupervisorRef {
   }
 
   /**
-   * Starts a child; its id need not differ from others'.
+   * Starts a child. Its id need not be unique.
    *
    * @return {@code Started}, {@code Ignored}, {@code Failed}, {@code AlreadyStarted} (its name is
    *     taken), {@code MaxChildren} or {@code BadSpec}
@@ -90,7 +90,7 @@ public final class DynamicSupervisorRef {
   }
 
   /**
-   * Stops a child and forgets it.
+   * Stops a child and removes its specification.
    *
    * @return {@code Done} or {@code NotFound}
    */

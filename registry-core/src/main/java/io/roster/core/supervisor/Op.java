@@ -5,7 +5,7 @@ import io.roster.core.process.StartResult;
 import io.roster.core.server.ReplyTo;
 import java.util.List;
 
-/** The messages of a supervisor. One whose {@code turn} differs from the child's is stale. */
+/** The messages of a supervisor. A message whose {@code turn} differs from the child's is stale. */
 sealed interface Op {
 
   record StartChild(ChildSpec spec, ReplyTo<ChildResult> replyTo) implements Op {}

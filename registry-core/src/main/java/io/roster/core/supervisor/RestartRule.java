@@ -46,23 +46,9 @@ final class RestartRule {
     if (!reason.isRelinquished()) {
       return Verdict.RESTART;
     }
-    return policy.standsBy() && lostItsName(reason) ? Verdict.STANDS_BY : Verdict.STAYS_DOWN;
-  }
-
-  private static boolean lostItsName(ExitReason reason) {
-    return switch (reason) {
-      case ExitReason.NameConflict _, ExitReason.QuorumLost _ -> true;
-      case ExitReason.Normal _,
-          ExitReason.Shutdown _,
-          ExitReason.Killed _,
-          ExitReason.Crashed _,
-          ExitReason.NoProcess _,
-          ExitReason.NoConnection _,
-          ExitReason.Moved _,
-          ExitReason.NodeLeaving _,
-          ExitReason.StateUnreachable _ ->
-          false;
-    };
+    boolean lostName =
+        reason instanceof ExitReason.NameConflict || reason instanceof ExitReason.QuorumLost;
+    return policy.standsBy() && lostName ? Verdict.STANDS_BY : Verdict.STAYS_DOWN;
   }
 
   /**

@@ -16,48 +16,46 @@ record Stopper(ProcessContext self, Children children) {
 
   private static final Duration AFTER_KILL = Duration.ofSeconds(30);
 
-  private record Asked(Child child, Pid pid, Duration allowed, long askedNanos) {
+  private record PendingStop(Child child, Pid pid, Duration timeout, long startNanos) {
 
-    Duration left(long nowNanos) {
-      return allowed.minusNanos(nowNanos - askedNanos);
+    Duration remaining(long nowNanos) {
+      return timeout.minusNanos(nowNanos - startNanos);
     }
   }
 
   /** Stops the children one by one in reverse start order. */
   void stopSequentially() {
-    for (Child child : children.reversed()) {
-      stopAndForget(child);
-    }
+    children.inOrder().reversed().forEach(this::stop);
   }
 
   /** Stops all children concurrently. Waits in deadline order, so that each is killed on time. */
   void stopConcurrently() {
-    List<Asked> asked = new ArrayList<>();
+    List<PendingStop> pending = new ArrayList<>();
     for (Child child : children.inOrder()) {
-      child.pid().ifPresent(pid -> asked.add(ask(child, pid)));
+      child.pid().ifPresent(pid -> pending.add(requestStop(child, pid)));
     }
     long now = System.nanoTime();
-    asked.sort(Comparator.comparing(each -> each.left(now)));
-    for (Asked each : asked) {
+    pending.sort(Comparator.comparing(each -> each.remaining(now)));
+    for (PendingStop each : pending) {
       await(each);
     }
-    children.inOrder().forEach(this::gone);
+    children.inOrder().forEach(this::markDown);
   }
 
-  void stopAndForget(Child child) {
-    child.pid().ifPresent(pid -> await(ask(child, pid)));
-    gone(child);
+  void stop(Child child) {
+    child.pid().ifPresent(pid -> await(requestStop(child, pid)));
+    markDown(child);
   }
 
-  private void gone(Child child) {
+  private void markDown(Child child) {
     child.pid().ifPresent(children::removePid);
     child.answer(new ChildResult.Failed(ExitReason.shutdown()));
     child.down();
   }
 
-  private Asked ask(Child child, Pid pid) {
+  private PendingStop requestStop(Child child, Pid pid) {
     self.exit(pid, isBrutal(child) ? ExitReason.killed() : ExitReason.shutdown());
-    return new Asked(child, pid, allowed(child), System.nanoTime());
+    return new PendingStop(child, pid, timeout(child), System.nanoTime());
   }
 
   /** A child in {@code init} cannot handle a shutdown signal. */
@@ -66,17 +64,17 @@ record Stopper(ProcessContext self, Children children) {
         || child.policy().shutdown() instanceof Shutdown.Brutal;
   }
 
-  private void await(Asked asked) {
-    ExitWatch watch = asked.child.watch();
-    Optional<ExitReason> reason = watch.await(asked.left(System.nanoTime()));
+  private void await(PendingStop pending) {
+    ExitWatch watch = pending.child.watch();
+    Optional<ExitReason> reason = watch.await(pending.remaining(System.nanoTime()));
     if (reason.isEmpty()) {
-      self.exit(asked.pid, ExitReason.killed());
+      self.exit(pending.pid, ExitReason.killed());
       reason = watch.await(AFTER_KILL);
     }
-    reason.ifPresent(ended -> reportIfBad(asked.child, asked.pid, ended));
+    reason.ifPresent(ended -> reportIfBad(pending.child, pending.pid, ended));
   }
 
-  private static Duration allowed(Child child) {
+  private static Duration timeout(Child child) {
     if (isBrutal(child)) {
       return Duration.ZERO;
     }

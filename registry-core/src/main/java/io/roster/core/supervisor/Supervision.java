@@ -33,7 +33,7 @@ record Supervision(
     return new Supervision(config, self, children, new Stopper(self, children));
   }
 
-  /** A supervisor that was started outside any process treats all such code as its parent. */
+  /** A supervisor that was started outside any process treats {@link Pid#outside} as its parent. */
   boolean isOutsideParent(Pid from) {
     return self.parent().isEmpty() && from.equals(Pid.outside(self.system().node()));
   }
@@ -93,7 +93,7 @@ record Supervision(
     return children.byLastPid(pid, this::applyFailedRestart);
   }
 
-  /** The message with this result is still in the mailbox and will be stale. */
+  /** Applies the result early. The {@code StartEnded} message that follows is ignored. */
   private void applyFailedRestart(Child child) {
     child.failedRestart().ifPresent(result -> startCompleted(child, child.turn(), result));
   }
@@ -163,31 +163,26 @@ record Supervision(
    */
   void startAsync(Child child) {
     PendingStart<?> pending = begin(child, child.spec().options());
-    tell(pending, new Begun(self, child, child.turn(), child.waiting()));
+    long turn = child.turn();
+    List<ReplyTo<ChildResult>> waiting = child.waiting();
+    pending.whenDone(result -> publishStart(child, turn, waiting, result));
   }
 
-  private static <H> void tell(PendingStart<H> pending, Begun begun) {
-    pending.whenDone(begun::ended);
-  }
-
-  /** Completes a start on the child's thread. */
-  private record Begun(
-      ProcessContext self, Child child, long turn, List<ReplyTo<ChildResult>> waiting) {
-
-    private void ended(StartResult<?> result) {
-      if (result instanceof StartResult.Started<?>(Pid pid, _)) {
-        var started = new ChildResult.Started(pid);
-        if (!waiting.isEmpty()) {
-          waiting.forEach(replyTo -> replyTo.reply(started));
-          waiting.clear();
-        }
-        if (self.system().isAlive(pid)) {
-          return;
-        }
-        // The supervisor may have received the exit before it saw the start.
+  /** Runs on the child's thread, so it must not access the state of {@code child}. */
+  private void publishStart(
+      Child child, long turn, List<ReplyTo<ChildResult>> waiting, StartResult<?> result) {
+    if (result instanceof StartResult.Started<?>(Pid pid, _)) {
+      var started = new ChildResult.Started(pid);
+      if (!waiting.isEmpty()) {
+        waiting.forEach(replyTo -> replyTo.reply(started));
+        waiting.clear();
       }
-      self.send(self.pid(), new Op.StartEnded(child, turn, result));
+      if (self.system().isAlive(pid)) {
+        return;
+      }
+      // The supervisor may have received the exit before it saw the start.
     }
+    self.send(self.pid(), new Op.StartEnded(child, turn, result));
   }
 
   private PendingStart<?> begin(Child child, StartOptions options) {
@@ -213,13 +208,7 @@ record Supervision(
         .ifPresent(children::removePid);
     switch (result) {
       case StartResult.Started<?>(Pid pid, _) -> children.runs(child, pid);
-      case StartResult.Ignored<?>() -> {
-        child.down();
-        child.giveUpRestarting();
-        if (config.forgets(child.policy())) {
-          children.remove(child);
-        }
-      }
+      case StartResult.Ignored<?>() -> stopPermanently(child);
       case StartResult.AlreadyStarted<?> _, StartResult.Failed<?> _, StartResult.TimedOut<?> _ -> {
         if (waitsForName(child, result)) {
           standBy(child, holder(result));
@@ -340,11 +329,10 @@ record Supervision(
 
   /** Handles the exit of a process that may be a child. */
   Optional<ExitReason> exited(Pid pid, ExitReason reason) {
-    Optional<Child> found = children.byPid(pid);
-    return found.isPresent() ? exited(found.get(), pid, reason) : Optional.empty();
-  }
-
-  private Optional<ExitReason> exited(Child child, Pid pid, ExitReason reason) {
+    Child child = children.byPid(pid).orElse(null);
+    if (child == null) {
+      return Optional.empty();
+    }
     if (child.is(ChildInfo.Status.STARTING)) {
       child.exitedEarly(reason);
       return Optional.empty();
@@ -409,7 +397,7 @@ record Supervision(
   }
 
   private void restartGroup(RestartRule.Plan<Child> plan) {
-    plan.stopped().forEach(stopper::stopAndForget);
+    plan.stopped().forEach(stopper::stop);
     plan.forgotten().forEach(children::remove);
     for (Child child : plan.started()) {
       StartResult<?> result = startNow(child);

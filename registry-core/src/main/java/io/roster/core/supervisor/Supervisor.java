@@ -32,7 +32,7 @@ public final class Supervisor implements Startable<SupervisorRef> {
     for (ChildSpec child : children) {
       if (!ids.add(child.id())) {
         throw new IllegalArgumentException(
-            "expected child ids that differ, got twice: " + child.id());
+            "expected unique child ids, got a duplicate: " + child.id());
       }
     }
   }

@@ -34,12 +34,10 @@ record SupervisorConfig(
           + spec.id();
     }
     if (spec.policy().standsBy() && spec.options().name() instanceof StartName.Anonymous) {
-      return "expected a name for a child that stands by for it, got none: " + spec.id();
+      return "expected a name for a standby child, got none: " + spec.id();
     }
     if (spec.policy().standsBy() && dynamic) {
-      return "expected no child that stands by under a dynamic supervisor, whose children go by"
-          + " their processes, got: "
-          + spec.id();
+      return "expected no standby child under a dynamic supervisor, got: " + spec.id();
     }
     return "";
   }

@@ -44,19 +44,19 @@ final class StreamedTask<I> implements ExitHook {
   }
 
   /** Sets the completion callback. Call it before the task starts. */
-  void whenEnded(Consumer<StreamedTask<I>> told) {
+  void whenEnded(Consumer<StreamedTask<I>> listener) {
     request.whenDone(
         outcome -> {
           cleanUp(outcome);
-          told.accept(this);
+          listener.accept(this);
         });
   }
 
   private void cleanUp(Request.Outcome outcome) {
     cancelTimerAndHook();
-    Pid begun = pid;
-    if (begun != null && isAbandoned(outcome)) {
-      request.stopTask(begun, ExitReason.killed());
+    Pid process = pid;
+    if (process != null && isAbandoned(outcome)) {
+      request.stopTask(process, ExitReason.killed());
     }
   }
 

@@ -7,10 +7,13 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -68,12 +71,7 @@ public final class Task<T extends @Nullable Object> {
       Iterable<? extends I> inputs,
       Function<? super I, ? extends T> work,
       StreamOptions options) {
-    return new TaskStream<>(
-        system,
-        inputs.iterator(),
-        work,
-        options,
-        (request, body, linked) -> request.spawn(body, linked));
+    return new TaskStream<>(system, inputs.iterator(), work, options, Request::spawn);
   }
 
   public Pid pid() {
@@ -85,29 +83,29 @@ public final class Task<T extends @Nullable Object> {
    */
   public TaskResult<T> await(Duration timeout) {
     requireOwner();
-    return isIgnored ? new TaskResult.TimedOut<>(timeout) : TaskResult.of(request.await(timeout));
+    return isIgnored ? new TaskResult.TimedOut<>(timeout) : resultOf(request.await(timeout));
   }
 
   /** Waits for the result. Returns empty on timeout; the task can then be awaited again. */
   public Optional<TaskResult<T>> poll(Duration timeout) {
     requireOwner();
-    return isIgnored ? Optional.empty() : request.awaitFor(timeout).map(TaskResult::of);
+    return isIgnored ? Optional.empty() : request.awaitFor(timeout).map(Task::resultOf);
   }
 
   /** Calls {@link #await} for each task, with a shared deadline. */
   public static <T extends @Nullable Object> List<TaskResult<T>> awaitAll(
       List<Task<T>> tasks, Duration timeout) {
     tasks.forEach(Task::requireOwner);
-    long begun = System.nanoTime();
-    return tasks.stream().map(task -> task.await(left(timeout, begun))).toList();
+    long startNanos = System.nanoTime();
+    return tasks.stream().map(task -> task.await(remaining(timeout, startNanos))).toList();
   }
 
   /** Calls {@link #poll} for each task, with a shared deadline. */
   public static <T extends @Nullable Object> List<Optional<TaskResult<T>>> pollAll(
       List<Task<T>> tasks, Duration timeout) {
     tasks.forEach(Task::requireOwner);
-    long begun = System.nanoTime();
-    return tasks.stream().map(task -> task.poll(left(timeout, begun))).toList();
+    long startNanos = System.nanoTime();
+    return tasks.stream().map(task -> task.poll(remaining(timeout, startNanos))).toList();
   }
 
   /**
@@ -123,18 +121,45 @@ public final class Task<T extends @Nullable Object> {
       throw new IllegalArgumentException("expected limit of zero or more, got: " + limit);
     }
     tasks.forEach(Task::requireOwner);
-    Set<Task<T>> done = FirstDone.await(tasks, limit, timeout);
+    Set<Task<T>> done = awaitFirst(tasks, limit, timeout);
     boolean isInTime = done.size() >= Math.min(limit, Set.copyOf(tasks).size());
     OnTimeout others = isInTime ? OnTimeout.GO_ON : onTimeout;
     return tasks.stream()
-        .map(task -> done.contains(task) ? task.poll(Duration.ZERO) : task.leave(others))
+        .map(task -> done.contains(task) ? task.poll(Duration.ZERO) : task.applyTimeout(others))
         .toList();
+  }
+
+  /** Waits until {@code count} tasks are done or the timeout expires. Skips abandoned tasks. */
+  private static <T extends @Nullable Object> Set<Task<T>> awaitFirst(
+      List<Task<T>> tasks, int count, Duration timeout) {
+    var completed = new LinkedBlockingQueue<Task<T>>();
+    var pending = new HashSet<Task<T>>();
+    for (Task<T> task : tasks) {
+      if (!task.isAbandoned() && pending.add(task)) {
+        task.request.whenDone(_ -> completed.add(task));
+      }
+    }
+    long startNanos = System.nanoTime();
+    var done = new HashSet<Task<T>>();
+    try {
+      while (done.size() < Math.min(count, pending.size())) {
+        long nanos = TimeUnit.NANOSECONDS.convert(remaining(timeout, startNanos));
+        Task<T> next = completed.poll(nanos, TimeUnit.NANOSECONDS);
+        if (next == null) {
+          break;
+        }
+        done.add(next);
+      }
+    } catch (InterruptedException e) {
+      throw tasks.getFirst().system.interrupted("waiting for tasks");
+    }
+    return done;
   }
 
   /**
    * Applies {@code how} to a task that was late; returns its result if it has finished meanwhile.
    */
-  private Optional<TaskResult<T>> leave(OnTimeout how) {
+  private Optional<TaskResult<T>> applyTimeout(OnTimeout how) {
     return switch (how) {
       case GO_ON -> Optional.empty();
       case IGNORE -> ignore();
@@ -142,19 +167,15 @@ public final class Task<T extends @Nullable Object> {
     };
   }
 
-  static Duration left(Duration timeout, long begun) {
-    Duration left = timeout.minusNanos(System.nanoTime() - begun);
-    return left.isNegative() ? Duration.ZERO : left;
+  private static Duration remaining(Duration timeout, long startNanos) {
+    Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
+    return remaining.isNegative() ? Duration.ZERO : remaining;
   }
 
   /** Sends the result to a server instead of waiting for it. {@code message} must not block. */
   public <M> void thenCast(ServerRef<M> to, Function<TaskResult<T>, ? extends M> message) {
     requireOwner();
-    request.whenDone(
-        outcome -> {
-          TaskResult<T> result = TaskResult.of(outcome);
-          var _ = to.cast(message.apply(result));
-        });
+    request.whenDone(outcome -> to.cast(message.apply(resultOf(outcome))));
   }
 
   /**
@@ -168,12 +189,12 @@ public final class Task<T extends @Nullable Object> {
     request.whenDone(_ -> {}); // replaces the callback of thenCast
     request.timeOut(Duration.ZERO);
     Optional<TaskResult<T>> result =
-        isAbandoned() ? Optional.empty() : request.outcome().map(TaskResult::of);
+        isAbandoned() ? Optional.empty() : request.outcome().map(Task::resultOf);
     isIgnored = true;
     return result;
   }
 
-  boolean isAbandoned() {
+  private boolean isAbandoned() {
     return isIgnored
         || request.outcome().filter(Request.Outcome.TimedOut.class::isInstance).isPresent();
   }
@@ -213,15 +234,7 @@ public final class Task<T extends @Nullable Object> {
     Request.Outcome outcome = request.await(STOP_WITHIN);
     boolean wasAbandoned =
         outcome instanceof Request.Outcome.TimedOut || outcome instanceof Request.Outcome.Cancelled;
-    return wasAbandoned ? new TaskResult.Exited<>(reason) : TaskResult.of(outcome);
-  }
-
-  ProcessSystem system() {
-    return system;
-  }
-
-  Request request() {
-    return request;
+    return wasAbandoned ? new TaskResult.Exited<>(reason) : resultOf(outcome);
   }
 
   private void requireOwner() {
@@ -230,5 +243,17 @@ public final class Task<T extends @Nullable Object> {
       throw new IllegalStateException(
           "expected the task's owner " + owner + " to wait for it, got: " + caller);
     }
+  }
+
+  @SuppressWarnings({"unchecked", "NullAway"}) // the task's body determines the type
+  static <T extends @Nullable Object> TaskResult<T> resultOf(Request.Outcome outcome) {
+    return switch (outcome) {
+      case Request.Outcome.Replied(Object value) -> new TaskResult.Done<>((T) value);
+      case Request.Outcome.ServerEnded(_, ExitReason reason) -> new TaskResult.Exited<>(reason);
+      case Request.Outcome.TimedOut(Duration waited) -> new TaskResult.TimedOut<>(waited);
+      case Request.Outcome.Refused(var why) ->
+          new TaskResult.Exited<>(new ExitReason.Crashed("not started: " + why));
+      case Request.Outcome.Cancelled() -> new TaskResult.Exited<>(ExitReason.shutdown());
+    };
   }
 }

@@ -1,6 +1,5 @@
 package io.roster.core.task;
 
-import io.roster.core.internal.process.Request;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +19,6 @@ public sealed interface TaskResult<T extends @Nullable Object> {
     return switch (this) {
       case Done<T>(T value) -> value;
       case Exited<T> _, TimedOut<T> _ -> throw new TaskException(this);
-    };
-  }
-
-  @SuppressWarnings({"unchecked", "NullAway"}) // the task's body determines the type
-  static <T extends @Nullable Object> TaskResult<T> of(Request.Outcome outcome) {
-    return switch (outcome) {
-      case Request.Outcome.Replied(Object value) -> new Done<>((T) value);
-      case Request.Outcome.ServerEnded(_, ExitReason reason) -> new Exited<>(reason);
-      case Request.Outcome.TimedOut(Duration waited) -> new TimedOut<>(waited);
-      case Request.Outcome.Refused(var why) ->
-          new Exited<>(new ExitReason.Crashed("not started: " + why));
-      case Request.Outcome.Cancelled() -> new Exited<>(ExitReason.shutdown());
     };
   }
 }

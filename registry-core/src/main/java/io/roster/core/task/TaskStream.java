@@ -122,7 +122,7 @@ public final class TaskStream<I, T extends @Nullable Object>
     // The task has its own timeout.
     Request.Outcome outcome = task.request().await(StartOptions.UNLIMITED);
     unlink(outcome, running.remove(task));
-    return new Item<>(task.input(), TaskResult.of(outcome));
+    return new Item<>(task.input(), Task.resultOf(outcome));
   }
 
   private StreamedTask<I> takeEnded() {

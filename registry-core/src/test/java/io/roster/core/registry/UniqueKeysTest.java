@@ -153,7 +153,7 @@ class UniqueKeysTest {
   }
 
   @Test
-  void a_server_is_started_under_a_key_with_a_value_and_used_by_it() {
+  void a_server_started_under_a_key_is_reachable_by_that_key() {
     var via =
         new Via(registry.asNames(name -> List.of("room", name), "open"), new ProcessName("7"));
     var options = StartOptions.named(via);

@@ -61,7 +61,7 @@ class AgentTest {
   }
 
   @Test
-  void an_agent_with_a_name_is_used_by_it_and_gives_it_up_when_it_stops() {
+  void a_named_agent_is_reachable_by_name_and_releases_it_when_it_stops() {
     system().start(Agent.of(Map::of), StartOptions.named("settings"));
     Agent.Handle<Map<String, String>> agent = Agent.Handle.of(system(), "settings");
 

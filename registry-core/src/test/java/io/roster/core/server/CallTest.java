@@ -285,7 +285,7 @@ class CallTest {
   }
 
   @Test
-  void an_init_that_begins_with_null_fails_with_a_clear_reason() {
+  void an_init_with_a_null_state_fails_with_a_clear_reason() {
     var result = node.system().tryStart(new Tape(_ -> Init.ok(nothing())), StartOptions.DEFAULT);
 
     assertThat(result)
@@ -453,7 +453,7 @@ class CallTest {
   }
 
   @Test
-  void a_call_that_its_handler_left_open_while_the_server_was_killed_may_have_run() {
+  void a_deferred_call_to_a_killed_server_may_have_run() {
     ServerRef<Tape.Message> server = start();
     Pid pid = server.pid().orElseThrow();
     var busy = new Probe<Boolean>();

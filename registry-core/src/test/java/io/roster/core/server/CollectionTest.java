@@ -58,7 +58,7 @@ class CollectionTest {
     assertThat(replies.next(Duration.ZERO)).isEmpty();
     assertThatThrownBy(() -> replies.add("only", server.ask(Tape.Keep::new)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("got twice: only");
+        .hasMessageContaining("got a duplicate: only");
     replies.cancel();
     server.call(Tape.Read::new, LONG);
 

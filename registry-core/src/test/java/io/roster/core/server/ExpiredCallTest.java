@@ -66,7 +66,7 @@ class ExpiredCallTest {
   }
 
   @Test
-  void an_asynchronous_call_with_a_deadline_ends_by_itself_and_is_dropped() {
+  void an_asynchronous_call_expires_at_its_deadline_and_is_dropped() {
     node.system().suspend(pid);
     var answer = new Probe<CallResult<Object>>();
 

@@ -408,7 +408,7 @@ class GenServerTest {
   }
 
   @Test
-  void a_reply_handle_made_again_from_its_alias_reaches_the_caller() {
+  void a_reply_handle_recreated_from_its_alias_reaches_the_caller() {
     node.inProcess(
         self -> {
           var alias = self.alias();

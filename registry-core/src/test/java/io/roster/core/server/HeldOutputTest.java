@@ -83,7 +83,7 @@ class HeldOutputTest {
   }
 
   @Test
-  void output_keeps_its_order_and_its_sender_after_the_end_of_the_process() {
+  void output_keeps_its_order_and_sender_after_the_process_exits() {
     Pid other = node.trapping(seen);
     var pid = new Probe<Pid>();
     node.inProcess(
@@ -141,7 +141,7 @@ class HeldOutputTest {
   }
 
   @Test
-  void a_timer_runs_from_its_release_and_can_be_cancelled_before() {
+  void a_held_timer_starts_when_released_and_can_be_cancelled_until_then() {
     Pid other = node.trapping(seen);
     node.inProcess(
         self -> {

@@ -35,7 +35,7 @@ class InitTimeoutTest {
       try {
         new CountDownLatch(1).await();
       } catch (InterruptedException _) {
-        // What this test is about.
+        // Swallow the interrupt deliberately.
       }
       return Init.ok("runs");
     }

@@ -27,7 +27,7 @@ class MailboxLimitTest {
 
   private final Tape tape = new Tape();
 
-  /** Fills a mailbox of one while its process is held still, and sends one message more. */
+  /** Fills a mailbox of one while its process is suspended, then sends another message. */
   private SendResult second(Pid pid) {
     node.system().suspend(pid);
     assertThat(node.system().send(pid, "first")).isEqualTo(SendResult.delivered());

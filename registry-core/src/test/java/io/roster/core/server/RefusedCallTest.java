@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server refuses a call and goes on. */
+/** A server refuses a call and keeps running. */
 @Timeout(60)
 class RefusedCallTest {
 

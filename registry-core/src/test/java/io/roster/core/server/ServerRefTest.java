@@ -27,7 +27,7 @@ class ServerRefTest {
   @RegisterExtension final LocalNode node = new LocalNode();
 
   @Test
-  void a_name_of_this_node_is_enough() {
+  void a_server_is_reachable_by_its_local_name() {
     ServerRef<Tape.Message> started = node.system().start(new Tape(), StartOptions.named("tape"));
 
     ServerRef<Tape.Message> server = ServerRef.of(node.system(), "tape");

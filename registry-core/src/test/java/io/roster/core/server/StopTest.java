@@ -53,7 +53,7 @@ class StopTest {
 
   @ParameterizedTest
   @MethodSource("reasons")
-  void a_server_of_either_node_runs_terminate_and_ends_with_the_reason(ExitReason reason) {
+  void a_local_or_remote_server_runs_terminate_and_exits_with_the_reason(ExitReason reason) {
     for (ProcessSystem from : List.of(nodes.a(), nodes.b())) {
       for (int way = 0; way < 3; way++) {
         var tape = new Tape();
@@ -71,7 +71,7 @@ class StopTest {
   }
 
   @Test
-  void what_was_sent_to_another_node_before_the_stop_is_handled_first() {
+  void a_remote_server_handles_earlier_messages_before_it_stops() {
     var tape = new Tape();
     ServerRef<Tape.Message> server = ServerRef.of(nodes.a(), startOnB(tape));
     nodes.b().suspend(server.pid().orElseThrow());
@@ -125,7 +125,7 @@ class StopTest {
     assertThat(nodes.b().isAlive(pid)).isTrue();
   }
 
-  /** Runs {@code code} in a process of B and gives what it threw. */
+  /** Runs {@code code} in a process of B and returns its exception. */
   private Throwable thrownIn(ProcessBody code) {
     var thrown = new Probe<Throwable>();
     nodes

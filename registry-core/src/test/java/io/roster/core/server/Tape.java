@@ -17,7 +17,7 @@ final class Tape implements GenServer<List<Object>, Tape.Message> {
 
   record Read(ReplyTo<List<Object>> replyTo) implements Message {}
 
-  /** Whatever a test wants done inside the handler. */
+  /** Test code that runs inside the handler. */
   record Do<R>(Function<ReplyTo<R>, Next<List<Object>>> what, ReplyTo<R> replyTo)
       implements Message {
     Next<List<Object>> run() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChildSpecTest extends SupervisorCase {
 
   @Test
-  void a_task_that_has_finished_is_removed_and_its_siblings_run_on() {
+  void a_finished_task_is_removed_and_its_siblings_keep_running() {
     var ran = new Probe<String>();
     SupervisorRef supervisor =
         start(
@@ -76,7 +76,7 @@ class ChildSpecTest extends SupervisorCase {
   }
 
   @Test
-  void a_specification_is_changed_piece_by_piece() {
+  void each_setting_of_a_specification_can_be_overridden() {
     ChildSpec spec = worker("a");
 
     ChildSpec changed =

@@ -47,7 +47,7 @@ class DynamicRestartsTest extends SupervisorCase {
 
   @ParameterizedTest(name = "{0}, {1}: {2}")
   @MethodSource("ends")
-  void a_child_that_is_ended_by_a_signal_is_restarted_or_forgotten(
+  void a_child_stopped_by_a_signal_is_restarted_or_removed(
       Restart restart, ExitReason reason, boolean restarted) {
     Pid pid = supervisor.startChild(worker("a").withRestart(restart)).orElseThrow();
     events.next();

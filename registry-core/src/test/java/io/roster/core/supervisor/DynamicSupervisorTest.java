@@ -197,7 +197,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void a_child_that_is_just_being_started_again_is_terminated_by_its_last_pid() {
+  void a_child_in_the_middle_of_a_restart_is_terminated_by_its_last_pid() {
     var slow = new AtomicBoolean();
     var starting = new Probe<Boolean>();
     DynamicSupervisorRef supervisor = start(DynamicSupervisor.create());
@@ -261,7 +261,7 @@ class DynamicSupervisorTest extends SupervisorCase {
   }
 
   @Test
-  void too_many_restarts_end_it_with_all_its_children() {
+  void too_many_restarts_stop_the_supervisor_and_its_children() {
     DynamicSupervisorRef supervisor =
         start(DynamicSupervisor.create().withLimit(RestartLimit.of(0, LONG)));
     var watch = node.system().watchExit(supervisor.pid().orElseThrow());

@@ -46,7 +46,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void there_is_one_partition_for_each_processor_unless_told_otherwise() {
+  void the_default_is_one_partition_per_processor() {
     PartitionSupervisorRef ref =
         node.system().start(PartitionSupervisor.of(_ -> Agent.of(() -> 0)));
 
@@ -55,7 +55,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void partitions_that_are_supervisors_have_as_long_to_stop_as_their_children_need() {
+  void supervisor_partitions_have_no_shutdown_timeout() {
     PartitionSupervisorRef ref =
         node.system()
             .start(PartitionSupervisor.of(_ -> DynamicSupervisor.create()).withPartitions(2));
@@ -349,7 +349,7 @@ class PartitionSupervisorTest {
   }
 
   @Test
-  void a_partition_that_is_still_being_stopped_is_started_when_that_is_over() throws Exception {
+  void a_stopping_partition_is_restarted_after_it_has_stopped() throws Exception {
     PartitionSupervisorRef ref =
         node.system()
             .start(

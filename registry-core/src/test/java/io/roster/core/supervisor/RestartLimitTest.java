@@ -20,7 +20,7 @@ class RestartLimitTest {
   }
 
   @Test
-  void one_restart_more_than_the_limit_inside_the_window_is_too_many() {
+  void one_extra_restart_within_the_window_exceeds_the_limit() {
     assertThat(allowed(RestartLimit.of(2, Duration.ofNanos(100)), 0, 50, 100))
         .containsExactly(true, true, false);
   }

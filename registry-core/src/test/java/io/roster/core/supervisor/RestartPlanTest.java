@@ -29,7 +29,7 @@ class RestartPlanTest {
           Arguments.of(RestartStrategy.REST_FOR_ONE, 'c', "cd"),
           Arguments.of(RestartStrategy.REST_FOR_ONE, 'd', "d"));
 
-  /** Each of them with each choice of temporary children. */
+  /** Each group combined with each set of temporary children. */
   static Stream<Arguments> groups() {
     return GROUPS.stream()
         .flatMap(

@@ -67,7 +67,7 @@ class RestartRuleTest {
         : List.of(policy, policy.asSignificant(restart));
   }
 
-  /** Each supervisor, a dynamic one among them. */
+  /** All kinds of supervisor, including the dynamic one. */
   private static List<SupervisorConfig> supervisors() {
     var all = new ArrayList<SupervisorConfig>();
     for (AutoShutdown autoShutdown : AutoShutdown.values()) {

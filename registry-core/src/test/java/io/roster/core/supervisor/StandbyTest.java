@@ -42,7 +42,7 @@ class StandbyTest {
     return worker("standby").named("only").standingBy();
   }
 
-  /** A process that has the name and gives it up when it is sent something. */
+  /** A process that holds the name until it receives a message. */
   private Pid holder() {
     var registered = new Probe<Boolean>();
     Pid pid =
@@ -68,7 +68,7 @@ class StandbyTest {
   }
 
   @Test
-  void a_child_whose_name_is_taken_stands_by_and_takes_it_when_its_holder_ends() {
+  void a_standby_child_takes_the_name_when_its_holder_exits() {
     Pid holder = holder();
     SupervisorRef supervisor = start(Supervisor.oneForOne(standby(), worker("b")));
     assertThat(events.next().id()).isEqualTo("b");
@@ -140,7 +140,7 @@ class StandbyTest {
   }
 
   @Test
-  void a_child_that_stands_by_neither_restarts_nor_is_deleted_but_can_be_terminated() {
+  void a_standby_child_can_be_terminated_but_not_restarted_or_deleted() {
     Pid holder = holder();
     SupervisorRef supervisor = start(Supervisor.oneForAll(standby()));
 

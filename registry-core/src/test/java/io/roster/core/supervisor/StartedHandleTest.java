@@ -68,7 +68,7 @@ class StartedHandleTest extends SupervisorCase {
   }
 
   @Test
-  void each_start_has_an_object_of_its_own() {
+  void each_start_uses_a_new_instance() {
     var made = new AtomicInteger();
     SupervisorRef supervisor = start(Supervisor.oneForOne());
     ServerRef<TestWorker.Message> first =

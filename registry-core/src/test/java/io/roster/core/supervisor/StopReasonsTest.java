@@ -104,7 +104,7 @@ class StopReasonsTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}")
   @ValueSource(booleans = {false, true})
-  void a_supervisor_that_was_started_outside_any_process_is_ended_from_there(boolean dynamic) {
+  void an_exit_signal_from_outside_stops_a_supervisor_without_a_parent(boolean dynamic) {
     EitherSupervisor supervisor = start(dynamic);
     ExitWatch end = node.system().watchExit(supervisor.pid());
     supervisor.startChild(child(UNBOUNDED, Manner.ENDS_WITH_A_REASON_OF_ITS_OWN));

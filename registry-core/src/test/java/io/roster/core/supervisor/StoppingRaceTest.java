@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Children that end by themselves while their supervisor stops, of either kind. */
+/** Children that exit by themselves while their static or dynamic supervisor stops. */
 @Timeout(60)
 class StoppingRaceTest extends SupervisorCase {
 

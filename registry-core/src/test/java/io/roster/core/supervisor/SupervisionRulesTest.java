@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules of what is kept and of automatic shutdown, as tables. */
+/** Which specifications a supervisor keeps, and when it shuts down automatically. */
 class SupervisionRulesTest {
 
   @ParameterizedTest(name = "{0}, dynamic: {1}, forgotten: {2}")

@@ -87,7 +87,7 @@ class SupervisorTest extends SupervisorCase {
     void ids_must_differ() {
       assertThatThrownBy(() -> Supervisor.oneForOne(worker("a"), worker("a")))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("expected child ids that differ, got twice: a");
+          .hasMessage("expected unique child ids, got a duplicate: a");
     }
 
     @Test

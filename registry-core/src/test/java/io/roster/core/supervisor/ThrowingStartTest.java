@@ -200,7 +200,7 @@ class ThrowingStartTest extends SupervisorCase {
 
   @ParameterizedTest(name = "dynamic: {0}")
   @MethodSource("inits")
-  void a_child_that_fails_without_a_reason_harms_nobody_else(
+  void a_child_that_fails_without_a_reason_does_not_affect_others(
       boolean dynamic, Supplier<Init<String>> init) {
     EitherSupervisor supervisor = start(dynamic);
     supervisor.startChild(worker("sibling"));

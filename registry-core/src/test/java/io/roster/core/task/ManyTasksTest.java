@@ -27,7 +27,7 @@ class ManyTasksTest {
     return node.system();
   }
 
-  /** Is done when it gets a message, which is its value. */
+  /** Returns the first message that it receives. */
   private Task<Object> waiting() {
     return Task.async(system(), self -> self.receive());
   }
@@ -65,7 +65,7 @@ class ManyTasksTest {
   }
 
   @Test
-  void a_failure_is_a_result_beside_the_others() {
+  void a_failure_is_returned_with_the_other_results() {
     node.inProcess(
         self -> {
           self.trapExits(true);

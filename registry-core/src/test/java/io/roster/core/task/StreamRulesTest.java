@@ -97,7 +97,7 @@ class StreamRulesTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void results_come_in_the_order_of_the_inputs_though_the_first_is_done_last(Way way) {
+  void results_keep_input_order_even_if_the_first_task_finishes_last(Way way) {
     node.inProcess(
         self -> {
           self.trapExits(true);
@@ -121,7 +121,7 @@ class StreamRulesTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void a_reader_that_traps_exits_gets_each_end_as_a_result_and_nothing_else(Way way) {
+  void a_reader_that_traps_exits_gets_exits_only_as_results(Way way) {
     node.inProcess(
         self -> {
           self.trapExits(true);
@@ -182,7 +182,7 @@ class StreamRulesTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void inputs_are_taken_only_as_far_as_tasks_are_started(Way way) {
+  void inputs_are_read_lazily(Way way) {
     var taken = new ArrayList<Integer>();
     Iterable<Integer> endless = () -> Stream.iterate(1, i -> i + 1).peek(taken::add).iterator();
     node.inProcess(
@@ -287,7 +287,7 @@ class StreamRulesTest {
   }
 
   @Test
-  void a_stream_whose_supervisor_takes_no_more_tasks_throws_and_stops_those_that_run() {
+  void a_stream_throws_and_stops_its_tasks_when_the_supervisor_is_full() {
     TaskSupervisorRef tasks = system().start(TaskSupervisor.create().withTasksMax(1));
     node.inProcess(
         self -> {
@@ -308,7 +308,7 @@ class StreamRulesTest {
   }
 
   @Test
-  void a_task_may_have_no_limit_of_time() {
+  void a_task_may_have_no_timeout() {
     StreamOptions options = StreamOptions.defaults().withTimeout(StartOptions.UNLIMITED);
 
     assertThat(Task.stream(system(), FOUR, i -> i, options).next().result())

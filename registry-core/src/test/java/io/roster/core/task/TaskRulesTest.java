@@ -37,7 +37,7 @@ class TaskRulesTest {
   }
 
   @Test
-  void a_task_is_a_process_that_its_owner_is_linked_to_and_can_write_to() {
+  void a_task_is_linked_to_its_owner_and_receives_messages() {
     node.inProcess(
         self -> {
           Task<Object> task = Task.async(system(), its -> its.receive());
@@ -52,7 +52,7 @@ class TaskRulesTest {
   }
 
   @Test
-  void a_process_that_nobody_waits_for_is_linked_only_if_asked() {
+  void a_spawned_process_is_linked_only_on_request() {
     node.inProcess(
         self -> {
           var seen = new Probe<Object>();
@@ -154,7 +154,7 @@ class TaskRulesTest {
   }
 
   @Test
-  void the_report_of_a_crash_names_the_task_its_code_its_owner_and_what_was_thrown() {
+  void a_crash_report_contains_the_task_label_owner_and_exception() {
     node.inProcess(
         self -> {
           self.trapExits(true);

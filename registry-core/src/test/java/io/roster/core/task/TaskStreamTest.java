@@ -125,7 +125,7 @@ class TaskStreamTest {
     system().exit(reader, ExitReason.killed());
     system().resume(supervisor);
 
-    // Asked after the reader, so what it counts has begun.
+    // The supervisor handles this call after the reader's request.
     nothingRuns(tasks);
     assertThat(worked.all()).isEmpty();
   }
@@ -161,7 +161,7 @@ class TaskStreamTest {
   }
 
   @Test
-  void a_task_that_begins_after_the_end_of_its_reader_is_cancelled() {
+  void a_task_that_starts_after_its_reader_exits_is_cancelled() {
     var made = new Probe<StreamedTask<Integer>>();
     Pid reader = system().spawn(_ -> made.put(new StreamedTask<>(system(), 1, LONG)));
     StreamedTask<Integer> task = made.next();
@@ -174,7 +174,7 @@ class TaskStreamTest {
   }
 
   @Test
-  void a_task_ends_whose_reader_was_interrupted_during_its_start() {
+  void a_task_exits_if_its_reader_is_interrupted_during_the_start() {
     TaskSupervisorRef tasks = system().start(TaskSupervisor.create());
     Pid supervisor = tasks.supervisor().pid().orElseThrow();
     system().suspend(supervisor);

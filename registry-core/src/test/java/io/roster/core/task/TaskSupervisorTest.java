@@ -57,7 +57,7 @@ class TaskSupervisorTest {
   }
 
   @Test
-  void its_tasks_are_children_linked_to_their_owner_or_not() {
+  void tasks_are_children_with_or_without_a_link_to_their_owner() {
     node.inProcess(
         self -> {
           Task<Object> linked = tasks.async(its -> its.receive());
@@ -105,7 +105,7 @@ class TaskSupervisorTest {
     }
   }
 
-  /** Each starts a task that starts another, which tells about itself. */
+  /** Each starts a task that starts another, which describes itself. */
   private List<Function<Probe<ProcessInfo>, Pid>> starts() {
     return List.of(
         seen ->
@@ -145,7 +145,7 @@ class TaskSupervisorTest {
   }
 
   @Test
-  void a_permanent_child_runs_again_whatever_it_ended_with() {
+  void a_permanent_child_is_restarted_after_any_exit() {
     var begun = new Probe<Pid>();
     tasks.startChild(
         self -> {

@@ -250,7 +250,7 @@ class TaskTest {
     }
 
     @Test
-    void a_failure_without_a_link_is_a_result_and_nothing_more() {
+    void an_unlinked_task_returns_its_failure_as_a_result() {
       TaskSupervisorRef tasks = start();
 
       node.inProcess(
