@@ -31,6 +31,10 @@ final class SimNameNode {
   final Set<Pid> alive = new TreeSet<>();
   final Map<Long, Registration> replies = new HashMap<>();
   final Map<ProcessName, Claim> published = new HashMap<>();
+
+  /** Every name that lookups stopped finding, even for a moment. */
+  final List<ProcessName> unpublished = new ArrayList<>();
+
   final List<Pid> losers = new ArrayList<>();
   final List<NamesEffect.Resolved> resolved = new ArrayList<>();
 
@@ -127,7 +131,12 @@ final class SimNameNode {
           peers.forEach(peer -> cluster.send(this, peer, message));
       case NamesEffect.Publish(var name, var before, var now) -> {
         assertThat(published.get(name)).isEqualTo(before.orElse(null));
-        now.ifPresentOrElse(claim -> published.put(name, claim), () -> published.remove(name));
+        if (now.isPresent()) {
+          published.put(name, now.get());
+        } else {
+          published.remove(name);
+          unpublished.add(name);
+        }
       }
       case NamesEffect.Submit(long ticket, var operation) ->
           cluster.store.submit(

@@ -2,6 +2,7 @@ package io.roster.testkit.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Resolver;
@@ -128,5 +129,45 @@ class TransferTest {
     cluster.runFor(1_000);
 
     assertThat(b.replies).containsEntry(transfer, new Registration.Registered(ORDERS, to));
+  }
+
+  @Test
+  void a_name_can_be_transferred_back_immediately() {
+    var a = cluster.on("a");
+    var b = cluster.on("b");
+    var first = a.spawn();
+    var second = b.spawn();
+    a.register(ORDERS, first);
+    cluster.runFor(1_000);
+    b.register(ORDERS, second, new Transfer(first));
+    cluster.runFor(AT_ONCE_MILLIS);
+
+    long back = a.register(ORDERS, first, new Transfer(second));
+    cluster.runFor(5_000);
+
+    assertThat(a.replies).containsEntry(back, new Registration.Registered(ORDERS, first));
+    assertMovedWithoutGap(first);
+  }
+
+  @Test
+  void lookups_find_an_owner_throughout_a_transfer_within_one_node() {
+    var a = cluster.on("a");
+    var from = a.spawn();
+    var to = a.spawn();
+    a.register(ORDERS, from);
+    cluster.runFor(1_000);
+
+    a.register(ORDERS, to, new Transfer(from));
+    cluster.runFor(1_000);
+
+    assertMovedWithoutGap(to);
+  }
+
+  private void assertMovedWithoutGap(Pid owner) {
+    for (var node : cluster.nodes()) {
+      assertThat(node.lookup(ORDERS).owner()).isEqualTo(owner);
+      assertThat(node.unpublished).isEmpty();
+      assertThat(node.losers).isEmpty();
+    }
   }
 }

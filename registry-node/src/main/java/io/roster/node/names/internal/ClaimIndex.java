@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,20 +137,18 @@ final class ClaimIndex {
 
   /** The names of the replaced claims whose id and expiry time match. */
   List<ProcessName> replaced(BiPredicate<RegistrationId, Long> filter) {
-    var names = new LinkedHashSet<ProcessName>();
-    replaced.forEach(
-        (id, one) -> {
-          if (filter.test(id, one.untilNanos())) {
-            names.add(one.name());
-          }
-        });
-    return List.copyOf(names);
+    return replaced.entrySet().stream()
+        .filter(one -> filter.test(one.getKey(), one.getValue().untilNanos()))
+        .map(one -> one.getValue().name())
+        .distinct()
+        .toList();
   }
 
   void forgetReplaced(BiPredicate<RegistrationId, Long> filter) {
     replaced.entrySet().removeIf(one -> filter.test(one.getKey(), one.getValue().untilNanos()));
   }
 
+  /** Adds a claim, replacing any claim of the same node to that name. */
   void add(Claim claim, long nowNanos) {
     claim
         .replaces()
@@ -161,12 +158,8 @@ final class ClaimIndex {
       claims.put(claim.name(), List.of(claim));
       return;
     }
-    var next = new ArrayList<Claim>(current.size() + 1);
-    for (var other : current) {
-      if (!other.owner().node().equals(claim.owner().node())) {
-        next.add(other);
-      }
-    }
+    var next = new ArrayList<>(current);
+    next.removeIf(other -> other.owner().node().equals(claim.owner().node()));
     next.add(claim);
     claims.put(claim.name(), List.copyOf(next));
   }

@@ -38,6 +38,7 @@ final class Disputes {
   /** When each losing local claim was last contested. */
   private final Map<ProcessName, Long> contested = new HashMap<>();
 
+  /** When to drop each local claim that was replaced. */
   private final Map<ProcessName, Long> retiringNanos = new HashMap<>();
 
   /** When each local name got a rival claim, oldest first. */
@@ -63,9 +64,9 @@ final class Disputes {
       retiringNanos.putIfAbsent(name, state.nowNanos + RETIRE_NANOS);
       return;
     }
+    retiringNanos.remove(name);
     if (mine.isEmpty() || claims.size() < 2) {
       contested.remove(name);
-      retiringNanos.remove(name);
       conflictSinceNanos.remove(name);
       return;
     }

@@ -108,7 +108,7 @@ final class PeerStream {
     int next = part.part() + 1;
     wantedNanos = state.nowNanos;
     if (next % WINDOW == 0 && next < part.parts()) {
-      // Older versions send all parts at once. This number does not make them start again.
+      // An older sender has sent all parts already. A lower sequence would make it repeat them.
       want(part.sequence());
     }
     if (part.part() == 0) {
@@ -176,8 +176,11 @@ final class PeerStream {
     if (!claim.owner().node().equals(peer) || claim.equals(claims.get(claim.name()))) {
       return;
     }
-    remove(claim.name());
-    claims.put(claim.name(), claim);
+    // Replaces the previous claim in one step, so that lookups never miss the name.
+    var previous = claims.put(claim.name(), claim);
+    if (previous != null) {
+      hash -= OwnStream.hash(previous);
+    }
     hash += OwnStream.hash(claim);
     state.add(claim);
   }

@@ -144,11 +144,11 @@ final class Registrations {
 
   /** Starts or retries an attempt. */
   private void decide(Attempt attempt) {
-    var own = state.own.claim(attempt.name);
-    var holder = own.isPresent() ? own : state.index.winner(attempt.name);
-    if (holder.isPresent() && attempt.ended.contains(holder.get().id())) {
-      holder = Optional.empty();
-    }
+    // A replaced local claim stays in the table briefly, but no longer holds the name.
+    var own = state.own.claim(attempt.name).filter(claim -> !state.index.isReplaced(claim));
+    var holder =
+        own.or(() -> state.index.winner(attempt.name))
+            .filter(claim -> !attempt.ended.contains(claim.id()));
     if (holder.isEmpty()) {
       switch (attempt.request.mode()) {
         case Mode.Transfer _ -> find(attempt);
@@ -340,8 +340,7 @@ final class Registrations {
   }
 
   private Optional<Attempt> head(ProcessName name) {
-    var queue = waiting.get(name);
-    return queue == null ? Optional.empty() : Optional.ofNullable(queue.peekFirst());
+    return Optional.ofNullable(waiting.get(name)).map(ArrayDeque::peekFirst);
   }
 
   /** A pending registration. */

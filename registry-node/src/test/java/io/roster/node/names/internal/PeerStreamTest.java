@@ -1,0 +1,86 @@
+package io.roster.node.names.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.NamesMessage.Delta;
+import io.roster.node.names.internal.NamesMessage.Snapshot;
+import io.roster.node.names.internal.NamesMessage.Want;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PeerStreamTest {
+
+  private static final NodeId SELF = Claims.node("a");
+  private static final NodeId PEER = Claims.node("b");
+  private static final int NAMES = 20_000;
+
+  private final TableState state = new TableState(SELF, Resolver.KEEP_OLDER);
+  private final PeerStream stream = new PeerStream(PEER, state, (_, _) -> {});
+  private final OwnStream remote = new OwnStream();
+
+  @Test
+  void a_new_epoch_replaces_the_claim_in_one_step() {
+    var before = claim(PEER, 1);
+    var after = before.withEpoch(2);
+    remote.hold(before);
+    remote.hold(after);
+
+    stream.delta((Delta) remote.takeUnsent().getFirst());
+
+    assertThat(state.outbox.take())
+        .containsExactly(
+            new NamesEffect.Publish(before.name(), Optional.empty(), Optional.of(before)),
+            new NamesEffect.Publish(before.name(), Optional.of(before), Optional.of(after)));
+    stream.compare(remote.digest(false));
+    assertThat(sent()).isEmpty();
+  }
+
+  @Test
+  void an_older_receiver_gets_the_whole_snapshot_by_repeating_its_request() {
+    IntStream.rangeClosed(1, NAMES).forEach(i -> state.hold(claim(SELF, i)));
+
+    for (int window = 0; window < 5; window++) {
+      stream.sendSince(0);
+    }
+
+    assertThat(sent()).isEqualTo(state.own.snapshot());
+  }
+
+  @Test
+  void an_older_sender_is_not_asked_to_repeat_its_snapshot() {
+    IntStream.rangeClosed(1, NAMES).forEach(i -> remote.hold(claim(PEER, i)));
+
+    remote.snapshot().forEach(part -> stream.snapshot((Snapshot) part));
+    stream.compare(remote.digest(false));
+
+    assertThat(sent()).containsOnly(new Want(NAMES));
+    assertThat(stream.clear()).hasSize(NAMES);
+  }
+
+  private List<NamesMessage> sent() {
+    state.outbox.flush(List.of(), List.of());
+    return state.outbox.take().stream()
+        .filter(NamesEffect.Send.class::isInstance)
+        .map(send -> ((NamesEffect.Send) send).message())
+        .toList();
+  }
+
+  private static Claim claim(NodeId node, int number) {
+    return Claim.first(
+        new ProcessName("n" + number),
+        1,
+        new Pid(node, number),
+        new RegistrationId(node, number),
+        Map.of());
+  }
+}
