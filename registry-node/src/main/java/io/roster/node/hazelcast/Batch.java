@@ -122,14 +122,14 @@ final class Batch<V, O, A>
   }
 
   /** Concatenates the arrays with length prefixes. */
-  static byte[] join(List<byte[]> portions) {
+  static byte[] join(List<byte[]> arrays) {
     int length = 0;
-    for (byte[] portion : portions) {
-      length += Integer.BYTES + portion.length;
+    for (byte[] array : arrays) {
+      length += Integer.BYTES + array.length;
     }
     var joined = ByteBuffer.allocate(length);
-    for (byte[] portion : portions) {
-      joined.putInt(portion.length).put(portion);
+    for (byte[] array : arrays) {
+      joined.putInt(array.length).put(array);
     }
     return joined.array();
   }
@@ -137,17 +137,17 @@ final class Batch<V, O, A>
   /** Reverses {@link #join}, or throws {@link IllegalArgumentException}. */
   static List<byte[]> split(byte[] joined) {
     var rest = ByteBuffer.wrap(joined);
-    var portions = new ArrayList<byte[]>();
+    var arrays = new ArrayList<byte[]>();
     while (rest.hasRemaining()) {
       int length = rest.remaining() < Integer.BYTES ? -1 : rest.getInt();
       if (length < 0 || length > rest.remaining()) {
         throw new IllegalArgumentException(
-            "expected a portion of at most " + rest.remaining() + " bytes, got: " + length);
+            "expected an array of at most " + rest.remaining() + " bytes, got: " + length);
       }
-      byte[] portion = new byte[length];
-      rest.get(portion);
-      portions.add(portion);
+      byte[] array = new byte[length];
+      rest.get(array);
+      arrays.add(array);
     }
-    return portions;
+    return arrays;
   }
 }

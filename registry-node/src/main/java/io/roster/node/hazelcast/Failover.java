@@ -217,8 +217,8 @@ final class Failover {
   }
 
   /**
-   * To be called when the member begins to merge. A master ignores a request to join while another
-   * member joins, and Hazelcast repeats the request only after a second.
+   * Repeats the join request of a member that begins to merge. A master ignores a request to join
+   * while another member joins, and Hazelcast repeats the request only after a second.
    *
    * @param others the members that it may join
    */

@@ -130,7 +130,9 @@ public final class HazelcastArbiter implements AutoCloseable {
     return arbiter;
   }
 
-  /** Sets the test for nodes that only a relay reaches. Hazelcast cannot use relays. */
+  /**
+   * Tells the arbiter which nodes are reachable only through a relay. Hazelcast cannot use relays.
+   */
   public void relayed(Predicate<NodeName> isRelayed) {
     this.isRelayed = isRelayed;
   }

@@ -50,7 +50,7 @@ final class HazelcastConfigs {
 
           // How long Hazelcast waits for a reply that a broken connection lost.
           Map.entry("hazelcast.operation.call.timeout.millis", "2000"),
-          // A busy cluster needs this long. Gossip reports failed members sooner.
+          // Backups can take this long under load. Gossip reports failed members sooner.
           Map.entry("hazelcast.operation.backup.timeout.millis", "2000"),
           Map.entry("hazelcast.operation.fail.on.indeterminate.state", "true"),
           Map.entry("hazelcast.invocation.retry.pause.millis", "100"),
@@ -113,7 +113,8 @@ final class HazelcastConfigs {
     var host = address.getAddress().getHostAddress();
     var endpoint =
         new ServerSocketEndpointConfig().setPort(address.getPort()).setPortAutoIncrement(false);
-    // The property for this does not apply to endpoints. Without a limit, an attempt that began
+    // The connect timeout property does not apply to endpoints. Without a limit, an attempt that
+    // began
     // during a split waits for TCP's next retransmission, and delays the merge by seconds.
     endpoint.setSocketConnectTimeoutSeconds(1);
     endpoint.getInterfaces().setEnabled(true).addInterface(host);

@@ -70,7 +70,7 @@ final class HazelcastRecordStore implements RecordStore {
       current.getMap(mapName).addEntryListener(listener, false);
       current.getPartitionService().addMigrationListener(migrations);
     } catch (HazelcastInstanceNotActiveException e) {
-      // The next member registers its own.
+      // The listeners are added again when the member restarts.
     } catch (RuntimeException e) {
       LOG.warn("record store: cannot add listeners to this Hazelcast member", e);
     }

@@ -43,7 +43,7 @@ final class Migrations implements MigrationListener {
 
   @Override
   public void replicaMigrationFailed(ReplicaMigrationEvent event) {
-    // Not progress: repeated failures must not delay workers.
+    // A failure does not count as progress, or repeated failures would delay workers.
   }
 
   @Override

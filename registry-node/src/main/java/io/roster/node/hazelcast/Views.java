@@ -27,7 +27,7 @@ record Views(
     boolean agree,
     Turn turn) {
 
-  /** After which timeout this node restarts its member if the views keep differing. */
+  /** Whether this node restarts its member after one timeout, after two, or never. */
   enum Turn {
     NEVER,
     FIRST,

@@ -103,13 +103,13 @@ class GossipDrivenTest {
             member("e", MemberState.DEAD, true));
 
     @Test
-    void a_part_with_most_of_the_nodes_that_are_up_and_have_joined() {
+    void a_part_with_a_majority_of_the_joined_nodes_is_accepted() {
       assertThat(ViewGuard.isMostOf(members, List.of("a#1", "b#1", "c#1"))).isTrue();
       assertThat(ViewGuard.isMostOf(members, List.of("a#1", "b#1"))).isTrue();
     }
 
     @Test
-    void no_smaller_part_and_neither_of_two_halves() {
+    void minorities_and_halves_are_rejected() {
       assertThat(ViewGuard.isMostOf(members, List.of("c#1", "e#1"))).isFalse();
       assertThat(ViewGuard.isMostOf(members.subList(0, 2), List.of("a#1"))).isFalse();
     }
@@ -145,7 +145,7 @@ class GossipDrivenTest {
     }
 
     @Test
-    void no_member_that_has_ended() {
+    void a_stopped_member_is_rejected() {
       try (var cluster = new InMemoryCluster()) {
         var guard =
             new ViewGuard(
@@ -172,13 +172,13 @@ class GossipDrivenTest {
 
     assertThat(Batch.split(Batch.join(portions))).containsExactlyElementsOf(portions);
     assertThatThrownBy(() -> Batch.split(new byte[] {0, 0, 0, 9, 1}))
-        .hasMessageContaining("expected a portion of at most 1 bytes, got: 9");
+        .hasMessageContaining("expected an array of at most 1 bytes, got: 9");
     assertThatThrownBy(() -> Batch.split(new byte[] {0, 0, 0}))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void a_merge_may_send_the_state_of_the_cluster_and_nobody_may_send_code() {
+  void deserialization_allows_the_cluster_state_but_no_code() {
     var filter = HazelcastConfigs.filter();
 
     for (var needed :
@@ -194,7 +194,7 @@ class GossipDrivenTest {
   }
 
   @Test
-  void a_wildcard_is_no_address_for_the_name_store() {
+  void the_name_store_rejects_a_wildcard_address() {
     assertThatThrownBy(
             () ->
                 HazelcastOptions.of(

@@ -171,7 +171,7 @@ class HostilePeersIT {
   }
 
   @Test
-  void a_thousand_idle_connections_keep_no_node_out() throws IOException {
+  void a_node_can_join_despite_a_thousand_idle_connections() throws IOException {
     long before = usedHeap();
     for (int i = 0; i < 1000; i++) {
       connect();

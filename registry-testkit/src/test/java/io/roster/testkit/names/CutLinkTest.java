@@ -78,7 +78,7 @@ class CutLinkTest {
   }
 
   @Test
-  void registrations_that_wait_for_their_turn_behind_such_an_owner_get_the_same_answer() {
+  void queued_registrations_of_an_unreachable_owners_name_get_the_same_result() {
     var owner = cluster.on("a").spawn();
     cluster.on("a").register(ORDERS, owner);
     cluster.runFor(1_000);

@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.IdentityWire;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class ClaimCodec {
 
   static io.roster.proto.names.RegistrationId encode(RegistrationId id) {
     return io.roster.proto.names.RegistrationId.newBuilder()
-        .setNode(encode(id.node()))
+        .setNode(IdentityWire.toProto(id.node()))
         .setNumber(id.number())
         .build();
   }
@@ -49,21 +50,11 @@ final class ClaimCodec {
   }
 
   static io.roster.proto.identity.Pid encode(Pid pid) {
-    return io.roster.proto.identity.Pid.newBuilder()
-        .setNode(encode(pid.node()))
-        .setSerial(pid.serial())
-        .build();
+    return IdentityWire.toProto(pid);
   }
 
   static Pid decode(io.roster.proto.identity.Pid pid) {
     return new Pid(decode(pid.getNode()), pid.getSerial());
-  }
-
-  private static io.roster.proto.identity.NodeId encode(NodeId node) {
-    return io.roster.proto.identity.NodeId.newBuilder()
-        .setName(node.name().value())
-        .setIncarnation(node.incarnation())
-        .build();
   }
 
   private static NodeId decode(io.roster.proto.identity.NodeId node) {

@@ -40,8 +40,8 @@ public final class NamesCodec {
         var verify = frame.getVerifyBuilder();
         registrations.forEach(one -> verify.addRegistrations(encode(one)));
       }
-      case NamesMessage.Verified(var registrations, var standing) -> {
-        var verified = frame.getVerifiedBuilder().addAllStanding(standing);
+      case NamesMessage.Verified(var registrations, var valid) -> {
+        var verified = frame.getVerifiedBuilder().addAllStanding(valid);
         registrations.forEach(one -> verified.addRegistrations(encode(one)));
       }
       case NamesMessage.Contest(var disputes) -> {
