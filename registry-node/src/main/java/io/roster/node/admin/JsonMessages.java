@@ -3,17 +3,15 @@ package io.roster.node.admin;
 import com.google.common.base.Throwables;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonDeserializationContext;
-import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
-import com.google.gson.JsonSerializationContext;
-import com.google.gson.JsonSerializer;
 import com.google.gson.JsonSyntaxException;
+import com.google.gson.TypeAdapter;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonWriter;
 import io.roster.core.server.ReplyTo;
-import java.lang.reflect.Type;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -110,7 +108,7 @@ record JsonMessages(Map<String, Class<?>> types) {
         .disableHtmlEscaping()
         .registerTypeAdapter(Duration.class, new AsText(json -> Duration.parse(json.getAsString())))
         .registerTypeAdapter(Instant.class, new AsText(json -> Instant.parse(json.getAsString())))
-        .registerTypeAdapter(
+        .registerTypeHierarchyAdapter(
             ReplyTo.class,
             new AsText(
                 _ ->
@@ -119,16 +117,24 @@ record JsonMessages(Map<String, Class<?>> types) {
         .create();
   }
 
-  private record AsText(Function<JsonElement, Object> parser)
-      implements JsonSerializer<Object>, JsonDeserializer<Object> {
-    @Override
-    public JsonElement serialize(Object value, Type type, JsonSerializationContext context) {
-      return new JsonPrimitive(value.toString());
+  /**
+   * Not a {@code JsonDeserializer}, because Gson would then accept null without calling the parser.
+   */
+  private static final class AsText extends TypeAdapter<Object> {
+    private final Function<JsonElement, Object> parser;
+
+    AsText(Function<JsonElement, Object> parser) {
+      this.parser = parser;
     }
 
     @Override
-    public Object deserialize(JsonElement json, Type type, JsonDeserializationContext context) {
-      return parser.apply(json);
+    public void write(JsonWriter out, Object value) throws IOException {
+      out.value(String.valueOf(value));
+    }
+
+    @Override
+    public Object read(JsonReader in) {
+      return parser.apply(JsonParser.parseReader(in));
     }
   }
 

@@ -7,6 +7,7 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,5 +81,18 @@ class JsonMessagesTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("expected JSON that fits own")
         .hasMessageContaining("expected an incarnation from 1");
+  }
+
+  record Wait(Duration time) {}
+
+  @Test
+  void a_duration_is_iso_text_and_must_not_be_null() {
+    var waits = new JsonMessages(Map.of("wait", Wait.class));
+
+    assertThat(waits.read("wait", "{time:PT2S}", Optional.empty()))
+        .isEqualTo(new Wait(Duration.ofSeconds(2)));
+    assertThat(JsonMessages.write(Duration.ofSeconds(2)).getAsString()).isEqualTo("PT2S");
+    assertThatThrownBy(() -> waits.read("wait", "{time:null}", Optional.empty()))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 }
