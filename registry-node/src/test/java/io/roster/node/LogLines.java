@@ -20,9 +20,11 @@ public final class LogLines implements AutoCloseable {
 
   /** Levels and messages so far. */
   public List<String> all() {
-    return List.copyOf(appender.list).stream()
-        .map(line -> line.getLevel() + " " + line.getFormattedMessage())
-        .toList();
+    synchronized (appender) {
+      return appender.list.stream()
+          .map(line -> line.getLevel() + " " + line.getFormattedMessage())
+          .toList();
+    }
   }
 
   @Override

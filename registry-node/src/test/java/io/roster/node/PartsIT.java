@@ -12,16 +12,21 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
+import io.roster.node.admin.Admin;
 import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
 import io.roster.node.internal.NodeStopper;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.BindException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +36,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kills the parts of a running node, and their supervisor. */
 @Timeout(180)
@@ -77,7 +84,7 @@ class PartsIT {
 
   @Test
   void a_restart_of_admin_restarts_the_http_server_on_the_same_port() throws Exception {
-    var options = NodeOptions.loopback("a").withAdminToken("fixed");
+    var options = withFixedAdminPort("a").withAdminToken("fixed");
     try (var node = RosterNode.builder(options).start()) {
       var address = node.adminAddress();
       var first = TokenFile.find(address).orElseThrow();
@@ -90,6 +97,65 @@ class PartsIT {
       node.leave();
       assertThat(node.failed()).isNotDone();
     }
+  }
+
+  @Test
+  void admin_retries_until_its_port_is_free_again() throws Exception {
+    try (var node = RosterNode.builder(withFixedAdminPort("retrying")).start();
+        var log = new LogLines(Admin.class)) {
+      var address = node.adminAddress();
+      stopHttpServer(node);
+      try (var _ = new ServerSocket(address.getPort(), 1, address.getAddress())) {
+        kill(node, "roster.admin");
+        await().atMost(TIMEOUT).until(() -> log.all().size() >= 2);
+      }
+
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ps(node)).contains("roster.admin"));
+      assertThat(log.all()).allMatch(line -> line.contains("cannot reopen the admin port"));
+      assertThat(node.failed()).isNotDone();
+    }
+    awaitNoThreads("retrying");
+  }
+
+  @Test
+  void a_client_cannot_crash_the_parts_or_their_supervisor() throws Exception {
+    try (var node = start("a");
+        var client = client(node)) {
+      assertThat(client.awaitConnected(TIMEOUT)).isTrue();
+      for (var name : List.of("roster", "roster.links")) {
+        Pid pid = node.system().whereis(new ProcessName(name)).orElseThrow();
+        long handled = node.system().info(pid).orElseThrow().handled();
+
+        // A process that handles a second message has survived the first.
+        await()
+            .atMost(TIMEOUT)
+            .until(
+                () -> {
+                  var _ =
+                      client.<Long>call(
+                          ClientTarget.at(pid),
+                          replyTo -> new CounterModule.Add(1, replyTo),
+                          Duration.ofMillis(200));
+                  return node.system().info(pid).orElseThrow().handled() >= handled + 2;
+                });
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_stopped_node_leaves_no_threads(boolean crashes) throws Exception {
+    try (var node = start("stopping");
+        var client = client(node)) {
+      var _ = use(node, "worker");
+      assertThat(add(client, "worker")).isEqualTo(1);
+      PARTS.forEach(part -> kill(node, part)); // a restart also starts the thread of an idle part
+      assertThat(threads("stopping")).isNotEmpty();
+      if (crashes) {
+        node.crash();
+      }
+    }
+    awaitNoThreads("stopping");
   }
 
   @Test
@@ -139,6 +205,38 @@ class PartsIT {
       context.onStart(
           node -> node.system().exit(Part.supervisor(node.system()), ExitReason.killed()));
     }
+  }
+
+  /** Uses a port below the ephemeral range, so that no other test gets it while it is closed. */
+  private static NodeOptions withFixedAdminPort(String name) throws IOException {
+    var loopback = InetAddress.getLoopbackAddress();
+    for (int port = 20_000 + (int) (ProcessHandle.current().pid() % 10_000); ; port++) {
+      try (var _ = new ServerSocket(port, 1, loopback)) {
+        return NodeOptions.loopback(name).withAdmin(loopback, port);
+      } catch (BindException e) {
+        // Try the next port.
+      }
+    }
+  }
+
+  /** Frees the admin port. A restart frees it too briefly for a test to take it. */
+  private static void stopHttpServer(RosterNode node) throws ReflectiveOperationException {
+    var admin = RosterNode.class.getDeclaredField("admin");
+    admin.setAccessible(true);
+    var stop = Admin.class.getDeclaredMethod("stopServer");
+    stop.setAccessible(true);
+    stop.invoke(admin.get(node));
+  }
+
+  private static void awaitNoThreads(String node) {
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(threads(node)).isEmpty());
+  }
+
+  private static List<String> threads(String node) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .map(Thread::getName)
+        .filter(name -> name.contains(node))
+        .toList();
   }
 
   /** Returns when the part has a new process. */
