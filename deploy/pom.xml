@@ -15,7 +15,7 @@
   <description>Image, compose file and the test that runs them</description>
 
   <dependencies>
-    <!-- Libraries leave the choice of a logging backend to the application. The image is one. -->
+    <!-- Libraries leave the choice of a logging backend to the application. The image is an application. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
@@ -144,7 +144,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The last module tells at its end what the whole build has left out. -->
+        <!-- This is the last module, so it reports what the build skipped. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>

@@ -40,7 +40,6 @@ public interface ModuleContext {
    * Provides an object, such as a {@code DataSource}, to the factories of this node's workers. See
    * {@link WorkerContext#provided}.
    *
-   * @return this
    * @throws IllegalArgumentException if a module has provided a {@code type} already
    */
   <T> ModuleContext provide(Class<T> type, T object);

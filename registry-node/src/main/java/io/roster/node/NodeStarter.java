@@ -68,7 +68,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, StopStack stops) {
     var names =
         stops.push("names", GlobalNames.start(system, transport, members, store, options.names()));
 
-    // groups, with the other tools
+    // groups, and the rest of the toolbox
     var toolbox =
         new Toolbox(
             Nodes.start(system, transport, links),

@@ -151,7 +151,7 @@ class NodeProcessIT {
   }
 
   @Test
-  void garbage_on_every_port_disturbs_nothing() throws Exception {
+  void a_node_survives_random_bytes_on_every_port() throws Exception {
     var a = node("a");
     var b = node("b", "--seeds", text(a.ready(), "gossip"));
     awaitMembersUp(b, 2);

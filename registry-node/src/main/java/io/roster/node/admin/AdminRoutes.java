@@ -38,10 +38,10 @@ public interface AdminRoutes {
   record Request(Map<String, String> segments, Map<String, String> query, String body) {
 
     /** Returns a path parameter. */
-    public String segment(String place) {
-      var value = segments.get(place);
+    public String segment(String name) {
+      var value = segments.get(name);
       if (value == null) {
-        throw new IllegalArgumentException("expected " + place + " in the path, got: nothing");
+        throw new IllegalArgumentException("expected " + name + " in the path, got: nothing");
       }
       return value;
     }
@@ -85,10 +85,6 @@ public interface AdminRoutes {
 
     public static Answer conflict(String message) {
       return new Answer(409, Map.of("error", message));
-    }
-
-    public static Answer unavailable(String message) {
-      return new Answer(503, Map.of("error", message));
     }
   }
 

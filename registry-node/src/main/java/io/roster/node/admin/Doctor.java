@@ -84,9 +84,7 @@ public final class Doctor {
         "names that differ between " + replicas.keySet());
   }
 
-  /*
-   * Also lists the versions in use, which shows the progress of a rolling upgrade.
-   */
+  /** Also lists the versions in use, which shows the progress of a rolling upgrade. */
   private static Check protocols(List<MemberRow> up) {
     var byVersion =
         up.stream()

@@ -8,9 +8,9 @@ import io.roster.net.membership.crypto.Rejection;
 import io.roster.net.membership.udp.GossipStats;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Exports the gossip statistics as metrics. Thread-safe. */
 final class GossipMetrics {
@@ -21,7 +21,7 @@ final class GossipMetrics {
   private final MeterRegistry registry;
   private final Supplier<GossipStats> source;
   private final Ticker ticker;
-  private Optional<GossipStats> latest = Optional.empty();
+  private @Nullable GossipStats latest;
   private long latestNanos;
 
   private GossipMetrics(MeterRegistry registry, Supplier<GossipStats> source, Ticker ticker) {
@@ -80,12 +80,10 @@ final class GossipMetrics {
 
   private synchronized GossipStats now() {
     long nowNanos = ticker.nowNanos();
-    if (latest.isPresent() && nowNanos - latestNanos < FRESH_NANOS) {
-      return latest.get();
+    if (latest == null || nowNanos - latestNanos >= FRESH_NANOS) {
+      latest = source.get();
+      latestNanos = nowNanos;
     }
-    var present = source.get();
-    latest = Optional.of(present);
-    latestNanos = nowNanos;
-    return present;
+    return latest;
   }
 }

@@ -23,9 +23,7 @@ record KeyRoutes(KeyRotation rotation) {
         request -> answer(rotation.remove(id(request), acceptedRisks(request))));
   }
 
-  /*
-   * If the body is empty, the node generates the key, so it is never sent over HTTP.
-   */
+  /** If the body is empty, the node generates the key, so it is never sent over HTTP. */
   private Object installKey(Request request) {
     var given = request.body().strip();
     return answer(

@@ -120,13 +120,13 @@ final class NodeReadiness {
    */
   static Check healed(Duration differing, List<String> unknown, List<String> foreigners) {
     boolean lasting = differing.compareTo(Members.DISAGREEMENT_MAX) >= 0;
-    var strangers = new ArrayList<>(foreigners);
+    var unexpected = new ArrayList<>(foreigners);
     if (lasting) {
-      strangers.addAll(unknown);
+      unexpected.addAll(unknown);
     }
-    if (!strangers.isEmpty()) {
+    if (!unexpected.isEmpty()) {
       return new Check(
-          "healed", false, "Hazelcast has members that gossip does not know: " + strangers);
+          "healed", false, "Hazelcast has members that gossip does not know: " + unexpected);
     }
     return new Check(
         "healed",

@@ -109,9 +109,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
             .formatted(request.segment("worker"), request.segment("id")));
   }
 
-  /*
-   * Announces the drain first, so that other nodes stop moving workers here.
-   */
+  /** Announces the drain first, so that other nodes stop moving workers here. */
   private Object drain() throws Exception {
     parts.membership().updateMetadata(NodeMetadata::asLeaving);
     DrainReport report = parts.fleet().drain().get(DRAIN_MAX.toSeconds(), TimeUnit.SECONDS);

@@ -75,9 +75,7 @@ public final class TokenFile implements AutoCloseable {
     }
   }
 
-  /*
-   * A service or container may have no writable home directory.
-   */
+  /** A service or container may have no writable home directory. */
   private static List<Path> folders() {
     return Stream.of(
             Path.of(System.getProperty("user.home"), ".roster"),
@@ -87,9 +85,7 @@ public final class TokenFile implements AutoCloseable {
         .toList();
   }
 
-  /*
-   * Local commands use loopback to reach a node that listens on all interfaces.
-   */
+  /** Local commands use loopback to reach a node that listens on all interfaces. */
   private static String name(InetSocketAddress admin) {
     var address = admin.getAddress();
     var host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
@@ -137,9 +133,7 @@ public final class TokenFile implements AutoCloseable {
     }
   }
 
-  /*
-   * If we can read an owner-only file, we are its owner or root.
-   */
+  /** If we can read an owner-only file, we are its owner or root. */
   private static boolean isPrivate(Path folder, Path file) throws IOException {
     return Files.getOwner(folder).equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))
         && (!isPosix(file)

@@ -90,9 +90,7 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /*
-   * The authority signs only for this cluster, so host names need not be verified.
-   */
+  /** The authority signs only for this cluster, so host names need not be verified. */
   private static void trust(HttpsURLConnection connection, Certificates certificates) {
     connection.setSSLSocketFactory(certificates.context().getSocketFactory());
     connection.setHostnameVerifier((_, session) -> Certificates.isNode(session));
@@ -100,7 +98,8 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
 
   private static JsonElement read(HttpURLConnection connection) throws IOException {
     int status = connection.getResponseCode();
-    try (var body = bodyOf(connection, status)) {
+    var stream = status < 400 ? connection.getInputStream() : connection.getErrorStream();
+    try (var body = stream == null ? InputStream.nullInputStream() : stream) {
       var json = JsonParser.parseString(new String(body.readAllBytes(), StandardCharsets.UTF_8));
       if (status / 100 == 2) {
         return json;
@@ -111,14 +110,6 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
               : "status " + status;
       throw CommandFailure.failed(status == 401 ? reason + TOKEN_HINT : reason);
     }
-  }
-
-  private static InputStream bodyOf(HttpURLConnection connection, int status) throws IOException {
-    if (status < 400) {
-      return connection.getInputStream();
-    }
-    var body = connection.getErrorStream();
-    return body == null ? InputStream.nullInputStream() : body;
   }
 
   private static String reason(IOException e) {

@@ -48,7 +48,12 @@ final class AdminCommands {
     return admin.list("/moves", "name", "from", "to", "phase", "tookMs:took ms");
   }
 
-  @Command(description = "Shows the processes of one node.")
+  @Command(
+      description = {
+        "Shows the processes of one node, including its own parts.",
+        "The supervisor 'roster' runs the parts roster.gossip, roster.links,",
+        "roster.names, roster.groups, roster.workers, roster.clients and roster.admin."
+      })
   static int ps(@Mixin AdminConsole admin) {
     return admin.list("/processes", "pid", "name", "kind", "status", "mailbox", "handled");
   }

@@ -85,9 +85,7 @@ final class KeysCommand implements RosterCommand {
         .formatted(GossipKey.text(GossipKey.parseId(id)), what, evenIfAway, evenIfNotKept);
   }
 
-  /*
-   * Refuses to send a key to another machine without encryption.
-   */
+  /** Refuses to send a key to another machine without encryption. */
   private static String read(AdminConsole admin, Path file) {
     var node = admin.client().address();
     try (var lines = Files.lines(file)) {

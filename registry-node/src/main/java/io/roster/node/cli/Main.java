@@ -178,17 +178,13 @@ public final class Main implements Runnable {
       }
       default -> {
         err.println("roster: " + line.getCommandName() + " failed: " + problem);
-        traceIfAsked(problem, err);
+        if (System.getenv(TRACE) != null) {
+          problem.printStackTrace(err);
+        } else {
+          err.println("Set " + TRACE + "=1 for a stack trace.");
+        }
         yield RosterCommand.FAILED;
       }
     };
-  }
-
-  private static void traceIfAsked(Exception problem, PrintWriter err) {
-    if (System.getenv(TRACE) != null) {
-      problem.printStackTrace(err);
-    } else {
-      err.println("Set " + TRACE + "=1 for a stack trace.");
-    }
   }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     name = "members",
     description = {
       "Shows the members according to one node's gossip, links and Hazelcast.",
-      "Exits with 1 if a Hazelcast member is no node, or unknown to gossip for ten seconds."
+      "Exits with 1 if a Hazelcast member is not a Roster node, or has been unknown to gossip for ten seconds."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class MembersCommand implements RosterCommand {

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -86,11 +87,9 @@ final class NodeCommand implements RosterCommand {
 
   private int run(RosterNode node, CountDownLatch stopRequested) throws InterruptedException {
     var replaced = node.replaced();
-    var _ = replaced.thenRun(stopRequested::countDown);
     var refused = node.refused();
-    var _ = refused.thenRun(stopRequested::countDown);
     var failed = node.failed();
-    var _ = failed.thenRun(stopRequested::countDown);
+    var _ = CompletableFuture.anyOf(replaced, refused, failed).thenRun(stopRequested::countDown);
     if (!awaitReady(node, stopRequested)) {
       var readiness = node.view().readiness();
       node.leave();

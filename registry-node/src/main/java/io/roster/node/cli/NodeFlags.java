@@ -3,6 +3,7 @@ package io.roster.node.cli;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -17,11 +18,13 @@ final class NodeFlags {
   private NodeFlags() {}
 
   static CommandSpec addTo(CommandSpec command) {
-    flags().forEach(flag -> command.addOption(flag.build()));
+    Stream.of(clusterFlags(), securityFlags(), localFlags())
+        .flatMap(List::stream)
+        .forEach(flag -> command.addOption(flag.build()));
     return command;
   }
 
-  private static List<OptionSpec.Builder> flags() {
+  private static List<OptionSpec.Builder> clusterFlags() {
     return List.of(
         flag("--name", "NAME", "name", "Node name, unique in the cluster. Required."),
         flag("--cluster", "NAME", "cluster.name", "Cluster name. Default: roster."),
@@ -32,6 +35,15 @@ final class NodeFlags {
             .type(List.class)
             .splitRegex(","),
         flag("--dns-server", "HOST:PORT", "discovery.dns-server", "DNS server for seeds."),
+        flag(
+            "--preset",
+            "NAME",
+            "cluster.preset",
+            "Gossip timing: loopback, lan or wan. Default: depends on --bind."));
+  }
+
+  private static List<OptionSpec.Builder> securityFlags() {
+    return List.of(
         flag(
             "--secret-file",
             "FILE",
@@ -59,10 +71,14 @@ final class NodeFlags {
             "cluster.gossip-key-file",
             "File with one gossip key per line. Default: derived from the secret."),
         flag(
-            "--preset",
-            "NAME",
-            "cluster.preset",
-            "Gossip timing: loopback, lan or wan. Default: depends on --bind."),
+            "--token-file",
+            "FILE",
+            "admin.token-file",
+            "File with the admin token. Default: ROSTER_ADMIN_TOKEN."));
+  }
+
+  private static List<OptionSpec.Builder> localFlags() {
+    return List.of(
         flag("--bind", "ADDRESS", "listen.bind", "Address to listen on. Default: 127.0.0.1."),
         flag(
             "--advertise",
@@ -77,11 +93,6 @@ final class NodeFlags {
             .type(Integer.class),
         flag("--admin-bind", "ADDRESS", "admin.bind", "Admin address. Default: 127.0.0.1."),
         flag("--admin-port", "N", "admin.port", "Admin port. 0: any.").type(Integer.class),
-        flag(
-            "--token-file",
-            "FILE",
-            "admin.token-file",
-            "File with the admin token. Default: ROSTER_ADMIN_TOKEN."),
         flag(
             "--data-dir",
             "DIR",

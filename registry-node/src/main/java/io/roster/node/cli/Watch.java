@@ -44,9 +44,7 @@ record Watch(PrintWriter out, Form form, Runnable pause) {
     }
   }
 
-  /*
-   * Overwrites the screen from the top instead of clearing it, to avoid flicker.
-   */
+  /** Overwrites the screen from the top instead of clearing it, to avoid flicker. */
   static String redrawn(String text) {
     return "\u001b[H" + text.replace("\n", "\u001b[K\n") + "\u001b[J";
   }

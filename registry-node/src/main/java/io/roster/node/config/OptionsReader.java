@@ -213,7 +213,7 @@ public final class OptionsReader {
       return value;
     }
     if (!value.isEmpty()) {
-      throw new BadOption(key + "-file", "not to be set beside " + key, file);
+      throw new BadOption(key + "-file", "not to be set together with " + key, file);
     }
     try (var lines = Files.lines(Path.of(file))) {
       var line = lines.findFirst().orElse("").trim();

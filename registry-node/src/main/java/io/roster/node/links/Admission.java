@@ -28,7 +28,8 @@ public final class Admission {
   private Admission() {}
 
   /**
-   * Blocks until the node has a link, is refused, or {@code isOver}. Returns the reason if refused.
+   * Blocks until the node has a link or is refused, or until {@code isOver} returns true. Returns
+   * the reason if refused.
    */
   public static Optional<String> awaitRefusal(
       NettyTransport transport, Membership membership, BooleanSupplier isOver)

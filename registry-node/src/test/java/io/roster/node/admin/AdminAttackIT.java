@@ -65,7 +65,7 @@ class AdminAttackIT {
   }
 
   @Test
-  void the_port_speaks_tls_and_on_this_machine_http_too() throws IOException {
+  void the_port_accepts_https_and_local_http() throws IOException {
     try (var tls = tls()) {
       assertThat(ask(tls, get("/members", "Authorization: Bearer right"))).contains("200 OK");
       assertThat(tls.getSession().getProtocol()).isEqualTo("TLSv1.3");

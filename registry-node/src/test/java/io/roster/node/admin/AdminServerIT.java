@@ -118,7 +118,7 @@ class AdminServerIT {
   }
 
   @Test
-  void garbage_disturbs_nothing() throws IOException {
+  void the_server_survives_random_bytes() throws IOException {
     var random = new Random(42);
     for (int i = 0; i < 20; i++) {
       var bytes = new byte[4096];

@@ -100,7 +100,7 @@ class MembersCommandTest {
   }
 
   @Test
-  void a_healthy_node_in_agreement_says_so() {
+  void the_summary_shows_health_and_agreement() {
     var members = new Members("a", 7, List.of(member("a", "alive", 0, -1)), true, 0, 0, 0);
 
     assertThat(MembersCommand.text(members))
