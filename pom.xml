@@ -17,6 +17,7 @@
     <module>registry-fuzz</module>
     <module>registry-net</module>
     <module>registry-node</module>
+    <module>registry-junit</module>
     <module>registry-testkit</module>
     <module>registry-demo</module>
     <module>registry-bench</module>
@@ -525,6 +526,19 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- -Dtest=Name runs that test in whichever module has it, even if it is slow. -->
+      <id>one-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
     <profile>
       <!-- Failsafe does not read skipTests. -->
       <id>skip-tests</id>

@@ -144,9 +144,8 @@ class FleetDocsIT {
   @Test
   void a_worker_is_started_and_called_by_its_name() {
     // @start region=start
-    var lobby = new ProcessName("lobby");
-    node.fleet().start(lobby, "visits", "front door");
-    ServerRef<Visits.Message> visits = ServerRef.of(node.system(), new Via(node.names(), lobby));
+    node.fleet().start(new ProcessName("lobby"), "visits", "front door");
+    ServerRef<Visits.Message> visits = node.names().ref("lobby");
     visits.cast(new Visits.Arrived("Ada"));
     // @end
     assertThat(visits.call(Visits.HowMany::new, PATIENCE).orElseThrow()).isEqualTo(1);

@@ -2,8 +2,6 @@ package io.roster.demo.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.ProcessName;
-import io.roster.core.naming.Via;
 import io.roster.core.server.ServerRef;
 import io.roster.node.ModuleContext;
 import io.roster.node.RosterModule;
@@ -36,19 +34,19 @@ class ReadmeIT {
   }
 
   static long visitsSeenFromB() throws Exception {
-    var name = new ProcessName("visits");
-    var patience = Duration.ofSeconds(20);
+
+    var timeout = Duration.ofSeconds(20);
     try (var a = start("a");
         var b = start("b", a.gossipAddress())) {
       ServerRef<Visits.Message> server = a.system().start(new Visits());
-      a.awaitReady(patience);
-      a.names().register(name, server.pid().orElseThrow());
+      a.awaitReady(timeout);
+      a.names().register("visits", server.pid().orElseThrow());
 
-      b.names().await(name, patience);
-      ServerRef<Visits.Message> visits = ServerRef.of(b.system(), new Via(b.names(), name));
+      b.names().await("visits", timeout);
+      ServerRef<Visits.Message> visits = b.names().ref("visits");
       visits.cast(new Visits.Arrived("Ada"));
       visits.cast(new Visits.Arrived("Joe"));
-      return visits.call(Visits.HowMany::new, patience).orElseThrow();
+      return visits.call(Visits.HowMany::new, timeout).orElseThrow();
     }
   }
 

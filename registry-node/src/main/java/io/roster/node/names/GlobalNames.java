@@ -6,8 +6,10 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
+import io.roster.core.naming.Via;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
+import io.roster.core.server.ServerRef;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
 import io.roster.node.names.claim.Claim;
@@ -76,6 +78,11 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    */
   public Registration register(ProcessName name, Pid pid, Map<String, String> metadata) {
     return await(name, registerAsync(name, pid, metadata));
+  }
+
+  /** Same as {@link #register(ProcessName, Pid)}. */
+  public Registration register(String name, Pid pid) {
+    return register(new ProcessName(name), pid);
   }
 
   /** Registers without waiting. Dependent stages may run on the names thread and must not block. */
@@ -184,6 +191,13 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return part.replica.claims().filter(claim -> Claim.isLock(claim.name())).toList();
   }
 
+  /**
+   * A reference to whichever server owns {@code name} at each use. The message type is not checked.
+   */
+  public <M> ServerRef<M> ref(String name) {
+    return ServerRef.of(part.system, new Via(this, new ProcessName(name)));
+  }
+
   /** Sends {@code message} to the owner of {@code name}. Does not block. */
   public SendResult send(ProcessName name, Object message) {
     var owner = whereis(name);
@@ -215,6 +229,11 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     } catch (ExecutionException | TimeoutException e) {
       return whereis(name);
     }
+  }
+
+  /** Same as {@link #await(ProcessName, Duration)}. */
+  public Optional<Pid> await(String name, Duration timeout) {
+    return await(new ProcessName(name), timeout);
   }
 
   /** The most recent conflicts that this node knows, oldest first. */

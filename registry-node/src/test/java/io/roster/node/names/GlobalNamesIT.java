@@ -178,7 +178,7 @@ class GlobalNamesIT {
     void a_missing_argument_fails_only_the_caller() {
       var pid = a.spawn();
 
-      assertThatThrownBy(() -> a.names().register(null, pid)).hasMessage("name");
+      assertThatThrownBy(() -> a.names().register((ProcessName) null, pid)).hasMessage("name");
       assertThatThrownBy(() -> a.names().unregister(null, pid)).hasMessage("name");
       assertThatThrownBy(() -> a.names().transfer(ORDERS, null, pid)).hasMessage("from");
 
