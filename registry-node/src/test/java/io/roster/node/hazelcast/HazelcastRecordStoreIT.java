@@ -100,7 +100,7 @@ class HazelcastRecordStoreIT {
   }
 
   private static WorkerRecord open(HazelcastArbiter arbiter, ProcessName name) {
-    var open = new Open(name, 1, true, Optional.empty(), epoch(1));
+    var open = new Open(name, 1, true, Optional.empty(), 0, epoch(1));
     return ((RecordAnswer.Opened) retry(arbiter, open)).record();
   }
 
@@ -122,7 +122,7 @@ class HazelcastRecordStoreIT {
     assertThat(retry(arbiters.get(0), write(opened, "a")))
         .isEqualTo(new RecordAnswer.Stored(1, List.of()));
 
-    var next = new Open(name, 1, false, Optional.of(epoch(1)), epoch(2));
+    var next = new Open(name, 1, false, Optional.of(epoch(1)), 0, epoch(2));
     var taken = (RecordAnswer.Opened) retry(arbiters.get(1), next);
     assertThat(taken.record().state()).contains(state("a"));
     assertThat(retry(arbiters.get(0), write(opened, "b")))
@@ -323,7 +323,7 @@ class HazelcastRecordStoreIT {
     retry(arbiters.get(0), new RecordOperation.Close(name, known.epoch(), true));
     assertThat(timeToLive(name)).isEqualTo(Duration.ofDays(1).toMillis());
 
-    retry(arbiters.get(0), new Open(name, 2, true, Optional.empty(), epoch(2)));
+    retry(arbiters.get(0), new Open(name, 2, true, Optional.empty(), 0, epoch(2)));
     assertThat(timeToLive(name)).isEqualTo(Long.MAX_VALUE);
   }
 
@@ -341,7 +341,7 @@ class HazelcastRecordStoreIT {
   }
 
   private static Open over(WorkerRecord known) {
-    return new Open(known.name(), 1, false, Optional.of(known.epoch()), epoch(2));
+    return new Open(known.name(), 1, false, Optional.of(known.epoch()), 0, epoch(2));
   }
 
   private static boolean isStoredAtA(ProcessName name) {

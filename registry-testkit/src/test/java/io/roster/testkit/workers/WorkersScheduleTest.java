@@ -57,6 +57,10 @@ class WorkersScheduleTest {
     for (int at = random.nextInt(3_000); at < LAST_MILLIS && !hasOnlyMoves; ) {
       Fault<SimFault> fault = heavy(random, at);
       faults.add(fault);
+      if (fault.kind() == SimFault.REVERT && seed % 2 == 1) {
+        // The worker moves before it learns of the lost write.
+        faults.add(new Fault<>(SimFault.MOVE, at + 1, 0, fault.which(), fault.other()));
+      }
       at += fault.forMillis() + 4_000 + random.nextInt(3_000);
     }
     for (int at = random.nextInt(3_000); at < LAST_MILLIS; at += random.nextInt(6_000)) {

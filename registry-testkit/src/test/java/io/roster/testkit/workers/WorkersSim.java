@@ -274,21 +274,13 @@ final class WorkersSim {
               .ifPresent(
                   it -> {
                     records.lose(it.pid().node(), worker, fault.kind() == SimFault.LOSE);
-                    // The model assumes that the owner learns of the loss before it offers a move.
-                    // Otherwise the target would continue from the older record.
-                    hosts.forEach(WorkersSim::notifyRepair);
+                    // The real store also reports a loss late.
+                    Duration delay = Duration.ofMillis(25L * fault.other());
+                    hosts.forEach(each -> each.scheduler().after(delay, each::repaired));
                   });
       case FORGET -> host.forget(worker);
     }
     return () -> {};
-  }
-
-  private static void notifyRepair(SimHost host) {
-    if (host.scheduler().isRunning()) {
-      host.repaired();
-    } else {
-      host.scheduler().execute(host::repaired);
-    }
   }
 
   private Optional<SimWorker> running(ProcessName worker) {

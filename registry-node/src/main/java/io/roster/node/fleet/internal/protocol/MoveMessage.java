@@ -16,8 +16,12 @@ public sealed interface MoveMessage extends FleetMessage {
 
   sealed interface ToSource extends MoveMessage {}
 
-  /** The old process is suspended and its state is stored. The target should open the record. */
-  record Offer(ProcessName name, Epoch epoch, long generation, Pid from) implements MoveMessage {}
+  /**
+   * The old process is suspended and has stored its state as {@code version}. The target should
+   * open the record.
+   */
+  record Offer(ProcessName name, Epoch epoch, long generation, long version, Pid from)
+      implements MoveMessage {}
 
   /** Messages that the old process has not handled. Frames are numbered from zero. */
   record Backlog(

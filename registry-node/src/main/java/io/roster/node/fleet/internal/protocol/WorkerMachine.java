@@ -11,6 +11,7 @@ import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.record.RecordOperation.Open;
 import io.roster.node.fleet.internal.record.WorkerRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,8 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void dispatch(WorkerInput input) {
     switch (input) {
-      case WorkerInput.Start() -> open(setup.offer().map(Offer::epoch));
+      case WorkerInput.Start() ->
+          open(arrival.map(Offer::epoch), arrival.map(Offer::version).orElse(0L));
       case WorkerInput.Answered(var answer) ->
           keeper.answered().ifPresent(operation -> onAnswered(operation, answer));
       case WorkerInput.Loaded(var state) -> onLoaded(state);
@@ -127,7 +129,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       case WorkerInput.Repaired() -> {
         keeper.requestCheck();
         if (phase == Phase.OFFERING) {
-          // The target would open a record that may lack the latest state.
+          // The record may lack the latest state. Restore it before the next offer.
           enter(Phase.FLUSHING);
         }
       }
@@ -170,12 +172,14 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   // The record
 
-  private void open(Optional<Epoch> over) {
+  private void reopen() {
+    open(Optional.of(keeper.record().epoch()), keeper.record().version());
+  }
+
+  private void open(Optional<Epoch> over, long version) {
     Epoch epoch = setup.epochs().next(over);
     boolean isNew = setup.mayStartEmpty() && !keeper.isOpen();
-
-    var open = new RecordOperation.Open(setup.name(), setup.generation(), isNew, over, epoch);
-    submit(keeper.begin(open));
+    submit(keeper.begin(new Open(setup.name(), setup.generation(), isNew, over, version, epoch)));
   }
 
   private void submit(RecordOperation operation) {
@@ -242,7 +246,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   private void onHeld(RecordAnswer.Held held) {
     if ((phase == Phase.RESUMING || (shouldOpen() && arrival.isEmpty()))
         && setup.mayReplace(held)) {
-      open(Optional.of(held.epoch()));
+      open(Optional.of(held.epoch()), 0);
     } else if (phase == Phase.RESUMING) {
       onReplaced();
     } else {
@@ -271,7 +275,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     keeper.stored(stored.unmerged());
     out.add(new WorkerEffect.Release(keeper.covered()));
     if (phase == Phase.RESUMING) {
-      open(Optional.of(keeper.record().epoch()));
+      reopen();
     } else if (mayWrite() && !stored.unmerged().isEmpty()) {
       out.add(new WorkerEffect.Merge(stored.unmerged()));
     }
@@ -374,8 +378,9 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   }
 
   private void offer() {
+    WorkerRecord own = keeper.record();
     sendToTarget(
-        new Offer(setup.name(), keeper.record().epoch(), setup.generation(), setup.self()));
+        new Offer(setup.name(), own.epoch(), setup.generation(), own.version(), setup.self()));
   }
 
   private void sendToTarget(MoveMessage message) {
@@ -390,7 +395,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       case Offer offer -> {
         // The source repeats the offer if the reply was lost.
         boolean hasTaken = phase == Phase.CATCHING_UP || phase == Phase.RUNNING;
-        if (hasTaken && setup.offer().equals(Optional.of(offer))) {
+        if (hasTaken && setup.isStartedBy(offer)) {
           sendTaken(offer);
         } else if (keeper.isOpen() && offer.epoch().compareTo(keeper.record().epoch()) > 0) {
           // This process has been replaced, and must exit before the worker can move here.
@@ -454,7 +459,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   private void resume(String reason) {
     abortReason = reason;
     enter(Phase.RESUMING);
-    open(Optional.of(keeper.record().epoch()));
+    reopen();
   }
 
   private void stay() {
@@ -472,7 +477,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   /** Also accepts a backlog that arrives after the timeout. */
   private void onBacklog(NodeId from, Backlog part) {
-    if (setup.offer().filter(offer -> offer.epoch().equals(part.epoch())).isEmpty()) {
+    if (!setup.isStartedBy(part)) {
       return;
     }
     if (part.index() == expected) {
@@ -568,7 +573,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void retry() {
     switch (phase) {
-      case UNREACHABLE -> open(Optional.empty());
+      case UNREACHABLE -> open(Optional.empty(), 0);
       case NAMING, RUNNING -> registerName();
       case OFFERING -> offer();
       case HANDING_OVER -> {

@@ -55,6 +55,11 @@ public record WorkerSetup(
     return offer.isEmpty() && (desired.isNew() || !survivesCrash);
   }
 
+  /** Whether the message belongs to the move that started this process. */
+  boolean isStartedBy(MoveMessage move) {
+    return offer.isPresent() && offer.get().epoch().equals(move.epoch());
+  }
+
   boolean mayReplace(RecordAnswer.Held held) {
     if (held.generation() != generation()) {
       return held.generation() < generation();

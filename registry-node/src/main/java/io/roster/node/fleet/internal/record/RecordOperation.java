@@ -48,8 +48,15 @@ public sealed interface RecordOperation {
    *
    * @param isNew whether a missing record may be created; otherwise it counts as lost
    * @param over the epoch that may be replaced even if it has the record open
+   * @param overVersion the version that {@code over} has stored, or zero if it is unknown
    */
-  record Open(ProcessName name, long generation, boolean isNew, Optional<Epoch> over, Epoch epoch)
+  record Open(
+      ProcessName name,
+      long generation,
+      boolean isNew,
+      Optional<Epoch> over,
+      long overVersion,
+      Epoch epoch)
       implements RecordOperation {
 
     @Override
@@ -65,13 +72,17 @@ public sealed interface RecordOperation {
         // The record was lost, and a replaced process has restored an old version.
         return Applied.keep(new Lost());
       }
+      boolean isExpected = over.equals(Optional.of(present.epoch()));
+      if (isExpected && present.version() < overVersion) {
+        // The store has lost an acknowledged write. Only its writer can restore it.
+        return Applied.keep(new Lost());
+      }
       boolean isLater = epoch.compareTo(present.epoch()) > 0;
       if (isLater && generation > present.generation()) {
         return begin();
       }
       boolean isFree =
-          present.status() == Status.CLOSED
-              || (present.status() == Status.OPEN && over.equals(Optional.of(present.epoch())));
+          present.status() == Status.CLOSED || (present.status() == Status.OPEN && isExpected);
       return isLater && isFree && generation == present.generation()
           ? Applied.open(present.openedBy(epoch))
           : Applied.keep(new Held(present.epoch(), present.generation(), present.status()));

@@ -47,6 +47,7 @@ public final class FleetWire {
               .getOfferBuilder()
               .setMove(id(offer))
               .setGeneration(offer.generation())
+              .setVersion(offer.version())
               .setFrom(toProto(offer.from()));
       case MoveMessage.Taken taken ->
           frame.getTakenBuilder().setMove(id(taken)).setBy(toProto(taken.by()));
@@ -100,7 +101,11 @@ public final class FleetWire {
         var offer = frame.getOffer();
         MoveId id = offer.getMove();
         yield new MoveMessage.Offer(
-            name(id), epoch(id), offer.getGeneration(), fromProto(offer.getFrom()));
+            name(id),
+            epoch(id),
+            offer.getGeneration(),
+            offer.getVersion(),
+            fromProto(offer.getFrom()));
       }
       case TAKEN -> {
         MoveId id = frame.getTaken().getMove();

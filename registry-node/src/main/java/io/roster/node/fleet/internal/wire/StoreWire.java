@@ -41,10 +41,11 @@ public final class StoreWire {
     var builder = io.roster.proto.records.RecordOperation.newBuilder();
     String name = operation.name().value();
     switch (operation) {
-      case RecordOperation.Open(var _, long generation, boolean isNew, var over, var epoch) -> {
-        var out = builder.getOpenBuilder().setName(name).setEpoch(toProto(epoch));
-        out.setGeneration(generation).setNew(isNew);
-        over.ifPresent(expected -> out.setOver(toProto(expected)));
+      case RecordOperation.Open open -> {
+        var out = builder.getOpenBuilder().setName(name).setEpoch(toProto(open.epoch()));
+        out.setGeneration(open.generation()).setNew(open.isNew());
+        out.setOverVersion(open.overVersion());
+        open.over().ifPresent(expected -> out.setOver(toProto(expected)));
       }
       case RecordOperation.Write(
               var _,
@@ -108,6 +109,7 @@ public final class StoreWire {
         open.getGeneration(),
         open.getNew(),
         open.hasOver() ? Optional.of(fromProto(open.getOver())) : Optional.empty(),
+        open.getOverVersion(),
         fromProto(open.getEpoch()));
   }
 

@@ -116,7 +116,7 @@ class LostRecordTest {
 
   @Test
   void a_target_without_the_record_refuses_the_move() {
-    machine = machine(Optional.of(new Offer(NAME, EPOCH, 1, new Pid(THERE, 8))));
+    machine = machine(Optional.of(new Offer(NAME, EPOCH, 1, 1, new Pid(THERE, 8))));
 
     assertThat(begin(LOST))
         .filteredOn(WorkerEffect.Send.class::isInstance)

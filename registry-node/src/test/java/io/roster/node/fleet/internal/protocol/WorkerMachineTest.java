@@ -252,7 +252,7 @@ class WorkerMachineTest extends WorkerMachineProbe {
     void an_offer_from_a_later_epoch_triggers_a_confirmation() {
       run();
 
-      feed(new WorkerInput.FromPeer(THERE, new Offer(NAME, LATER, 1, OTHER)));
+      feed(new WorkerInput.FromPeer(THERE, new Offer(NAME, LATER, 1, 1, OTHER)));
 
       assertThat(operation()).isInstanceOf(RecordOperation.Confirm.class);
     }

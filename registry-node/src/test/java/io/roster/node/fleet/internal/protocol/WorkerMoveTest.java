@@ -41,7 +41,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
 
       feed(answer(new Stored(2, List.of())));
 
-      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
+      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, 2, SELF));
     }
 
     @Test
@@ -148,7 +148,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
       assertThat(sent()).isEmpty();
       feed(answer(new Stored(1, List.of())));
 
-      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
+      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, 1, SELF));
     }
 
     @Test
@@ -157,7 +157,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
 
       feed(new WorkerInput.Repaired(), answer(new Superseded(LATER, true)));
 
-      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, SELF));
+      assertThat(sent()).containsExactly(new Offer(NAME, epoch(), 1, 1, SELF));
       assertThat(machine.phase()).isEqualTo(Phase.OFFERING);
     }
 
@@ -183,7 +183,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
   @Nested
   class Arriving {
 
-    private final Offer first = new Offer(NAME, EARLIER, 1, OTHER);
+    private final Offer first = new Offer(NAME, EARLIER, 1, 1, OTHER);
 
     @Test
     void the_backlog_is_handled_before_new_messages() {

@@ -49,14 +49,14 @@ class RecordOperationTest {
 
   @Test
   void a_worker_that_has_run_does_not_start_from_a_record_of_an_older_generation() {
-    var again = new Open(NAME, 2, false, Optional.of(epoch(1)), epoch(2));
+    var again = new Open(NAME, 2, false, Optional.of(epoch(1)), 0, epoch(2));
 
     assertThat(answer(again, stored("old"))).isEqualTo(new Lost());
   }
 
   @Test
   void a_new_generation_starts_without_the_old_state_although_the_old_process_runs() {
-    var next = after(stored("old"), new Open(NAME, 2, true, Optional.empty(), epoch(2)));
+    var next = after(stored("old"), new Open(NAME, 2, true, Optional.empty(), 0, epoch(2)));
 
     assertThat(next).isEqualTo(WorkerRecord.blank(NAME, 2, epoch(2)));
   }
@@ -89,7 +89,7 @@ class RecordOperationTest {
   void a_closed_record_can_be_opened_by_anybody_and_an_ended_one_by_nobody() {
     var closed = after(stored("a"), new Close(NAME, epoch(1), false));
     var ended = after(stored("a"), new Close(NAME, epoch(1), true));
-    var open = new Open(NAME, 1, false, Optional.empty(), epoch(2));
+    var open = new Open(NAME, 1, false, Optional.empty(), 0, epoch(2));
 
     assertThat(after(closed, open).state()).contains(state("a"));
     assertThat(answer(open, ended)).isEqualTo(new Held(epoch(1), 1, Status.ENDED));

@@ -24,12 +24,12 @@ public final class Records {
 
   /** A first opening. */
   public static RecordOperation.Open first(long epoch) {
-    return new RecordOperation.Open(NAME, 1, true, Optional.empty(), epoch(epoch));
+    return new RecordOperation.Open(NAME, 1, true, Optional.empty(), 0, epoch(epoch));
   }
 
   /** An opening over an epoch that has the record open. */
   public static RecordOperation.Open over(long previous, long epoch) {
-    return new RecordOperation.Open(NAME, 1, false, Optional.of(epoch(previous)), epoch(epoch));
+    return new RecordOperation.Open(NAME, 1, false, Optional.of(epoch(previous)), 0, epoch(epoch));
   }
 
   /** The next write to {@code known}. */

@@ -102,7 +102,7 @@ final class SplitHistory {
   private void open(int part) {
     var open =
         new RecordOperation.Open(
-            NAME, 1, false, Optional.of(copies[part].epoch()), epoch(++epochs));
+            NAME, 1, false, Optional.of(copies[part].epoch()), 0, epoch(++epochs));
     if (apply(part, open) instanceof RecordAnswer.Opened(WorkerRecord record)) {
       processes[part] = record;
     }

@@ -55,7 +55,7 @@ final class FleetWireTest {
 
   static Stream<MoveMessage> moveMessages() {
     return Stream.of(
-        new MoveMessage.Offer(NAME, EPOCH, 3, PID),
+        new MoveMessage.Offer(NAME, EPOCH, 3, 1, PID),
         new MoveMessage.Taken(NAME, EPOCH, PID),
         new MoveMessage.Refused(NAME, EPOCH, "leaving"),
         new MoveMessage.Backlog(

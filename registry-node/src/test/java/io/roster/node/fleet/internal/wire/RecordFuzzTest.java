@@ -16,6 +16,7 @@ import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.Records;
 import io.roster.node.fleet.internal.record.WorkerRecord;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RecordFuzzTest {
@@ -27,6 +28,7 @@ class RecordFuzzTest {
   private static final List<RecordOperation> OPERATIONS =
       List.of(
           first(1),
+          new RecordOperation.Open(NAME, 1, false, Optional.of(epoch(1)), 7, epoch(2)),
           over(1, 2),
           write(JOINED, "d", epoch(1)),
           new RecordOperation.Confirm(NAME, epoch(1), 3),
