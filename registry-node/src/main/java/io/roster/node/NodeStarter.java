@@ -18,8 +18,8 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetNode;
 import io.roster.node.fleet.internal.FleetOptions;
 import io.roster.node.fleet.internal.FleetPorts;
-import io.roster.node.fleet.internal.KeptStates;
 import io.roster.node.fleet.internal.MessageCodec;
+import io.roster.node.fleet.internal.StoredKeptStates;
 import io.roster.node.gossip.GossipSetup;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
@@ -84,7 +84,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, StopStack stops) {
             system, transport, gossip, names, arbiter.records(), messages, modules.provided());
     var fleet = stops.push("workers", FleetNode.start(ports, fleetOptions()));
     modules.workerTypes().forEach(fleet::register);
-    var kept = new KeptStates(arbiter.records(), messages, fleet::workers, modules.workerTypes());
+    var kept =
+        new StoredKeptStates(arbiter.records(), messages, fleet::workers, modules.workerTypes());
 
     // clients
     var clients = ClientAcceptor.start(system, transport, types, new WorkerResolver(names, fleet));

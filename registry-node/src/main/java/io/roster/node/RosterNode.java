@@ -13,7 +13,7 @@ import io.roster.node.admin.NodeView;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.Fleet;
-import io.roster.node.fleet.internal.KeptStates;
+import io.roster.node.fleet.KeptStates;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.internal.NodeParts;

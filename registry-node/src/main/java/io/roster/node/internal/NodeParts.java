@@ -6,7 +6,7 @@ import io.roster.net.entry.ClientAcceptor;
 import io.roster.net.membership.udp.GossipMembership;
 import io.roster.net.transport.netty.NettyTransport;
 import io.roster.node.fleet.Fleet;
-import io.roster.node.fleet.internal.KeptStates;
+import io.roster.node.fleet.KeptStates;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.toolbox.Toolbox;

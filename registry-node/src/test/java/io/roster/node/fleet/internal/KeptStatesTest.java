@@ -8,9 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
+import io.roster.node.fleet.KeptStates;
+import io.roster.node.fleet.KeptStates.KeptState;
 import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.KeptStates.KeptState;
 import io.roster.node.fleet.internal.record.InMemoryRecordStore;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord;
@@ -30,7 +31,7 @@ class KeptStatesTest {
 
   private KeptStates keptStates(List<WorkerType<?, ?, ?>> types) {
     var worker = new WorkerView(NAME, "tally", 1, Optional.empty(), Optional.empty(), false);
-    return new KeptStates(records, messages, () -> List.of(worker), types);
+    return new StoredKeptStates(records, messages, () -> List.of(worker), types);
   }
 
   @BeforeEach

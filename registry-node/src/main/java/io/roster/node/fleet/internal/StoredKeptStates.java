@@ -1,9 +1,9 @@
 package io.roster.node.fleet.internal;
 
 import com.google.common.hash.Hashing;
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
+import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.record.Epoch;
@@ -22,11 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * States from the losing side of a split that could not be merged. They are kept until an operator
- * discards them. Thread-safe; each method may block for a few seconds.
- */
-public final class KeptStates {
+/** Reads and discards the kept branches of the records in the store. */
+public final class StoredKeptStates implements KeptStates {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -35,7 +32,7 @@ public final class KeptStates {
   private final Supplier<List<WorkerView>> workers;
   private final List<WorkerType<?, ?, ?>> types;
 
-  public KeptStates(
+  public StoredKeptStates(
       RecordStore records,
       MessageCodec messages,
       Supplier<List<WorkerView>> workers,
@@ -46,26 +43,23 @@ public final class KeptStates {
     this.types = types;
   }
 
-  /** {@code node} and {@code since} say where and when the process that wrote it started. */
-  public record KeptState(ProcessName worker, String id, NodeName node, Instant since, int bytes) {
-
-    private static KeptState of(ProcessName worker, Branch branch) {
-      return new KeptState(
-          worker,
-          idOf(branch.epoch()),
-          branch.epoch().node().name(),
-          Instant.ofEpochMilli(HybridClock.millis(branch.epoch().number())),
-          branch.state().size());
-    }
+  private static KeptState describe(ProcessName worker, Branch branch) {
+    return new KeptState(
+        worker,
+        idOf(branch.epoch()),
+        branch.epoch().node().name(),
+        Instant.ofEpochMilli(HybridClock.millis(branch.epoch().number())),
+        branch.state().size());
   }
 
+  @Override
   public List<KeptState> list() {
     return records.findKept().stream()
-        .flatMap(record -> kept(record).map(branch -> KeptState.of(record.name(), branch)))
+        .flatMap(record -> kept(record).map(branch -> describe(record.name(), branch)))
         .toList();
   }
 
-  /** Returns the stored form of a state. Throws if this node cannot decode it. */
+  @Override
   public Optional<Object> read(ProcessName worker, String id) throws Exception {
     Optional<Branch> branch = find(worker, id);
     if (branch.isEmpty()) {
@@ -87,7 +81,7 @@ public final class KeptStates {
             .formatted(worker, alias.orElse("unknown"), types));
   }
 
-  /** Returns whether the state existed. Throws if the store does not confirm the deletion. */
+  @Override
   public boolean discard(ProcessName worker, String id) throws Exception {
     Optional<Branch> branch = find(worker, id);
     if (branch.isEmpty()) {
@@ -105,7 +99,7 @@ public final class KeptStates {
   private Optional<Branch> find(ProcessName worker, String id) {
     return records.findKept().stream()
         .filter(record -> record.name().equals(worker))
-        .flatMap(KeptStates::kept)
+        .flatMap(StoredKeptStates::kept)
         .filter(branch -> idOf(branch.epoch()).equals(id))
         .findFirst();
   }
