@@ -60,9 +60,7 @@ final class JournalAgent {
         .allMatch(worker -> worker.pid().map(Pid::nodeName).equals(worker.belongsOn()));
   }
 
-  /*
-   * Prints the contents of the kept states and returns their number.
-   */
+  /** Prints the contents of the kept states and returns their number. */
   private AgentLine kept(int request) {
     var states = node.keptStates().list();
     for (var state : states) {
@@ -86,7 +84,7 @@ final class JournalAgent {
                 print.accept(new WriterEntries(journal, writer, entries).toLine()));
   }
 
-  /*
+  /**
    * Words: request id, live nodes, running journals, and the name of each local journal process.
    */
   private AgentLine state(int request) {

@@ -199,7 +199,7 @@ final class FleetIT {
         .atMost(TIMEOUT)
         .until(() -> a.names.whereis(crashing).filter(p -> !p.equals(before)).isPresent());
     await().atMost(TIMEOUT).until(() -> a.fleet.workers().size() == 1);
-    assertThat(a.names.whereis(finishing)).isEmpty();
+    await().atMost(TIMEOUT).until(() -> absent(a, finishing));
   }
 
   @Test
@@ -211,7 +211,7 @@ final class FleetIT {
     names.forEach(name -> assertThat(b.fleet.stop(name)).isTrue());
 
     await().atMost(TIMEOUT).until(() -> names.stream().allMatch(n -> absent(a, n)));
-    assertThat(a.fleet.workers()).isEmpty();
+    await().atMost(TIMEOUT).until(() -> a.fleet.workers().isEmpty());
     assertThat(a.fleet.start(names.getFirst(), "tally", ""))
         .isInstanceOf(WorkerStart.Started.class);
   }

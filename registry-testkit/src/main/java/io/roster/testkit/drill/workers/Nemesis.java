@@ -111,9 +111,7 @@ final class Nemesis {
     }
   }
 
-  /*
-   * Waits for recovery first, so that a new node cannot hide a failure to recover without it.
-   */
+  /** Waits for recovery first, so that a new node cannot hide a failure to recover without it. */
   private void replace(List<Integer> missing) throws InterruptedException {
     cluster.awaitRecovery();
     for (int number : missing) {

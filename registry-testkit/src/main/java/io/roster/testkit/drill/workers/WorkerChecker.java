@@ -100,7 +100,7 @@ public final class WorkerChecker {
     report("answers that took too long", late);
   }
 
-  /** Of the steps that overlap the write, the kind with the highest limit. */
+  /** The kind with the highest time limit among the steps that overlap the write. */
   private Step.Kind kindOf(WriteResult written) {
     var first = steps.floorKey(written.beganNanos());
     var during =

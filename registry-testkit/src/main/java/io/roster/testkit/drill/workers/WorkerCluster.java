@@ -38,9 +38,7 @@ final class WorkerCluster implements AutoCloseable {
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /*
-   * The JVMs share few cores, so each gets one GC thread and one compiler.
-   */
+  /** The JVMs share few cores, so each gets one GC thread and one compiler. */
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx256m",

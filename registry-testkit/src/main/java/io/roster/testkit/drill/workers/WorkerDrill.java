@@ -111,9 +111,7 @@ public final class WorkerDrill {
     }
   }
 
-  /*
-   * Ensures that no call is delayed by two faults in a row.
-   */
+  /** Ensures that no call is delayed by two faults in a row. */
   private void awaitAnswers() throws InterruptedException {
     long nowNanos = System.nanoTime();
     while (clients.stream().anyMatch(client -> client.answering(nowNanos) < JOURNALS)

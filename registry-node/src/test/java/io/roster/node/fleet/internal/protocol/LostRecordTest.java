@@ -60,7 +60,7 @@ class LostRecordTest {
     return machine.handle(new WorkerInput.Answered(answer), nowNanos);
   }
 
-  /** It is time to open the record again. */
+  /** Advances the clock until the worker tries to open the record again. */
   private void passTime() {
     nowNanos += Duration.ofSeconds(1).toNanos();
     assertThat(machine.wakeNanos()).isEqualTo(nowNanos);

@@ -70,7 +70,7 @@ class WorkerMachineTest extends WorkerMachineProbe {
     }
 
     @Test
-    void a_worker_that_is_stopped_before_it_starts_ends_although_a_failed_node_has_its_record() {
+    void a_stop_before_the_start_ends_the_record_that_a_failed_node_left_open() {
       var stop = new WorkerInput.Stop(new ExitReason.Shutdown("no longer desired"), true);
 
       feed(new WorkerInput.Start(), stop);

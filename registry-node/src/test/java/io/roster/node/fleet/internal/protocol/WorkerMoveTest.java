@@ -140,7 +140,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
     }
 
     @Test
-    void a_target_waits_while_the_store_may_lack_the_latest_state() {
+    void after_a_repair_the_source_confirms_its_record_before_it_offers_again() {
       offerIt();
 
       feed(new WorkerInput.Repaired());

@@ -96,7 +96,7 @@ class RecordOperationTest {
   }
 
   @Test
-  void closing_is_repeated_while_the_process_may_still_have_the_record_opened() {
+  void a_close_is_retried_while_the_record_may_still_be_open() {
     var close = new Close(NAME, epoch(2), false);
     var present = stored("a");
     RecordAnswer early = answer(close, present);
@@ -160,7 +160,7 @@ class RecordOperationTest {
   }
 
   @Test
-  void a_process_without_writes_of_its_own_has_to_load_the_state_of_the_other_part() {
+  void a_process_that_has_not_written_must_load_the_state_of_the_other_side() {
     var ours = written(stored("a"), "b");
     var theirs = after(stored("a"), over(1, 2));
     var joined = WorkerRecord.join(ours, theirs);
