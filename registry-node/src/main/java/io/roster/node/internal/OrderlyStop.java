@@ -1,7 +1,6 @@
 package io.roster.node.internal;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -48,7 +47,6 @@ final class OrderlyStop {
         .flatMap(Optional::stream)
         .filter(info -> info.ancestors().isEmpty())
         .map(ProcessInfo::pid)
-        .filter(root -> !root.equals(Part.supervisor(system)))
         .filter(root -> !root.equals(self) && !system.isAwaitedBy(root))
         .sorted(Comparator.reverseOrder())
         .toList();
