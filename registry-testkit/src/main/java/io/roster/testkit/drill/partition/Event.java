@@ -1,6 +1,5 @@
 package io.roster.testkit.drill.partition;
 
-
 /** An event in the history of a partition drill. */
 public sealed interface Event {
 
