@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Runs the Maven that this project is built with, under a JDK that is new enough.
+# Runs the pinned Maven version with a supported JDK.
 #
 #   ./mvnw verify
 #
-# Which Maven, and its checksum: .mvn/wrapper/maven-wrapper.properties. Which JDK: .mvn/find-jdk.sh.
-# The distribution is taken from ~/.m2/wrapper/dists (MAVEN_USER_HOME moves ~/.m2), else downloaded: from MVNW_REPOURL
-# where that is set, else by coordinates through an installed `mvn` of any version 3, with whatever mirror and
-# credentials its settings name. Progress goes to stderr, so that stdout stays Maven's own.
+# .mvn/wrapper/maven-wrapper.properties pins the version and its checksum. .mvn/find-jdk.sh selects the JDK.
+# Maven is cached in ~/.m2/wrapper/dists (MAVEN_USER_HOME overrides ~/.m2). If it is missing, it is downloaded from
+# MVNW_REPOURL or, if that is not set, by any installed Maven 3 with its configured mirror and credentials.
+# Progress goes to stderr, so stdout contains only Maven's output.
 set -euo pipefail
 
 script=${BASH_SOURCE[0]}
@@ -79,7 +79,7 @@ Do one of these and try again:
     fail "$installed could not fetch $distribution (its message is above). Set MVNW_REPOURL, or unpack $archive so that $maven_home/bin/mvn exists."
 }
 
-# Many may do this at once: each unpacks into a folder of its own, and the rename lets one win.
+# Safe for concurrent runs: each unpacks into its own folder, and only one rename succeeds.
 install_maven() {
   mkdir -p "$dists"
   staging=$(mktemp -d "$dists/.staging.XXXXXX")

@@ -1,13 +1,13 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "checkstyle_1_3.dtd">
-<!-- Five rules, about size and habit. Layout is the formatter's, everything else the compiler's. -->
+<!-- Five rules for size, sleeps and Javadoc. The formatter checks layout, and the compiler checks the rest. -->
 <module name="Checker">
   <property name="severity" value="error"/>
   <module name="FileLength">
     <property name="max" value="600"/>
   </module>
   <module name="RegexpSingleline">
-    <!-- A test waits for a message or a condition, or moves the clock. A drill lives in real time and may sleep. -->
+    <!-- A test waits for a message or a condition, or moves the clock. A drill runs in real time and may sleep. -->
     <property name="id" value="NoSleep"/>
     <property name="format" value="Thread\.sleep\(|TimeUnit\.\w+\.sleep\("/>
     <property name="message" value="expected a wait for an event, got: a sleep"/>
@@ -18,14 +18,9 @@
     <property name="files" value="[\\/]src[\\/]main[\\/]"/>
   </module>
   <module name="SuppressionSingleFilter">
-    <!-- The columns of a table test. -->
+    <!-- A parameterized test has one parameter per column. -->
     <property name="checks" value="ParameterNumber"/>
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
-  </module>
-  <module name="SuppressionSingleFilter">
-    <!-- One exception: it keeps in one file what one table holds together. -->
-    <property name="checks" value="FileLength"/>
-    <property name="files" value="[\\/]ProcessSystem\.java$"/>
   </module>
   <module name="TreeWalker">
     <module name="MethodLength">

@@ -2,12 +2,12 @@
 #
 #   find_jdk MINIMUM   sets and exports JAVA_HOME, or explains on stderr what to install and returns 1
 #
-# The default `java` of a machine is often older than the one Roster needs, so PATH is only one place of several:
+# The default `java` of a machine is often older than the one Roster needs, so the script searches
 # JAVA_HOME, then PATH, then the folders in which installers put JDKs. Versions are read from the JDK's `release`
-# file, because starting a JVM to ask it would cost more than everything else here together.
+# file, because starting a JVM would take longer than the whole search.
 # Plain bash 3.2 (macOS), no external programs on the quick path.
 
-# The feature release of the JDK in folder $1 ("25"), or nothing where there is no JDK with a compiler.
+# Prints the feature release ("25") of the JDK in folder $1, or nothing if the folder has no JDK with a compiler.
 jdk_feature() {
   local line version
   [ -x "$1/bin/java" ] && [ -x "$1/bin/javac" ] && [ -r "$1/release" ] || return 0
@@ -25,7 +25,7 @@ jdk_feature() {
   done <"$1/release"
 }
 
-# The folder of the JDK whose `java` is first on PATH, through whatever links lead to it.
+# The folder of the JDK whose `java` is first on PATH, with symlinks resolved.
 jdk_on_path() {
   local java target
   java=$(command -v java) || return 0
@@ -83,7 +83,7 @@ find_jdk() {
       "$minimum" "$minimum"
     printf '"sdk install java %s-tem" (SDKMAN), or "brew install openjdk@%s" (macOS); then try again.\n' "$minimum" "$minimum"
     printf 'Looked in JAVA_HOME, PATH, /usr/lib/jvm, /opt, ~/.sdkman/candidates/java, ~/.jdks and /Library/Java.\n'
-    printf 'A JDK elsewhere is found by JAVA_HOME=/path/to/jdk.\n'
+    printf 'To use another location, set JAVA_HOME=/path/to/jdk.\n'
   } >&2
   return 1
 }

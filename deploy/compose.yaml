@@ -22,7 +22,7 @@ x-node: &node
   depends_on:
     secret:
       condition: service_completed_successfully
-  # The heap of a node is half of it.
+  # The heap of a node is half of this limit.
   mem_limit: 1g
   # Longer than roster.stop.drain and roster.stop.rest together: workers move before the node exits.
   stop_grace_period: 40s

@@ -59,7 +59,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The image's context: jars, options, scripts. Built whether or not there is an engine to build it. -->
+        <!-- The image's context: jars, options, scripts. Creating it needs no Docker engine. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

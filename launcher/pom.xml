@@ -13,10 +13,10 @@
   <artifactId>launcher</artifactId>
   <packaging>pom</packaging>
   <name>Roster launcher</name>
-  <description>What ./roster has on its class path: every module that brings a command</description>
+  <description>The class path of ./roster: every module that provides a command</description>
 
   <dependencies>
-    <!-- Libraries leave the choice of a logging backend to the application. This is one. -->
+    <!-- Libraries leave the choice of a logging backend to the application. The launcher is an application. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>

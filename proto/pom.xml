@@ -12,7 +12,7 @@
 
   <artifactId>proto</artifactId>
   <name>Roster proto</name>
-  <description>The frames that cross the wire</description>
+  <description>Protobuf definitions of the wire formats</description>
 
   <dependencies>
     <dependency>
@@ -43,7 +43,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration combine.self="override">
-          <!-- Generated code alone: nothing here for a linter to judge. -->
+          <!-- This module has only generated code, so linting is off. -->
           <release>${maven.compiler.release}</release>
         </configuration>
       </plugin>

@@ -12,7 +12,7 @@
 
   <artifactId>registry-bench</artifactId>
   <name>Roster bench</name>
-  <description>Measurements, each beside its peers</description>
+  <description>Benchmarks against similar systems</description>
 
   <dependencies>
     <dependency>

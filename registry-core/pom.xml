@@ -15,7 +15,7 @@
   <description>Processes, servers, supervisors, tasks and registries of one node</description>
 
   <properties>
-    <!-- Races in lock-free code need the optimizing compiler to show. -->
+    <!-- Races in lock-free code appear only with the optimizing compiler. -->
     <roster.test.jit/>
   </properties>
 
@@ -56,7 +56,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Where Roster may not schedule processes, the JDK does. -->
+            <!-- Tests the fallback to the JDK's virtual-thread scheduler. -->
             <id>jdk-scheduler</id>
             <goals>
               <goal>test</goal>

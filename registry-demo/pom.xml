@@ -12,7 +12,7 @@
 
   <artifactId>registry-demo</artifactId>
   <name>Roster demo</name>
-  <description>Chat rooms at cluster size: the example, and the command that runs it</description>
+  <description>The example application (chat rooms on a cluster) and the command that runs it</description>
 
   <dependencies>
     <dependency>
@@ -93,7 +93,7 @@
     </resources>
     <plugins>
       <plugin>
-        <!-- What an application gets that depends on every library, for LoggingBackendTest. -->
+        <!-- For LoggingBackendTest: the dependencies of an application that uses every Roster library. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

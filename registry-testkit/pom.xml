@@ -12,7 +12,7 @@
 
   <artifactId>registry-testkit</artifactId>
   <name>Roster testkit</name>
-  <description>Deterministic simulation, oracle and drills</description>
+  <description>Deterministic simulation, checkers and drills</description>
 
   <dependencies>
     <dependency>
@@ -44,7 +44,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
-      <!-- For users' own tests, which bring it themselves: a node's class path need not have it. -->
+      <!-- Optional: tests declare JUnit themselves, and nodes do not need it. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <optional>true</optional>
