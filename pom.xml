@@ -115,7 +115,7 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
-        <!-- Page names this version in a resource path. The bundle includes its dependencies. -->
+        <!-- The class Page has this version in a resource path. The bundle includes its dependencies. -->
         <groupId>org.webjars.npm</groupId>
         <artifactId>echarts</artifactId>
         <version>${echarts.version}</version>

@@ -96,7 +96,7 @@ class ArrowsTest {
           .resideInAPackage("io.roster.net.client..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.roster.net.membership..", "io.roster.net.entry..");
+          .resideInAnyPackage("io.roster.net.membership..", "io.roster.net.internal.entry..");
 
   @ArchTest
   static final ArchRule packages_have_no_cycles =

@@ -65,8 +65,8 @@ class HouseRulesTest {
           .that()
           .resideInAnyPackage(
               "io.roster.net.membership",
-              "io.roster.net.membership.swim",
-              "io.roster.net.transport.link",
+              "io.roster.net.membership.internal.swim",
+              "io.roster.net.transport.internal.link",
               "io.roster.node.fleet.internal.protocol",
               "io.roster.node.fleet.internal.record",
               "io.roster.node.names.claim",

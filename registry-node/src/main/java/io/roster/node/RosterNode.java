@@ -19,7 +19,7 @@ import io.roster.node.groups.Topics;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodeStopper;
 import io.roster.node.internal.StopStack;
-import io.roster.node.links.Admission;
+import io.roster.node.internal.links.Admission;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
 import java.net.InetAddress;

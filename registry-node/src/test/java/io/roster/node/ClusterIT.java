@@ -19,7 +19,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.netty.NettyTransport;
+import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.admin.NodeView;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.HostPort;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
-import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.internal.crypto.GossipKey;
 import io.roster.node.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;

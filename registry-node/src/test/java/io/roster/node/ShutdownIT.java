@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ShutdownIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int WORKERS = 20;
 
   @TempDir private Path folder;
@@ -52,12 +52,12 @@ class ShutdownIT {
         var app = app(a, names)) {
       app.ready();
       var workers = startWorkers(a);
-      await().atMost(PATIENCE).until(() -> nodesOfWorkers(a).size() == 1 + names.size());
+      await().atMost(TIMEOUT).until(() -> nodesOfWorkers(a).size() == 1 + names.size());
 
       app.terminate();
 
       assertThat(app.exitCode()).as(app.err()).isEqualTo(128 + 15);
-      await().atMost(PATIENCE).until(() -> nodesOfWorkers(a).equals(List.of("a")));
+      await().atMost(TIMEOUT).until(() -> nodesOfWorkers(a).equals(List.of("a")));
       assertThat(workers).allSatisfy(name -> assertThat(count(a, name)).isEqualTo(replied(8)));
     }
   }
@@ -72,7 +72,7 @@ class ShutdownIT {
       var b = RosterNode.builder(options).module(new CounterModule()).start();
       startWorkers(a);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> nodesOfWorkers(a).size() == 2 && isSettled(a) && isSettled(b));
       int here = b.fleet().stats().running();
       starts.acquire(); // no move to a can finish
@@ -97,7 +97,7 @@ class ShutdownIT {
     var second = new Thread(node::leave);
     second.start();
 
-    await().atMost(PATIENCE).until(() -> second.getState() == Thread.State.WAITING);
+    await().atMost(TIMEOUT).until(() -> second.getState() == Thread.State.WAITING);
     mayEnd.countDown();
     second.join();
     assertThat(first).isCompletedWithValue(node.leave());
@@ -206,7 +206,7 @@ class ShutdownIT {
     var names = IntStream.range(0, WORKERS).mapToObj(i -> new ProcessName("worker-" + i)).toList();
     for (var name : names) {
       node.fleet().start(name, CounterModule.WORKER, new CounterModule.Count(7)).orElseThrow();
-      assertThat(node.names().await(name, PATIENCE)).isPresent();
+      assertThat(node.names().await(name, TIMEOUT)).isPresent();
       assertThat(add(node, name, 1)).isEqualTo(replied(8));
     }
     return names;
@@ -234,7 +234,7 @@ class ShutdownIT {
 
   private static CallResult<Long> add(RosterNode node, ProcessName name, long amount) {
     return ServerRef.<CounterModule.Message>of(node.system(), new Via(node.names(), name))
-        .call(replyTo -> new CounterModule.Add(amount, replyTo), PATIENCE);
+        .call(replyTo -> new CounterModule.Add(amount, replyTo), TIMEOUT);
   }
 
   private static CallResult<Long> replied(long value) {

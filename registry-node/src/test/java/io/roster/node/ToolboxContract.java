@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // set before all tests
 abstract class ToolboxContract {
 
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   RosterNode here;
   NodeName there;
@@ -51,10 +51,10 @@ abstract class ToolboxContract {
     opened.add(here);
     there = new NodeName(startOther(folder));
     await()
-        .atMost(PATIENCE.multipliedBy(3))
+        .atMost(TIMEOUT.multipliedBy(3))
         .until(
             () ->
-                here.nodes().ping(there, PATIENCE) instanceof PingResult.Pong
+                here.nodes().ping(there, TIMEOUT) instanceof PingResult.Pong
                     && here.view().members().members().stream()
                         .allMatch(NodeView.MemberRow::arbiterReady)
                     && here.hasAllCopies());
@@ -101,17 +101,17 @@ abstract class ToolboxContract {
   @Test
   void an_unknown_function_is_refused_with_the_known_ones() {
     assertThat(
-            here.rpc().call(there, new RemoteFunction<>("walk", int.class, int.class), 1, PATIENCE))
+            here.rpc().call(there, new RemoteFunction<>("walk", int.class, int.class), 1, TIMEOUT))
         .isEqualTo(new RpcResult.Refused<>("expected one of [greet, run], got: walk"));
   }
 
   @Test
   void a_multicall_has_a_result_for_each_node() {
     var nowhere = new NodeName("nowhere");
-    assertThat(here.rpc().multicall(List.of(nowhere, there), Puppet.RUN, "hi", PATIENCE).values())
+    assertThat(here.rpc().multicall(List.of(nowhere, there), Puppet.RUN, "hi", TIMEOUT).values())
         .containsExactly(
             new RpcResult.NodeDown<>(nowhere), new RpcResult.Returned<>("hi on " + there));
-    assertThat(here.nodes().ping(nowhere, PATIENCE)).isEqualTo(new PingResult.NotConnected());
+    assertThat(here.nodes().ping(nowhere, TIMEOUT)).isEqualTo(new PingResult.NotConnected());
   }
 
   @Test
@@ -120,7 +120,7 @@ abstract class ToolboxContract {
         self -> {
           here.rpc().cast(there, Puppet.GREET, self.pid());
           assertThat(next(self)).isEqualTo("hello");
-          assertThat(here.rpc().call(there, Puppet.GREET, self.pid(), PATIENCE))
+          assertThat(here.rpc().call(there, Puppet.GREET, self.pid(), TIMEOUT))
               .isInstanceOf(RpcResult.Returned.class);
         });
   }
@@ -131,7 +131,7 @@ abstract class ToolboxContract {
         self -> {
           self.trapExits(true);
           for (int i = 0; i < 100; i++) {
-            Pid pid = here.rpc().startLink(there, Puppet.CRASHING, "oops", PATIENCE).orElseThrow();
+            Pid pid = here.rpc().startLink(there, Puppet.CRASHING, "oops", TIMEOUT).orElseThrow();
             assertThat(next(self))
                 .isEqualTo(new Signal.Exit(pid, new ExitReason.Crashed("oops"), true));
           }
@@ -261,7 +261,7 @@ abstract class ToolboxContract {
               .isEqualTo(new LockResult.Busy<>());
           assertThat(here.names().names()).isEmpty();
 
-          here.system().stop(puppet, ExitReason.shutdown(), PATIENCE);
+          here.system().stop(puppet, ExitReason.shutdown(), TIMEOUT);
 
           assertThat(here.locks().tryLock("l").orElseThrow().token()).isGreaterThan(token);
         });
@@ -282,7 +282,7 @@ abstract class ToolboxContract {
           assertThat(outer.isHeld()).isTrue();
           outer.close();
 
-          assertThat((Long) waiting.await(PATIENCE).orElseThrow()).isGreaterThan(outer.token());
+          assertThat((Long) waiting.await(TIMEOUT).orElseThrow()).isGreaterThan(outer.token());
         });
   }
 
@@ -295,28 +295,28 @@ abstract class ToolboxContract {
                 here.system()
                     .watchExit(
                         here.rpc()
-                            .startLink(there, Puppet.TYPE, self.pid(), PATIENCE)
+                            .startLink(there, Puppet.TYPE, self.pid(), TIMEOUT)
                             .orElseThrow())));
 
-    assertThat(end.get().await(PATIENCE)).contains(ExitReason.normal());
+    assertThat(end.get().await(TIMEOUT)).contains(ExitReason.normal());
   }
 
   RpcResult<String> run(String what) {
-    return here.rpc().call(there, Puppet.RUN, what, PATIENCE);
+    return here.rpc().call(there, Puppet.RUN, what, TIMEOUT);
   }
 
   Pid puppet(ProcessContext self) {
-    return here.rpc().start(there, Puppet.TYPE, self.pid(), PATIENCE).orElseThrow();
+    return here.rpc().start(there, Puppet.TYPE, self.pid(), TIMEOUT).orElseThrow();
   }
 
   Object order(Pid puppet, String verb, String name) {
     return ServerRef.of(here.system(), puppet)
-        .call(reply -> new Puppet.Order(verb, name, reply), PATIENCE)
+        .call(reply -> new Puppet.Order(verb, name, reply), TIMEOUT)
         .orElseThrow();
   }
 
   static Object next(ProcessContext self) {
-    return self.receive(PATIENCE).orElseThrow();
+    return self.receive(TIMEOUT).orElseThrow();
   }
 
   void inProcess(ProcessBody body) throws Exception {

@@ -26,7 +26,7 @@ class ToolboxOverLoopbackIT extends ToolboxContract {
   String startOther(Path folder) throws Exception {
     var other = Puppet.node("there");
     opened.add(other);
-    assertThat(here.nodes().connect(other.gossipAddress(), PATIENCE))
+    assertThat(here.nodes().connect(other.gossipAddress(), TIMEOUT))
         .isInstanceOf(PingResult.Pong.class);
     return "there";
   }
@@ -89,7 +89,7 @@ class ToolboxOverLoopbackIT extends ToolboxContract {
           NodeId id;
           try (var third = Puppet.node("third", HostPort.of(here.gossipAddress()))) {
             id = third.id();
-            assertThat(third.awaitReady(PATIENCE)).isTrue();
+            assertThat(third.awaitReady(TIMEOUT)).isTrue();
             assertThat(next(self)).isEqualTo(new NodeEvent.Up(id));
           }
 

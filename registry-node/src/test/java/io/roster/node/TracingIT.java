@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class TracingIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @RegisterExtension
   static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
@@ -35,17 +35,17 @@ class TracingIT {
                 .types(
                     MessageTypes.builder().register("counter", CounterModule.Message.class).build())
                 .open()) {
-      await().atMost(PATIENCE).until(() -> a.transport().peers().contains(b.id()));
+      await().atMost(TIMEOUT).until(() -> a.transport().peers().contains(b.id()));
 
       for (var owner : List.of(a, b)) {
         var counter = owner.system().start(new CounterModule.Counter(0)).pid().orElseThrow();
         var root = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
         try (var _ = root.makeCurrent()) {
-          client.call(ClientTarget.at(counter), CounterModule.Get::new, PATIENCE).orElseThrow();
+          client.call(ClientTarget.at(counter), CounterModule.Get::new, TIMEOUT).orElseThrow();
         }
 
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .untilAsserted(
                 () ->
                     assertThat(descendants(root.getSpanContext().getSpanId()))
@@ -53,7 +53,7 @@ class TracingIT {
       }
 
       TELEMETRY.clearSpans();
-      var _ = client.call(ClientTarget.global("nobody"), CounterModule.Get::new, PATIENCE);
+      var _ = client.call(ClientTarget.global("nobody"), CounterModule.Get::new, TIMEOUT);
       assertThat(TELEMETRY.getSpans())
           .extracting(span -> span.getStatus().getStatusCode())
           .containsExactly(StatusCode.ERROR, StatusCode.ERROR);

@@ -81,7 +81,7 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   public ServerRef<BenchServer.Message> echoServer(String name) {
-    var server = new Named(new ProcessName(EchoModule.SERVER), new NodeName(name));
+    var server = new Named(new ProcessName(BenchModule.SERVER), new NodeName(name));
     return ServerRef.of(node.system(), server);
   }
 

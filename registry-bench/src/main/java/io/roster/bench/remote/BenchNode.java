@@ -21,7 +21,7 @@ final class BenchNode {
       options =
           options.withSecurity(options.security().withCertificates(Certificates.in(certificates)));
     }
-    return RosterNode.builder(options).module(new EchoModule()).start();
+    return RosterNode.builder(options).module(new BenchModule()).start();
   }
 
   /** Arguments: the node's name, its certificate directory and a seed. */

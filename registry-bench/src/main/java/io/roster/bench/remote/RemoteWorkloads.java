@@ -172,7 +172,7 @@ public final class RemoteWorkloads implements AutoCloseable {
   private long memory() {
     return node
         .rpc()
-        .multicall(List.of(node.id().name(), REMOTE), EchoModule.MEMORY, true, TIMEOUT)
+        .multicall(List.of(node.id().name(), REMOTE), BenchModule.MEMORY, true, TIMEOUT)
         .values()
         .stream()
         .mapToLong(RpcResult::orElseThrow)
@@ -183,7 +183,7 @@ public final class RemoteWorkloads implements AutoCloseable {
   private double duringFlood(Effort effort) throws Exception {
     double quiet = callTime(effort, 99);
     Pid slow =
-        node.rpc().start(REMOTE, EchoModule.SLOW, Duration.ofMillis(10), TIMEOUT).orElseThrow();
+        node.rpc().start(REMOTE, BenchModule.SLOW, Duration.ofMillis(10), TIMEOUT).orElseThrow();
     Pid flooder =
         node.system()
             .spawn(

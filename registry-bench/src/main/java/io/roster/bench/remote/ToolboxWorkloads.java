@@ -42,7 +42,7 @@ record ToolboxWorkloads(RosterNode node, NodeName remote) {
     ProcessBody client =
         _ -> {
           for (long i = 0; i < calls / clients; i++) {
-            node.rpc().call(remote, EchoModule.ECHO, i, Harness.TIMEOUT).orElseThrow();
+            node.rpc().call(remote, BenchModule.ECHO, i, Harness.TIMEOUT).orElseThrow();
           }
         };
     return effort.perSecond(
@@ -77,7 +77,7 @@ record ToolboxWorkloads(RosterNode node, NodeName remote) {
       change.accept(group, members.get(i));
     }
     for (NodeId peer : node.nodes().list()) {
-      while (node.rpc().call(peer.name(), EchoModule.MEMBERS, group, Harness.TIMEOUT).orElseThrow()
+      while (node.rpc().call(peer.name(), BenchModule.MEMBERS, group, Harness.TIMEOUT).orElseThrow()
           != expected) {
         Thread.onSpinWait();
       }
@@ -96,7 +96,7 @@ record ToolboxWorkloads(RosterNode node, NodeName remote) {
                     node.rpc()
                         .start(
                             nodes.get(i % nodes.size()),
-                            EchoModule.SUBSCRIBER,
+                            BenchModule.SUBSCRIBER,
                             "news",
                             Harness.TIMEOUT)
                         .orElseThrow())

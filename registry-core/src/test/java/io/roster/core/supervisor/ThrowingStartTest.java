@@ -132,7 +132,7 @@ class ThrowingStartTest extends SupervisorCase {
 
     TestWorker.end(node, supervisor.child("a").orElseThrow(), BOOM);
     LocalNode.eventually(
-        "it was tried in vain",
+        "a restart has failed",
         () ->
             node.reports()
                 .contains(new SupervisorReport.ChildNotStarted(supervisor.pid(), "a", reason)));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples of the fleet's page. */
 class FleetDocsIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Clock CLOCK = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
 
   // @start region=type
@@ -133,7 +133,7 @@ class FleetDocsIT {
             .module(new ShopModule())
             .module(new BankModule())
             .start();
-    assertThat(node.awaitReady(PATIENCE)).isTrue();
+    assertThat(node.awaitReady(TIMEOUT)).isTrue();
   }
 
   @AfterAll
@@ -148,7 +148,7 @@ class FleetDocsIT {
     ServerRef<Visits.Message> visits = node.names().ref("lobby");
     visits.cast(new Visits.Arrived("Ada"));
     // @end
-    assertThat(visits.call(Visits.HowMany::new, PATIENCE).orElseThrow()).isEqualTo(1);
+    assertThat(visits.call(Visits.HowMany::new, TIMEOUT).orElseThrow()).isEqualTo(1);
   }
 
   @Test
@@ -163,7 +163,7 @@ class FleetDocsIT {
 
   private static long deposit(ServerRef<Account.Message> account, String requestId, long cents) {
     return account
-        .call((ReplyTo<Long> to) -> new Account.Deposit(requestId, cents, to), PATIENCE)
+        .call((ReplyTo<Long> to) -> new Account.Deposit(requestId, cents, to), TIMEOUT)
         .orElseThrow();
   }
 
@@ -171,7 +171,7 @@ class FleetDocsIT {
   void a_factory_uses_what_a_module_provides() {
     ServerRef<Opening.Since> opening = start("shop", "opening");
 
-    assertThat(opening.call(Opening.Since::new, PATIENCE).orElseThrow()).isEqualTo(Instant.EPOCH);
+    assertThat(opening.call(Opening.Since::new, TIMEOUT).orElseThrow()).isEqualTo(Instant.EPOCH);
   }
 
   private static <M> ServerRef<M> start(String name, String type) {

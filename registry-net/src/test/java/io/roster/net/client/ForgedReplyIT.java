@@ -9,7 +9,7 @@ import io.roster.core.internal.process.Request;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.client.ClientNode.SharedNames;
 import io.roster.net.transport.ClientDialer;
-import io.roster.net.transport.netty.NettyClientDialer;
+import io.roster.net.transport.internal.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Response;

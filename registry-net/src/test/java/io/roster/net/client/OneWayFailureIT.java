@@ -8,7 +8,7 @@ import io.roster.net.options.LinkOptions;
 import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Feature;
-import io.roster.net.transport.netty.NettyClientDialer;
+import io.roster.net.transport.internal.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;

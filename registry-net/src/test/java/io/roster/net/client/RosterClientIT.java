@@ -11,7 +11,7 @@ import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientNode.SharedNames;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.entry.NameResolver;
+import io.roster.net.internal.entry.NameResolver;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import java.io.IOException;

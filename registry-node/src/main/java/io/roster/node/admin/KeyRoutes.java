@@ -1,9 +1,9 @@
 package io.roster.node.admin;
 
-import io.roster.net.membership.crypto.GossipKey;
-import io.roster.net.membership.crypto.KeyRotation;
-import io.roster.net.membership.crypto.KeyRotation.Risk;
-import io.roster.net.membership.crypto.KeyTable;
+import io.roster.net.membership.internal.crypto.GossipKey;
+import io.roster.net.membership.internal.crypto.KeyRotation;
+import io.roster.net.membership.internal.crypto.KeyRotation.Risk;
+import io.roster.net.membership.internal.crypto.KeyTable;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import java.util.EnumSet;

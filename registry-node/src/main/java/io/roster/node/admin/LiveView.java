@@ -10,7 +10,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessInfo;
 import io.roster.net.membership.Member;
-import io.roster.net.membership.udp.GossipPulse;
+import io.roster.net.membership.internal.udp.GossipPulse;
 import io.roster.node.config.HostPort;
 import io.roster.node.fleet.KeptStates.KeptState;
 import io.roster.node.fleet.MoveView;

@@ -3,7 +3,7 @@ package io.roster.node.admin;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
-import io.roster.net.transport.netty.LinkProblem;
+import io.roster.net.transport.internal.netty.LinkProblem;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;

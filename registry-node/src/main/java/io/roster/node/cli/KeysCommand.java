@@ -1,7 +1,7 @@
 package io.roster.node.cli;
 
 import com.google.gson.JsonElement;
-import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.internal.crypto.GossipKey;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.KeyListing;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.roster.node.config;
 
-import io.roster.net.membership.crypto.Keyring;
+import io.roster.net.membership.internal.crypto.Keyring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

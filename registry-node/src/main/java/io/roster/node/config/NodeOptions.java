@@ -6,7 +6,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Range;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.Limits;
-import io.roster.net.membership.discovery.SeedName;
+import io.roster.net.membership.internal.discovery.SeedName;
 import io.roster.node.names.NamesOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

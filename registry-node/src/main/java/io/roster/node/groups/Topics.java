@@ -9,7 +9,7 @@ import io.roster.core.registry.DuplicateRegistry;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.remote.RemoteReport;
+import io.roster.net.internal.remote.RemoteReport;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;

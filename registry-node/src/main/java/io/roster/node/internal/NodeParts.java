@@ -2,9 +2,9 @@ package io.roster.node.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
-import io.roster.net.entry.ClientAcceptor;
-import io.roster.net.membership.udp.GossipMembership;
-import io.roster.net.transport.netty.NettyTransport;
+import io.roster.net.internal.entry.ClientAcceptor;
+import io.roster.net.membership.internal.udp.GossipMembership;
+import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.hazelcast.HazelcastArbiter;

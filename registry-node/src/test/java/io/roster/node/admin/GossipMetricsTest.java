@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.roster.net.membership.crypto.Rejection;
-import io.roster.net.membership.udp.GossipStats;
+import io.roster.net.membership.internal.crypto.Rejection;
+import io.roster.net.membership.internal.udp.GossipStats;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

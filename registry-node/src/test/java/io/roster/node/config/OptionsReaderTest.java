@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.process.Limits;
-import io.roster.net.membership.crypto.GossipKey;
+import io.roster.net.membership.internal.crypto.GossipKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

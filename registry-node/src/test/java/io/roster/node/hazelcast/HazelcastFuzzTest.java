@@ -5,7 +5,7 @@ import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuil
 import io.roster.fuzz.Fuzz;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.Records;
-import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.StoreOperation;
 import java.io.IOException;
 import java.util.List;
@@ -20,10 +20,10 @@ class HazelcastFuzzTest {
 
   @Test
   void batches_of_operations_on_names() throws Exception {
-    var claim = Claims.claim("a", 3, 7);
+    var claim = SampleClaims.claim("a", 3, 7);
     var batch = new Batch<>(Schema.NAMES);
     batch.add(new StoreOperation.Take(claim, Set.of(claim.id())));
-    batch.add(new StoreOperation.Release(Claims.NAME, claim.id()));
+    batch.add(new StoreOperation.Release(SampleClaims.NAME, claim.id()));
 
     Fuzz.codec(
         List.of(encode(batch)),

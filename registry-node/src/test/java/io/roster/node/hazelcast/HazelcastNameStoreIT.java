@@ -10,7 +10,7 @@ import io.roster.core.time.Ticker;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameStoreContract;
 import io.roster.node.names.internal.StoreAnswer;
@@ -109,9 +109,9 @@ class HazelcastNameStoreIT implements NameStoreContract {
     try (var store = new HazelcastNameStore("earlier", () -> null, Runnable::run)) {
       store.use(without);
 
-      assertThat(ask(store, new StoreOperation.Find(Claims.NAME)))
+      assertThat(ask(store, new StoreOperation.Find(SampleClaims.NAME)))
           .isEqualTo(new StoreAnswer.Released());
-      assertThat(ask(store, take(Claims.claim("a", 1, 1))))
+      assertThat(ask(store, take(SampleClaims.claim("a", 1, 1))))
           .isInstanceOf(StoreAnswer.Unavailable.class);
     }
   }
@@ -181,7 +181,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
   /** Five claims whose records {@code member} owns. */
   private List<Claim> localClaims(HazelcastInstance member) {
     await().atMost(Duration.ofSeconds(30)).until(first::hasAllCopies);
-    var template = Claims.claim("a", 1, 1);
+    var template = SampleClaims.claim("a", 1, 1);
     var local = member.getCluster().getLocalMember();
     return IntStream.range(0, 1_000)
         .mapToObj(i -> "n" + i)

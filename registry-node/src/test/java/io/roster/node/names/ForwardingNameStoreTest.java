@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.transport.LoopbackNetwork;
-import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.InMemoryNameStore;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameStoreContract;
@@ -39,7 +39,7 @@ class ForwardingNameStoreTest implements NameStoreContract {
   @Test
   void a_peer_that_cannot_help_is_not_asked_again() {
     var _ = node("also-outside", unavailable());
-    var claim = Claims.claim("outside", 1, 1);
+    var claim = SampleClaims.claim("outside", 1, 1);
 
     assertThat(ask(outside, take(claim))).isInstanceOf(StoreAnswer.Unavailable.class);
     assertThat(ask(outside, take(claim))).isEqualTo(new StoreAnswer.Granted(claim));
@@ -51,7 +51,7 @@ class ForwardingNameStoreTest implements NameStoreContract {
     var deaf = network.join(new NodeId(new NodeName("deaf"), 1)).self().name();
     network.linkAll();
     var answer = new CompletableFuture<StoreAnswer>();
-    outside.submit(take(Claims.claim("outside", 1, 1)), answer::complete);
+    outside.submit(take(SampleClaims.claim("outside", 1, 1)), answer::complete);
 
     network.leave(deaf);
 

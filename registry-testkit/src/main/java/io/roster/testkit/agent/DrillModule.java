@@ -5,8 +5,8 @@ import io.roster.node.RosterModule;
 import io.roster.node.RosterNode;
 
 /**
- * Installs the drill agents and an {@link EchoServer} if the system property {@value #PROPERTY} is
- * {@code on}.
+ * Installs the drill agents and an {@link AgentEchoServer} if the system property {@value
+ * #PROPERTY} is {@code on}.
  */
 public final class DrillModule implements RosterModule {
 
@@ -24,14 +24,14 @@ public final class DrillModule implements RosterModule {
   public void install(ModuleContext context) {
     if ("on".equals(System.getProperty(PROPERTY))) {
       context
-          .message(EchoServer.ALIAS, EchoServer.Ask.class)
+          .message(AgentEchoServer.ALIAS, AgentEchoServer.Ask.class)
           .message("drill.news", TrafficAgent.Publication.class)
           .onStart(DrillModule::start);
     }
   }
 
   private static void start(RosterNode node) {
-    EchoServer.start(node);
+    AgentEchoServer.start(node);
     var agent = new DrillAgent(node.system(), node.names(), node.membership(), System.out::println);
     var traffic = new TrafficAgent(node, System.out::println);
     AgentInput.listen(

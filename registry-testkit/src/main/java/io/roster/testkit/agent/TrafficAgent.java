@@ -71,7 +71,10 @@ public final class TrafficAgent {
         RosterClient.builder(
                 options.cluster(), options.security().clientSecret().orElseThrow().text())
             .address(node.linkAddress())
-            .types(MessageTypes.builder().register(EchoServer.ALIAS, EchoServer.Ask.class).build())
+            .types(
+                MessageTypes.builder()
+                    .register(AgentEchoServer.ALIAS, AgentEchoServer.Ask.class)
+                    .build())
             .open();
     node.membership()
         .members()
@@ -106,8 +109,8 @@ public final class TrafficAgent {
     long begun = System.nanoTime();
     CallResult<Long> result =
         client.call(
-            ClientTarget.global(EchoServer.nameOn(target)),
-            reply -> new EchoServer.Ask(begun, reply),
+            ClientTarget.global(AgentEchoServer.nameOn(target)),
+            reply -> new AgentEchoServer.Ask(begun, reply),
             TIMEOUT);
     if (result instanceof CallResult.Replied<Long>(Long answer)) {
       report(answer == begun ? "called" : "wrong", target);

@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
-import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.StreamMessage;
 import java.util.List;

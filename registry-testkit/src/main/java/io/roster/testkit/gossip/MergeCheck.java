@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.net.membership.wire.Rumor;
 import io.roster.net.membership.wire.StreamMessage;
 import java.util.HashMap;

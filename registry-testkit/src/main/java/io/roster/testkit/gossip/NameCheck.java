@@ -3,7 +3,7 @@ package io.roster.testkit.gossip;
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.net.membership.wire.Rumor;
 import java.net.InetSocketAddress;
 import java.util.Arrays;

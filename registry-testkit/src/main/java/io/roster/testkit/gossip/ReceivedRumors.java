@@ -2,7 +2,7 @@ package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
-import io.roster.net.membership.swim.GossipInput;
+import io.roster.net.membership.internal.swim.GossipInput;
 import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.Rumor;
 import io.roster.net.membership.wire.StreamMessage;

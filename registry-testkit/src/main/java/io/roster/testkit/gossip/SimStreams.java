@@ -1,6 +1,6 @@
 package io.roster.testkit.gossip;
 
-import io.roster.net.membership.swim.GossipInput;
+import io.roster.net.membership.internal.swim.GossipInput;
 import io.roster.net.membership.wire.StreamMessage;
 import io.roster.testkit.sim.SimNetwork;
 import java.net.InetSocketAddress;

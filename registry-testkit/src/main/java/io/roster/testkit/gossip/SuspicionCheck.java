@@ -5,7 +5,7 @@ import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.Rumor;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.roster.testkit.gossip;
 
 import io.roster.net.membership.Member;
-import io.roster.net.membership.swim.GossipEffect;
-import io.roster.net.membership.swim.GossipInput;
+import io.roster.net.membership.internal.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipInput;
 import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.Rumor;
 import java.net.InetSocketAddress;

@@ -9,7 +9,7 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.Rumor;
 import io.roster.testkit.sim.LinkQuality;

@@ -7,7 +7,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.SimNetwork;

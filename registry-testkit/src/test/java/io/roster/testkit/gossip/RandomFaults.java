@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeName;
-import io.roster.net.membership.swim.GossipInput;
+import io.roster.net.membership.internal.swim.GossipInput;
 import io.roster.testkit.sim.FaultSchedule;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
-import io.roster.net.membership.swim.GossipEffect;
-import io.roster.net.membership.swim.GossipInput;
+import io.roster.net.membership.internal.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipInput;
 import io.roster.net.membership.wire.Packet;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.roster.testkit.gossip;
 
 import io.roster.core.identity.NodeName;
-import io.roster.net.membership.udp.KnownAddresses;
+import io.roster.net.membership.internal.udp.KnownAddresses;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;

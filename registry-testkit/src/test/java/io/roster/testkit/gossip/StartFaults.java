@@ -3,7 +3,7 @@ package io.roster.testkit.gossip;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.MemberState;
-import io.roster.net.membership.swim.GossipInput;
+import io.roster.net.membership.internal.swim.GossipInput;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

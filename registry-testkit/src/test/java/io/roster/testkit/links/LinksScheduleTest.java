@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.transport.link.LinkInput;
+import io.roster.net.transport.internal.link.LinkInput;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;

@@ -7,7 +7,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
-import io.roster.net.membership.swim.GossipEffect;
+import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesInput;

@@ -6,7 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.HybridClock;
-import io.roster.node.fleet.internal.BackOff;
+import io.roster.node.fleet.internal.RestartDelays;
 import io.roster.node.fleet.internal.protocol.DesiredTable;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
@@ -72,7 +72,7 @@ final class SimHost {
 
   private final Map<Pid, SimWorker> processes = new LinkedHashMap<>();
   private final Map<Pid, Pid> forwards = new HashMap<>();
-  private final BackOff backOff = new BackOff(Duration.ofSeconds(1));
+  private final RestartDelays backOff = new RestartDelays(Duration.ofSeconds(1));
 
   private final Map<ProcessName, Long> declaredNanos = new HashMap<>();
 

@@ -46,7 +46,7 @@ final class LocalWorkers {
   private static final Duration SYNC_DELAY = Duration.ofSeconds(3);
 
   final Moves moves;
-  final BackOff backOff = new BackOff(Duration.ofSeconds(30));
+  final RestartDelays backOff = new RestartDelays(Duration.ofSeconds(30));
   private final FleetContext fleet;
   private final DesiredSync sync;
   private final PendingStarts starts;

@@ -30,7 +30,7 @@ class ResolverTest {
     var random = new SplittableRandom(seed);
     var claims = new ArrayList<Claim>();
     for (int i = 0; i < 5; i++) {
-      claims.add(Claims.random(random));
+      claims.add(SampleClaims.random(random));
     }
 
     for (var resolver : ORDERED) {
@@ -46,9 +46,9 @@ class ResolverTest {
   @MethodSource("seeds")
   void joining_pairs_in_any_grouping_and_twice_gives_the_same_winner(long seed) {
     var random = new SplittableRandom(seed);
-    var a = Claims.random(random);
-    var b = Claims.random(random);
-    var c = Claims.random(random);
+    var a = SampleClaims.random(random);
+    var b = SampleClaims.random(random);
+    var c = SampleClaims.random(random);
 
     for (var resolver : ORDERED) {
       assertThat(join(resolver, join(resolver, a, b), c))
@@ -64,18 +64,20 @@ class ResolverTest {
 
   @Test
   void keep_older_prefers_the_longer_tenure_whatever_the_epoch() {
-    var older = Claims.claim("b", 1, 10);
-    var newer = Claims.claim("a", 1, 20).withEpoch(7);
+    var older = SampleClaims.claim("b", 1, 10);
+    var newer = SampleClaims.claim("a", 1, 20).withEpoch(7);
 
     assertThat(Resolver.KEEP_OLDER.winner(List.of(newer, older))).contains(older);
   }
 
   @Test
   void within_a_tenure_the_latest_owner_wins() {
-    var first = Claims.claim("a", 1, 10);
+    var first = SampleClaims.claim("a", 1, 10);
     var second =
         first.transferredTo(
-            Claims.claim("b", 2, 0).owner(), new RegistrationId(Claims.node("b"), 9), Map.of());
+            SampleClaims.claim("b", 2, 0).owner(),
+            new RegistrationId(SampleClaims.node("b"), 9),
+            Map.of());
 
     for (var resolver : ORDERED) {
       assertThat(resolver.winner(List.of(first, second))).contains(second);
@@ -84,16 +86,16 @@ class ResolverTest {
 
   @Test
   void keep_newer_prefers_the_later_tenure() {
-    var older = Claims.claim("a", 1, 10);
-    var newer = Claims.claim("b", 1, 20);
+    var older = SampleClaims.claim("a", 1, 10);
+    var newer = SampleClaims.claim("b", 1, 20);
 
     assertThat(Resolver.KEEP_NEWER.winner(List.of(older, newer))).contains(newer);
   }
 
   @Test
   void keep_none_prefers_nobody_if_there_is_more_than_one() {
-    var one = Claims.claim("a", 1, 10);
-    var other = Claims.claim("b", 1, 20);
+    var one = SampleClaims.claim("a", 1, 10);
+    var other = SampleClaims.claim("b", 1, 20);
 
     assertThat(Resolver.KEEP_NONE.winner(List.of(one, other))).isEmpty();
     assertThat(Resolver.KEEP_NONE.winner(List.of(one))).contains(one);
@@ -101,10 +103,11 @@ class ResolverTest {
 
   @Test
   void an_invalid_priority_counts_as_zero() {
-    var plain = Claims.claim("a", 1, 10);
+    var plain = SampleClaims.claim("a", 1, 10);
     var nonsense =
-        Claim.first(Claims.NAME, 20, plain.owner(), plain.id(), Map.of("priority", "high"));
-    var high = Claim.first(Claims.NAME, 30, plain.owner(), plain.id(), Map.of("priority", "1"));
+        Claim.first(SampleClaims.NAME, 20, plain.owner(), plain.id(), Map.of("priority", "high"));
+    var high =
+        Claim.first(SampleClaims.NAME, 30, plain.owner(), plain.id(), Map.of("priority", "1"));
 
     var resolver = Resolver.priority("priority");
 
@@ -114,12 +117,12 @@ class ResolverTest {
 
   @Test
   void metadata_over_the_limit_is_refused_with_its_size() {
-    var claim = Claims.claim("a", 1, 10);
+    var claim = SampleClaims.claim("a", 1, 10);
 
     assertThatThrownBy(
             () ->
                 Claim.first(
-                    Claims.NAME, 1, claim.owner(), claim.id(), Map.of("k", "x".repeat(1024))))
+                    SampleClaims.NAME, 1, claim.owner(), claim.id(), Map.of("k", "x".repeat(1024))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("expected metadata of at most 1024")
         .hasMessageContaining("got 1025");

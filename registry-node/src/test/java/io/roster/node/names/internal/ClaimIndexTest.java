@@ -4,20 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.roster.node.LogLines;
-import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.SampleClaims;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ClaimIndexTest {
   @Test
   void a_fault_is_logged_once_with_the_rule_that_applies_instead() {
-    var index = new ClaimIndex(_ -> Optional.of(Claims.claim("z", 1, 1)));
-    index.add(Claims.claim("a", 1, 10), 0);
-    index.add(Claims.claim("b", 1, 20), 0);
+    var index = new ClaimIndex(_ -> Optional.of(SampleClaims.claim("z", 1, 1)));
+    index.add(SampleClaims.claim("a", 1, 10), 0);
+    index.add(SampleClaims.claim("b", 1, 20), 0);
 
     try (var log = new LogLines(ClaimIndex.class)) {
       for (int i = 0; i < 3; i++) {
-        assertThat(index.winner(Claims.NAME)).contains(Claims.claim("a", 1, 10));
+        assertThat(index.winner(SampleClaims.NAME)).contains(SampleClaims.claim("a", 1, 10));
       }
 
       assertThat(log.all())

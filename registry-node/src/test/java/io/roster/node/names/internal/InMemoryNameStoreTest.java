@@ -2,7 +2,7 @@ package io.roster.node.names.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.SampleClaims;
 import org.junit.jupiter.api.Test;
 
 class InMemoryNameStoreTest implements NameStoreContract {
@@ -23,7 +23,7 @@ class InMemoryNameStoreTest implements NameStoreContract {
   void a_closed_store_answers_that_nothing_was_done() {
     store.close();
 
-    assertThat(ask(store, take(Claims.claim("a", 1, 10))))
+    assertThat(ask(store, take(SampleClaims.claim("a", 1, 10))))
         .isInstanceOf(StoreAnswer.Unavailable.class);
   }
 
@@ -31,7 +31,7 @@ class InMemoryNameStoreTest implements NameStoreContract {
   void the_oldest_tombstones_are_evicted() {
     var first = new io.roster.core.identity.ProcessName("ended-0");
     for (int i = 0; i <= 100_000; i++) {
-      var template = Claims.claim("a", i + 1, 10);
+      var template = SampleClaims.claim("a", i + 1, 10);
       var claim =
           io.roster.node.names.claim.Claim.first(
               new io.roster.core.identity.ProcessName("ended-" + i),
@@ -50,7 +50,7 @@ class InMemoryNameStoreTest implements NameStoreContract {
   @Test
   void merging_keeps_the_record_with_the_higher_epoch() {
     var other = new InMemoryNameStore();
-    var claim = Claims.claim("a", 1, 10);
+    var claim = SampleClaims.claim("a", 1, 10);
     ask(store, take(claim));
     ask(other, take(claim));
     ask(other, new StoreOperation.Release(claim.name(), claim.id()));

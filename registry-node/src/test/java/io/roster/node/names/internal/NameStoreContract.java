@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.SampleClaims;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,13 +34,13 @@ public interface NameStoreContract {
   }
 
   private Claim fresh(String node, long serial, long since) {
-    var template = Claims.claim(node, serial, since);
+    var template = SampleClaims.claim(node, serial, since);
     var name = new ProcessName("contract-" + Long.toHexString(System.nanoTime()));
     return Claim.first(name, since, template.owner(), template.id(), Map.of("k", "v"));
   }
 
   private Claim rival(Claim claim) {
-    var template = Claims.claim("b", 77, 50);
+    var template = SampleClaims.claim("b", 77, 50);
     return Claim.first(claim.name(), 50, template.owner(), template.id(), Map.of());
   }
 
@@ -153,7 +153,7 @@ public interface NameStoreContract {
   default void many_operations_at_once_are_each_answered() {
     var names = new ArrayList<CompletableFuture<StoreAnswer>>();
     for (int i = 0; i < 2_000; i++) {
-      var template = Claims.claim("a", i + 1, 10);
+      var template = SampleClaims.claim("a", i + 1, 10);
       var claim =
           Claim.first(
               new ProcessName("many-" + System.nanoTime() + "-" + i),

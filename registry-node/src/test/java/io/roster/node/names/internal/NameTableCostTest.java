@@ -6,9 +6,9 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.claim.Claims;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.claim.SampleClaims;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** The tests with a timeout take about a second at linear cost and minutes at quadratic cost. */
 class NameTableCostTest {
-  private static final NodeId SELF = Claims.node("a");
-  private static final NodeId PEER = Claims.node("b");
+  private static final NodeId SELF = SampleClaims.node("a");
+  private static final NodeId PEER = SampleClaims.node("b");
   private static final int MANY = 100_000;
 
   private final NameTable table = new NameTable(SELF, Resolver.KEEP_OLDER, 0);
@@ -55,7 +55,7 @@ class NameTableCostTest {
   void a_node_failure_does_not_sort_the_members_for_each_name() {
     var claims = new ArrayList<Claim>();
     for (int i = 1; i <= MANY / 2; i++) {
-      table.handle(new NamesInput.MemberUp(Claims.node("m" + i)), 0);
+      table.handle(new NamesInput.MemberUp(SampleClaims.node("m" + i)), 0);
       claims.add(
           Claim.first(
               new ProcessName("n" + i),

@@ -6,9 +6,9 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.claim.Claims;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.NamesMessage.Delta;
 import io.roster.node.names.internal.NamesMessage.Snapshot;
 import io.roster.node.names.internal.NamesMessage.Want;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class PeerStreamTest {
 
-  private static final NodeId SELF = Claims.node("a");
-  private static final NodeId PEER = Claims.node("b");
+  private static final NodeId SELF = SampleClaims.node("a");
+  private static final NodeId PEER = SampleClaims.node("b");
   private static final int NAMES = 20_000;
 
   private final TableState state = new TableState(SELF, Resolver.KEEP_OLDER);

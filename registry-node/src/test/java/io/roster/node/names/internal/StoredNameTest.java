@@ -2,7 +2,7 @@ package io.roster.node.names.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.SampleClaims;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -20,9 +20,9 @@ class StoredNameTest {
   @MethodSource("seeds")
   void join_is_associative_commutative_and_idempotent(long seed) {
     var random = new SplittableRandom(seed);
-    var a = Claims.randomStored(random);
-    var b = Claims.randomStored(random);
-    var c = Claims.randomStored(random);
+    var a = SampleClaims.randomStored(random);
+    var b = SampleClaims.randomStored(random);
+    var c = SampleClaims.randomStored(random);
 
     assertThat(StoredName.join(StoredName.join(a, b), c))
         .isEqualTo(StoredName.join(a, StoredName.join(b, c)));
@@ -32,10 +32,10 @@ class StoredNameTest {
 
   @Test
   void a_tombstone_wins_over_its_registration() {
-    var held = new StoredName.Held(Claims.claim("a", 1, 10));
+    var held = new StoredName.Held(SampleClaims.claim("a", 1, 10));
     var freed =
         (StoredName.Freed)
-            new StoreOperation.Release(Claims.NAME, held.id())
+            new StoreOperation.Release(SampleClaims.NAME, held.id())
                 .apply(java.util.Optional.of(held))
                 .next()
                 .orElseThrow();
@@ -46,10 +46,10 @@ class StoredNameTest {
 
   @Test
   void a_registration_wins_over_an_earlier_tombstone() {
-    var first = new StoredName.Held(Claims.claim("a", 1, 10));
-    var freed = new StoredName.Freed(Claims.NAME, 2, first.id());
+    var first = new StoredName.Held(SampleClaims.claim("a", 1, 10));
+    var freed = new StoredName.Freed(SampleClaims.NAME, 2, first.id());
     var second =
-        new StoreOperation.Take(Claims.claim("b", 1, 20), java.util.Set.of())
+        new StoreOperation.Take(SampleClaims.claim("b", 1, 20), java.util.Set.of())
             .apply(java.util.Optional.of(freed))
             .next()
             .orElseThrow();

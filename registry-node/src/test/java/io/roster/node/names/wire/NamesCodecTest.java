@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.claim.Claims;
 import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.NamesMessage.Change;
 import io.roster.node.names.internal.StoreAnswer;
@@ -24,14 +24,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class NamesCodecTest {
 
-  private static final Claim CLAIM = Claims.claim("a", 3, 1L << 63);
+  private static final Claim CLAIM = SampleClaims.claim("a", 3, 1L << 63);
   private static final Claim SUCCESSOR =
       CLAIM.transferredTo(
-          Claims.claim("b", 4, 0).owner(),
-          new RegistrationId(Claims.node("b"), 7),
+          SampleClaims.claim("b", 4, 0).owner(),
+          new RegistrationId(SampleClaims.node("b"), 7),
           Map.of("zone", "north"));
   private static final NamesMessage.Registered REGISTERED =
-      new NamesMessage.Registered(Claims.NAME, CLAIM.id());
+      new NamesMessage.Registered(SampleClaims.NAME, CLAIM.id());
 
   static Stream<NamesMessage> messages() {
     return Stream.of(
@@ -42,7 +42,7 @@ class NamesCodecTest {
             4,
             List.of(
                 new Change.Hold(SUCCESSOR),
-                new Change.Drop(Claims.NAME, CLAIM.id()),
+                new Change.Drop(SampleClaims.NAME, CLAIM.id()),
                 new Change.Lost(CLAIM, SUCCESSOR))),
         new NamesMessage.Snapshot(4, 1, 2, List.of(CLAIM, SUCCESSOR)),
         new NamesMessage.Snapshot(0, 0, 1, List.of()),
@@ -55,19 +55,19 @@ class NamesCodecTest {
         new NamesMessage.Verdicts(
             List.of(
                 new NamesMessage.Verdict(
-                    Claims.NAME, CLAIM.id(), SUCCESSOR.id(), Optional.of(SUCCESSOR)),
+                    SampleClaims.NAME, CLAIM.id(), SUCCESSOR.id(), Optional.of(SUCCESSOR)),
                 new NamesMessage.Verdict(
-                    Claims.NAME, CLAIM.id(), SUCCESSOR.id(), Optional.empty()))),
+                    SampleClaims.NAME, CLAIM.id(), SUCCESSOR.id(), Optional.empty()))),
         new NamesMessage.RegisterRequest(
-            9, Claims.NAME, CLAIM.owner(), Map.of("zone", "north"), true),
-        new NamesMessage.TransferRequest(9, Claims.NAME, CLAIM.owner(), SUCCESSOR.owner()),
-        new NamesMessage.UnregisterRequest(9, Claims.NAME, CLAIM.owner()),
+            9, SampleClaims.NAME, CLAIM.owner(), Map.of("zone", "north"), true),
+        new NamesMessage.TransferRequest(9, SampleClaims.NAME, CLAIM.owner(), SUCCESSOR.owner()),
+        new NamesMessage.UnregisterRequest(9, SampleClaims.NAME, CLAIM.owner()),
         new NamesMessage.UnregisterAnswer(9, true),
-        answer(new Registration.Registered(Claims.NAME, CLAIM.owner())),
-        answer(new Registration.AlreadyRegistered(Claims.NAME, CLAIM.owner())),
-        answer(new Registration.NotAlive(Claims.NAME, CLAIM.owner())),
-        answer(new Registration.Refused(Claims.NAME, "no")),
-        answer(new Registration.Unknown(Claims.NAME, "waited")));
+        answer(new Registration.Registered(SampleClaims.NAME, CLAIM.owner())),
+        answer(new Registration.AlreadyRegistered(SampleClaims.NAME, CLAIM.owner())),
+        answer(new Registration.NotAlive(SampleClaims.NAME, CLAIM.owner())),
+        answer(new Registration.Refused(SampleClaims.NAME, "no")),
+        answer(new Registration.Unknown(SampleClaims.NAME, "waited")));
   }
 
   private static NamesMessage answer(Registration registration) {
@@ -87,8 +87,8 @@ class NamesCodecTest {
         new StoreOperation.Take(SUCCESSOR, Set.of(CLAIM.id())),
         new StoreOperation.Take(CLAIM, Set.of()),
         new StoreOperation.WriteBack(CLAIM, Set.of(SUCCESSOR.id())),
-        new StoreOperation.Release(Claims.NAME, CLAIM.id()),
-        new StoreOperation.Find(Claims.NAME));
+        new StoreOperation.Release(SampleClaims.NAME, CLAIM.id()),
+        new StoreOperation.Find(SampleClaims.NAME));
   }
 
   @ParameterizedTest
@@ -100,7 +100,9 @@ class NamesCodecTest {
   @Test
   void records_and_answers_of_the_store_arrive_as_they_were_sent() throws Exception {
     for (var stored :
-        List.of(new StoredName.Held(SUCCESSOR), new StoredName.Freed(Claims.NAME, 3, CLAIM.id()))) {
+        List.of(
+            new StoredName.Held(SUCCESSOR),
+            new StoredName.Freed(SampleClaims.NAME, 3, CLAIM.id()))) {
       assertThat(StoreCodec.decodeStored(StoreCodec.encode(stored))).isEqualTo(stored);
     }
     for (var answer :

@@ -2,7 +2,7 @@ package io.roster.node.names.wire;
 
 import com.google.protobuf.ByteString;
 import io.roster.fuzz.Fuzz;
-import io.roster.node.names.claim.Claims;
+import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
@@ -32,10 +32,11 @@ class NamesFuzzTest {
 
   @Test
   void records_of_the_store() {
-    var claim = Claims.claim("a", 3, 7);
+    var claim = SampleClaims.claim("a", 3, 7);
 
     Fuzz.codec(
-        Stream.of(new StoredName.Held(claim), new StoredName.Freed(Claims.NAME, 3, claim.id()))
+        Stream.of(
+                new StoredName.Held(claim), new StoredName.Freed(SampleClaims.NAME, 3, claim.id()))
             .map(StoreCodec::encode)
             .toList(),
         StoreCodec::decodeStored,
@@ -45,7 +46,7 @@ class NamesFuzzTest {
 
   @Test
   void answers_of_the_store() {
-    var claim = Claims.claim("a", 3, 7);
+    var claim = SampleClaims.claim("a", 3, 7);
 
     Fuzz.codec(
         Stream.of(
@@ -64,8 +65,8 @@ class NamesFuzzTest {
   void forwarded_operations() {
     Fuzz.codec(
         Stream.of(
-                new StoreFrame.Submit(1, new StoreOperation.Find(Claims.NAME)),
-                new StoreFrame.Answer(2, new StoreAnswer.Granted(Claims.claim("a", 3, 7))),
+                new StoreFrame.Submit(1, new StoreOperation.Find(SampleClaims.NAME)),
+                new StoreFrame.Answer(2, new StoreAnswer.Granted(SampleClaims.claim("a", 3, 7))),
                 new StoreFrame.Answer(3, new StoreAnswer.Unavailable("closed")))
             .map(frame -> frame.encode().toByteArray())
             .toList(),

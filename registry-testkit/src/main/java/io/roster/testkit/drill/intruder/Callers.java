@@ -3,7 +3,7 @@ package io.roster.testkit.drill.intruder;
 import io.roster.core.server.CallResult;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
-import io.roster.testkit.agent.EchoServer;
+import io.roster.testkit.agent.AgentEchoServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +29,7 @@ final class Callers implements AutoCloseable {
   static Callers start(RosterClient client, List<String> nodes) {
     var callers = new Callers(client);
     for (var node : nodes) {
-      var to = ClientTarget.global(EchoServer.nameOn(node));
+      var to = ClientTarget.global(AgentEchoServer.nameOn(node));
       Thread.ofPlatform().daemon().name("caller-" + node).start(() -> callers.run(to));
     }
     return callers;
@@ -38,7 +38,7 @@ final class Callers implements AutoCloseable {
   private void run(ClientTarget to) {
     for (long number = 0; !closed; number++) {
       long sent = number;
-      var reply = client.<Long>call(to, replyTo -> new EchoServer.Ask(sent, replyTo), TIMEOUT);
+      var reply = client.<Long>call(to, replyTo -> new AgentEchoServer.Ask(sent, replyTo), TIMEOUT);
       made.incrementAndGet();
       if (!reply.equals(new CallResult.Replied<>(sent))) {
         failed.incrementAndGet();

@@ -7,8 +7,8 @@ import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.tls.Certificates;
+import io.roster.testkit.agent.AgentEchoServer;
 import io.roster.testkit.agent.DrillModule;
-import io.roster.testkit.agent.EchoServer;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
@@ -119,7 +119,8 @@ final class IntruderCluster implements AutoCloseable {
   }
 
   RosterClient client(LinkOptions options) {
-    var types = MessageTypes.builder().register(EchoServer.ALIAS, EchoServer.Ask.class).build();
+    var types =
+        MessageTypes.builder().register(AgentEchoServer.ALIAS, AgentEchoServer.Ask.class).build();
     var builder = RosterClient.builder(options).types(types);
     addresses.forEach(ready -> builder.address(ready.link().host(), ready.link().port()));
     return builder.open();

@@ -1,5 +1,0 @@
-/** The node's side of client connections: resolves names, forwards requests and returns replies. */
-@NullMarked
-package io.roster.net.entry;
-
-import org.jspecify.annotations.NullMarked;

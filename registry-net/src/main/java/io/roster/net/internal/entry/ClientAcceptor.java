@@ -1,0 +1,110 @@
+package io.roster.net.internal.entry;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.transport.ClientPort;
+import io.roster.net.transport.ClientPort.ClientSession;
+import io.roster.net.wire.ClientMessage.Response;
+import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.ClientWire;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Serves the clients of a node. Thread-safe and non-blocking.
+ *
+ * <p>A request whose target is known is forwarded on the connection's I/O thread. Everything else
+ * runs in the part {@code clients}: announcements, requests that waited for a name, and cleanup
+ * after a disconnect (ADR 184).
+ */
+public final class ClientAcceptor {
+  private static final ByteString LEAVING = announcement(new Result.Leaving());
+
+  final ProcessSystem system;
+  final MessageTypes types;
+  final NameResolver names;
+  final Part part;
+  private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
+  private volatile ByteString members = announcement(new Result.Members(List.of()));
+  private volatile boolean leaving;
+
+  private ClientAcceptor(ProcessSystem system, MessageTypes types, NameResolver names) {
+    this.system = system;
+    this.types = types;
+    this.names = names;
+    this.part = Part.start(system, "clients");
+  }
+
+  public static ClientAcceptor start(
+      ProcessSystem system, ClientPort port, MessageTypes types, NameResolver names) {
+    var acceptor = new ClientAcceptor(system, types, names);
+    // A crash may have interrupted an announcement. Repeating one is harmless.
+    acceptor.part.onRestart(acceptor::announceToAll);
+    port.onClients(acceptor.new Sessions());
+    return acceptor;
+  }
+
+  /** Announces the link addresses of the live members to current and future clients. */
+  public void members(Collection<InetSocketAddress> addresses) {
+    members = announcement(new Result.Members(List.copyOf(addresses)));
+    part.execute(this::announceToAll);
+  }
+
+  /** Asks all clients to connect to another node. Pending requests still get their replies. */
+  public void leave() {
+    leaving = true;
+    // On the caller's thread, because the caller may close the connections next.
+    announceToAll();
+  }
+
+  /** The number of connected clients. */
+  public int clients() {
+    return conversations.size();
+  }
+
+  private void announceToAll() {
+    conversations.values().forEach(this::announce);
+  }
+
+  private void announce(ClientConversation to) {
+    to.send(members);
+    if (leaving) {
+      to.send(LEAVING);
+    }
+  }
+
+  private static ByteString announcement(Result result) {
+    return ClientWire.encode(new Response(0, result));
+  }
+
+  private final class Sessions implements ClientPort.ClientListener {
+    @Override
+    public void onOpen(ClientSession session) {
+      var conversation = new ClientConversation(session, ClientAcceptor.this);
+      // Added first, so that the client misses no later announcement.
+      conversations.put(session, conversation);
+      part.execute(() -> announce(conversation));
+    }
+
+    @Override
+    public void onFrame(ClientSession session, ByteString payload) {
+      var conversation = conversations.get(session);
+      if (conversation != null) {
+        conversation.receive(payload);
+      }
+    }
+
+    @Override
+    public void onClose(ClientSession session) {
+      var conversation = conversations.remove(session);
+      if (conversation != null) {
+        part.execute(conversation::cancelAll);
+      }
+    }
+  }
+}

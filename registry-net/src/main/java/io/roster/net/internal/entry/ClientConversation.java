@@ -1,0 +1,138 @@
+package io.roster.net.internal.entry;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.server.CallFailure;
+import io.roster.core.time.Timers;
+import io.roster.net.transport.ClientPort.ClientSession;
+import io.roster.net.transport.Sent;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Recipient;
+import io.roster.net.wire.ClientMessage.Request;
+import io.roster.net.wire.ClientMessage.Response;
+import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.ClientWire;
+import io.roster.net.wire.WireException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The pending requests of one client. Thread-safe.
+ *
+ * <p>Messages to one recipient are forwarded in order: during a name lookup, later ones wait.
+ */
+final class ClientConversation {
+  private static final int PENDING_MAX = 65_536;
+  private static final long BUDGET_MILLIS_MAX = Duration.ofHours(1).toMillis();
+
+  private final ClientSession session;
+  private final ClientAcceptor node;
+  private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+
+  /** A recipient has an entry while a message to it is being forwarded. Guarded by itself. */
+  private final Map<Recipient, Queue<Delivery>> queues = new HashMap<>();
+
+  private record Pending(Delivery delivery, Timers.Scheduled expiry) {}
+
+  ClientConversation(ClientSession session, ClientAcceptor node) {
+    this.session = session;
+    this.node = node;
+  }
+
+  void send(ByteString frame) {
+    if (session.send(frame) instanceof Sent.Overloaded(long bufferedBytes)) {
+      session.close("client is too slow: " + bufferedBytes + " bytes are buffered");
+    }
+  }
+
+  void receive(ByteString frame) {
+    Request request;
+    try {
+      request = ClientWire.decodeRequest(frame);
+    } catch (WireException e) {
+      session.close(String.valueOf(e.getMessage()));
+      return;
+    }
+    long id = request.id();
+    var budget = Duration.ofMillis(Math.clamp(request.budgetMillis(), 1, BUDGET_MILLIS_MAX));
+    switch (request.operation()) {
+      case Operation.Deliver message -> deliver(id, message, budget, request.traceparent());
+      case Operation.Whereis(var name) ->
+          node.names
+              .resolve(name, budget)
+              .<Result>thenApply(Result.Owner::new)
+              .exceptionally(e -> new Result.Failure(new CallFailure.Unknown(e.toString())))
+              .thenAccept(result -> respond(id, result));
+      case Operation.Cancel() -> {
+        var found = pending.get(id);
+        if (found != null) {
+          found.delivery.cancel();
+        }
+      }
+    }
+  }
+
+  void cancelAll() {
+    for (Pending each : pending.values()) {
+      each.expiry.cancel();
+      each.delivery.cancel();
+    }
+  }
+
+  private void deliver(long id, Operation.Deliver message, Duration budget, String traceparent) {
+    if (pending.size() >= PENDING_MAX) {
+      respond(id, new Result.Failure(new CallFailure.Overloaded(null, pending.size())));
+      return;
+    }
+    var delivery = new Delivery(node, message, budget, traceparent, result -> respond(id, result));
+    var expiry = node.system.timers().after(budget, delivery::cancel);
+    if (pending.putIfAbsent(id, new Pending(delivery, expiry)) != null) {
+      // Replacing the entry would leave a timer that retains the earlier message.
+      expiry.cancel();
+      session.close("duplicate request id: " + id);
+      return;
+    }
+    synchronized (queues) {
+      var queue = queues.get(message.to());
+      if (queue != null) {
+        queue.add(delivery);
+        return;
+      }
+      queues.put(message.to(), new ArrayDeque<>(List.of(delivery)));
+    }
+    drain(message.to());
+  }
+
+  /** Forwards the queued messages until one has to wait for its name. */
+  private void drain(Recipient to) {
+    while (true) {
+      Delivery next;
+      synchronized (queues) {
+        var queue = queues.get(to);
+        next = queue == null ? null : queue.poll();
+        if (next == null) {
+          queues.remove(to);
+          return;
+        }
+      }
+      var forwarded = next.start();
+      if (!forwarded.isDone()) {
+        var _ = forwarded.whenComplete((_, _) -> drain(to));
+        return;
+      }
+    }
+  }
+
+  private void respond(long id, Result result) {
+    var done = pending.remove(id);
+    if (done != null) {
+      done.expiry.cancel();
+      result.endSpan(done.delivery.span);
+    }
+    send(ClientWire.encode(new Response(id, result)));
+  }
+}

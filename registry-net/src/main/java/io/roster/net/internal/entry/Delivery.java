@@ -1,0 +1,217 @@
+package io.roster.net.internal.entry;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
+import io.roster.core.process.Tracing;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
+import io.roster.net.rpc.Rpc;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Recipient;
+import io.roster.net.wire.ClientMessage.Result;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards one message of a client: resolves the name, sends, and waits for the reply. Thread-safe
+ * and non-blocking.
+ *
+ * <p>If the process exited before the message arrived, the message has not run, so the name is
+ * resolved again until the deadline. A message that reached a live process is never sent again.
+ */
+final class Delivery {
+  private static final int RETRIES_MAX = 50;
+
+  final Tracing.Span span;
+  private final ClientAcceptor node;
+  private final ProcessSystem system;
+  private final Operation.Deliver message;
+  private final Duration budget;
+  private final long deadlineNanos;
+  private final Consumer<Result> respond;
+
+  // Guarded by this.
+  private int retries;
+  private boolean cancelled;
+  private @Nullable Request current;
+
+  Delivery(
+      ClientAcceptor node,
+      Operation.Deliver message,
+      Duration budget,
+      String traceparent,
+      Consumer<Result> respond) {
+    this.node = node;
+    this.system = node.system;
+    this.message = message;
+    this.budget = budget;
+    this.respond = respond;
+    this.deadlineNanos = system.ticker().nowNanos() + budget.toNanos();
+    this.span =
+        traceparent.isEmpty()
+            ? () -> ""
+            : system.tracing().sending("forward " + message.type(), traceparent);
+  }
+
+  /** The future completes when the first attempt has been sent or has failed. */
+  CompletableFuture<?> start() {
+    if (message.type().equals(Rpc.ALIAS)) {
+      fail(new CallFailure.NotEncodable("only nodes can use rpc"));
+    } else if (message.to() instanceof Recipient.Global(var name)) {
+      return forwardAfter(node.names.resolve(name, budget), name);
+    } else if (message.to() instanceof Recipient.At(var destination)) {
+      forward(destination);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private CompletableFuture<?> forwardAfter(
+      CompletionStage<Optional<Pid>> lookup, ProcessName name) {
+    var future = lookup.toCompletableFuture();
+    // A pending lookup completes on the thread of another part. Do not forward on that thread.
+    Executor executor = future.isDone() ? Runnable::run : node.part;
+    return future.whenCompleteAsync(
+        (owner, error) -> {
+          if (error != null) {
+            fail(new CallFailure.NotSent(error.toString()));
+          } else if (owner.isEmpty()) {
+            fail(new CallFailure.NoSuchName(name));
+          } else {
+            forward(owner.get());
+          }
+        },
+        executor);
+  }
+
+  private void forward(Destination to) {
+    try {
+      if (message.isCall()) {
+        call(to);
+      } else {
+        send(to);
+      }
+    } catch (CodecException e) {
+      fail(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+    } catch (RuntimeException e) {
+      fail(new CallFailure.Unknown(e.toString()));
+    }
+  }
+
+  private void send(Destination to) throws CodecException {
+    // The client would get no error if only the owner's node refused the type.
+    node.types.require(message.type());
+    var signal = new Signal.Message(body(to, Optional.empty())).withTrace(span.traceparent());
+    var result = SignalGateway.of(system).deliver(Pid.outside(system.node()), to, signal);
+    if (result instanceof SendResult.Delivered) {
+      respond.accept(new Result.Delivered());
+    } else {
+      onFailure(to, CallFailure.of(result), false);
+    }
+  }
+
+  private void call(Destination to) throws CodecException {
+    var request = Request.of(system).withTrace(span.traceparent());
+    Object body;
+    try {
+      body = body(to, Optional.of(request.alias()));
+    } catch (CodecException e) {
+      request.cancel();
+      throw e;
+    }
+    // Only a failure that send() itself reports proves that nothing was sent.
+    var sender = new AtomicReference<@Nullable Thread>(Thread.currentThread());
+    request.whenDone(
+        outcome -> {
+          switch (CallResult.of(outcome)) {
+            case CallResult.Replied<?> replied -> reply(replied.value());
+            case CallResult.Failed<?>(var failure) ->
+                onFailure(to, failure, !Thread.currentThread().equals(sender.get()));
+          }
+        });
+    synchronized (this) {
+      current = request;
+      if (cancelled) {
+        request.cancel();
+      }
+    }
+    request.within(remaining()).send(to, body);
+    sender.set(null);
+  }
+
+  /** A message for another node is forwarded without decoding. */
+  private Object body(Destination to, Optional<Alias> replyTo) throws CodecException {
+    var encoded = new Encoded(message.type(), message.value(), replyTo);
+    return to.nodeName().equals(system.node().name())
+        ? node.types.decodeFromClient(encoded, system)
+        : encoded;
+  }
+
+  private void reply(@Nullable Object value) {
+    try {
+      var encoded = value instanceof Encoded bytes ? bytes : node.types.encode(value);
+      respond.accept(new Result.Reply(encoded.type(), encoded.value()));
+    } catch (CodecException e) {
+      fail(
+          new CallFailure.Unknown(
+              "the call ran, but its reply cannot be encoded: " + e.getMessage()));
+    }
+  }
+
+  private void onFailure(Destination to, CallFailure failure, boolean wasSent) {
+    if (failure instanceof CallFailure.ServerDown(var _, ExitReason.NoProcess())
+        || failure instanceof CallFailure.NoSuchName) {
+      retry(to);
+    } else if (!wasSent && failure instanceof CallFailure.ConnectionLost(var peer)) {
+      fail(new CallFailure.NotSent("no link to node " + peer));
+    } else {
+      fail(failure);
+    }
+  }
+
+  private void retry(Destination gone) {
+    Duration remaining = remaining();
+    if (message.to() instanceof Recipient.Global(var name)
+        && gone instanceof Pid pid
+        && remaining.isPositive()
+        && countRetry() <= RETRIES_MAX) {
+      var _ = forwardAfter(node.names.resolveAnew(name, pid, remaining), name);
+    } else {
+      fail(new CallFailure.ServerDown(gone, ExitReason.noProcess()));
+    }
+  }
+
+  private void fail(CallFailure failure) {
+    respond.accept(new Result.Failure(failure));
+  }
+
+  private Duration remaining() {
+    return Duration.ofNanos(deadlineNanos - system.ticker().nowNanos());
+  }
+
+  private synchronized int countRetry() {
+    return ++retries;
+  }
+
+  synchronized void cancel() {
+    cancelled = true;
+    if (current != null) {
+      current.cancel();
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.roster.net.internal.entry;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Resolves the global names in client requests. Thread-safe and non-blocking. A lookup may complete
+ * later, for example while a worker moves. The {@code budget} is the client's remaining timeout.
+ */
+public interface NameResolver {
+
+  CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget);
+
+  /** Looks the name up again because {@code gone} has exited. Never returns {@code gone}. */
+  CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget);
+}

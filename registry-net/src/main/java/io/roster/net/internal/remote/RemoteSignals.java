@@ -1,0 +1,322 @@
+package io.roster.net.internal.remote;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.RemoteRouter;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.Signal;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.codec.ReplyAddresses;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.SignalEnvelope;
+import io.roster.net.wire.SignalEnvelope.CallMonitor;
+import io.roster.net.wire.SignalEnvelope.Content;
+import io.roster.net.wire.SignalWire;
+import io.roster.net.wire.WireException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends signals to other nodes and delivers theirs. Thread-safe and non-blocking.
+ *
+ * <p>The sender's serial selects the lane, so its signals to one node stay in order. Messages can
+ * be refused. Replies and other signals cannot, because links, monitors and calls depend on them:
+ * on overload the link closes instead. {@code NoConnection} fires before any signal of the next
+ * link.
+ */
+public final class RemoteSignals implements RemoteRouter {
+
+  /** The first protocol version in which a call carries its monitor. */
+  private static final int CALLS_CARRY_MONITORS = 2;
+
+  /** The first protocol version that forwards a client's message without decoding it. */
+  private static final int FORWARDS_BYTES = 2;
+
+  private final ProcessSystem system;
+  private final SignalGateway gateway;
+  private final Transport transport;
+  private final MessageTypes types;
+  private final CrashDetails details;
+  private final FullMailboxes full;
+  private final ReplyAddresses replies;
+
+  private RemoteSignals(ProcessSystem system, Transport transport, MessageTypes types) {
+    this.system = system;
+    this.gateway = SignalGateway.of(system);
+    this.transport = transport;
+    this.types = types;
+    this.full = new FullMailboxes(system.timers());
+    this.replies = alias -> ReplyTo.of(system, alias);
+    this.details = new CrashDetails(system, types);
+  }
+
+  public static RemoteSignals connect(
+      ProcessSystem system, Transport transport, MessageTypes types) {
+    if (!system.node().equals(transport.self())) {
+      throw new IllegalArgumentException(
+          "expected links of " + system.node() + ", got: those of " + transport.self());
+    }
+    var signals = new RemoteSignals(system, transport, types);
+    signals.gateway.connect(signals);
+    transport.onLinks(Transport.LinkListener.of(_ -> {}, signals.gateway::nodeDown));
+    transport.onFrames(Feature.SIGNALS, signals::onFrame);
+    return signals;
+  }
+
+  @Override
+  public SendResult route(Pid from, Destination to, Signal signal) {
+    return signal instanceof Signal.Message message
+        ? routeMessage(from, to, message, monitorOfReply(to))
+        : send(from, to.nodeName(), Optional.of(to), plain(signal), true);
+  }
+
+  @Override
+  public SendResult call(Pid from, Destination to, Ref monitor, Signal.Message call) {
+    return callsCarryMonitors(to)
+        ? routeMessage(from, to, call, CallMonitor.BEGINS)
+        : RemoteRouter.super.call(from, to, monitor, call);
+  }
+
+  private boolean callsCarryMonitors(Destination to) {
+    return transport.protocol(to.nodeName()) >= CALLS_CARRY_MONITORS;
+  }
+
+  private CallMonitor monitorOfReply(Destination to) {
+    return to instanceof Alias alias && callsCarryMonitors(to) && gateway.endMonitor(alias)
+        ? CallMonitor.ENDED
+        : CallMonitor.NONE;
+  }
+
+  @Override
+  public SendResult route(Pid from, NodeName to, Signal signal) {
+    return send(from, to, Optional.empty(), plain(signal), true);
+  }
+
+  private Content plain(Signal signal) {
+    return new Content.Plain(details.outbound(signal));
+  }
+
+  private SendResult routeMessage(
+      Pid from, Destination to, Signal.Message message, CallMonitor monitor) {
+    Content.Body body;
+    try {
+      Object content = message.body();
+      if (content instanceof Encoded bytes && transport.protocol(to.nodeName()) < FORWARDS_BYTES) {
+        content = types.decodeFromClient(bytes, system);
+      }
+      var encoded = content instanceof Encoded bytes ? bytes : types.encode(content);
+      body =
+          new Content.Body(
+              encoded.type(),
+              encoded.value(),
+              encoded.replyTo(),
+              message.budgetMillis(),
+              carriedMonitor(from, to, message, monitor, encoded.replyTo()),
+              content instanceof Encoded);
+    } catch (CodecException e) {
+      var why = new SendResult.NotEncodable(String.valueOf(e.getMessage()));
+      notifyCaller(from, to, why, typeOf(message.body()));
+      return why;
+    }
+    SendResult refused = body.replyTo().isEmpty() ? full.check(to) : null;
+    if (refused != null) {
+      return refused;
+    }
+    boolean isReply = to instanceof Alias;
+    String traceparent =
+        isReply || message.isTraced() ? message.traceparent() : system.tracing().current();
+    var result =
+        send(
+            to.nodeName(),
+            new SignalEnvelope(from.serial(), Optional.of(to), body, traceparent),
+            isReply);
+    if (result instanceof SendResult.TooLarge) {
+      notifyCaller(from, to, result, body.type());
+    }
+    return result;
+  }
+
+  /**
+   * The reply alias identifies the monitor. Without it, the monitor is sent as a separate signal.
+   */
+  private CallMonitor carriedMonitor(
+      Pid from,
+      Destination to,
+      Signal.Message message,
+      CallMonitor monitor,
+      Optional<Alias> replyTo) {
+    Ref ref = message.monitor();
+    if (monitor != CallMonitor.BEGINS
+        || ref == null
+        || replyTo.filter(alias -> ref.equals(new Ref(alias.node(), alias.id()))).isPresent()) {
+      return monitor;
+    }
+    var _ = route(from, to, new Signal.Monitor(ref));
+    return CallMonitor.NONE;
+  }
+
+  private static String typeOf(@Nullable Object body) {
+    return body == null ? "null" : body.getClass().getSimpleName();
+  }
+
+  /** If a reply cannot be sent, sends a refusal to the caller. */
+  private void notifyCaller(Pid from, Destination to, SendResult why, String type) {
+    if (to instanceof Alias alias) {
+      var _ =
+          send(
+              from,
+              alias.nodeName(),
+              Optional.empty(),
+              new Content.Refusal(Optional.of(alias), why, type, true),
+              true);
+    }
+  }
+
+  private SendResult send(
+      Pid from, NodeName node, Optional<Destination> to, Content content, boolean orBreak) {
+    return send(node, new SignalEnvelope(from.serial(), to, content, ""), orBreak);
+  }
+
+  private SendResult send(NodeName node, SignalEnvelope envelope, boolean orBreak) {
+    var frame = new Frame(Feature.SIGNALS, SignalWire.encode(envelope));
+    var lane = Lane.data(envelope.from());
+    var sent =
+        orBreak ? transport.sendOrBreak(node, lane, frame) : transport.send(node, lane, frame);
+    return switch (sent) {
+      case Sent.Queued() -> SendResult.delivered();
+      case Sent.NotConnected() -> new SendResult.ConnectionLost(node);
+      case Sent.Overloaded(long buffered) ->
+          envelope
+              .to()
+              .<SendResult>map(to -> new SendResult.Overloaded(to, buffered))
+              .orElseGet(() -> new SendResult.ConnectionLost(node));
+      case Sent.TooLarge(long bytes, long bytesMax) -> new SendResult.TooLarge(bytes, bytesMax);
+    };
+  }
+
+  private void onFrame(NodeId peer, Frame frame) {
+    try {
+      var envelope = SignalWire.decode(system.node(), peer, frame.payload());
+      dispatch(peer, envelope);
+    } catch (WireException e) {
+      system.report(new RemoteReport.BadSignal(peer, String.valueOf(e.getMessage())));
+    }
+  }
+
+  private void dispatch(NodeId peer, SignalEnvelope envelope) throws WireException {
+    var from = new Pid(peer, envelope.from());
+    switch (envelope.content()) {
+      case Content.Body body ->
+          onMessage(from, destination(envelope), body, envelope.traceparent());
+      case Content.Plain(Signal signal) -> onSignal(from, envelope, details.inbound(signal));
+      case Content.Refusal refusal -> onRefusal(peer, refusal);
+    }
+  }
+
+  private void onSignal(Pid from, SignalEnvelope envelope, Signal signal) throws WireException {
+    if (signal instanceof Signal.Down down) {
+      gateway.deliver(down);
+    } else {
+      var _ = gateway.deliver(from, destination(envelope), signal);
+    }
+  }
+
+  private void onRefusal(NodeId peer, Content.Refusal refusal) {
+    if (refusal.replyTo().isEmpty()) {
+      if (refusal.why() instanceof SendResult.Overloaded overloaded) {
+        full.refused(overloaded);
+      }
+      system.report(new RemoteReport.MessageRefused(peer, refusal.type(), refusal.why()));
+    } else if (refusal.isReply()) {
+      gateway.replyLost(refusal.replyTo().get(), "the reply cannot be sent: " + refusal.why());
+    } else {
+      var _ = gateway.refuse(refusal.replyTo().get(), refusal.why());
+    }
+  }
+
+  private static Destination destination(SignalEnvelope envelope) throws WireException {
+    return envelope.to().orElseThrow(() -> new WireException("the signal has no destination"));
+  }
+
+  private Object decode(Destination to, Content.Body body) throws CodecException {
+    if (body.isFromClient()) {
+      return types.decodeFromClient(new Encoded(body.type(), body.value(), body.replyTo()), system);
+    }
+    if (to instanceof Alias alias && gateway.requestBody(alias).orElse(null) instanceof Encoded) {
+      return new Encoded(body.type(), body.value(), body.replyTo());
+    }
+    return types.decode(body.type(), body.value(), replies);
+  }
+
+  private void onMessage(Pid from, Destination to, Content.Body body, String traceparent) {
+    Object message;
+    try {
+      message = decode(to, body);
+    } catch (CodecException e) {
+      refuse(from, to, body, new SendResult.NotEncodable(String.valueOf(e.getMessage())));
+      return;
+    }
+    // The caller's monitor has the id of its reply alias.
+    Ref monitor = body.replyTo().map(alias -> new Ref(alias.node(), alias.id())).orElse(null);
+    if (body.monitor() == CallMonitor.BEGINS && monitor != null) {
+      var _ = gateway.deliver(from, to, new Signal.Monitor(monitor));
+    } else if (body.monitor() == CallMonitor.ENDED && to instanceof Alias answered) {
+      gateway.forgetMonitor(answered);
+    }
+    var arrived =
+        Signal.Message.withBudget(message, body.budgetMillis())
+            .withMonitor(monitor)
+            .withTrace(traceparent);
+    switch (gateway.deliver(from, to, arrived)) {
+      case SendResult.Delivered _ -> {}
+      // Dropped silently. A caller is notified by its monitor.
+      case SendResult.NoSuchProcess _ -> {}
+      // The process has moved to an unreachable node. The message counts as lost in transit.
+      case SendResult.ConnectionLost _ -> {}
+      case SendResult.Overloaded overloaded -> {
+        if (monitor != null || full.shouldNotify(from.node(), to)) {
+          refuse(from, to, body, overloaded);
+        }
+      }
+      case SendResult.TooLarge tooLarge -> refuse(from, to, body, tooLarge);
+      case SendResult.NotEncodable notEncodable -> refuse(from, to, body, notEncodable);
+    }
+  }
+
+  private void refuse(Pid from, Destination to, Content.Body body, SendResult why) {
+    system.report(new RemoteReport.MessageNotTaken(from.node(), body.type(), why));
+    if (to instanceof Alias alias) {
+      // The message is a reply, so the caller is on this node.
+      gateway.replyLost(alias, "the reply was refused: " + why);
+      return;
+    }
+    // The caller may be on a third node.
+    var node = body.replyTo().map(Alias::nodeName).orElse(from.nodeName());
+    if (node.equals(system.node().name())) {
+      body.replyTo().ifPresent(waiting -> gateway.refuse(waiting, why));
+      return;
+    }
+    // The refusal of a cast may be dropped: a flood of casts must not close the link.
+    boolean orBreak = body.replyTo().isPresent();
+    var _ =
+        send(
+            Pid.outside(system.node()),
+            node,
+            Optional.empty(),
+            new Content.Refusal(body.replyTo(), why, body.type(), false),
+            orBreak);
+  }
+}

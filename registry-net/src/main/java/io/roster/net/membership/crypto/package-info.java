@@ -1,5 +1,0 @@
-/** Internal: encrypts gossip messages and rotates the keys. */
-@NullMarked
-package io.roster.net.membership.crypto;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package io.roster.net.membership.internal.crypto;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps rotated keys across restarts, in a file that only its owner can read. */
+public record KeyringFile(Path file) {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyringFile.class);
+
+  /** Throws if the file is damaged: without these keys the other members would reject the node. */
+  public Optional<Keyring> read() {
+    try {
+      List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+      return lines.stream().allMatch(String::isBlank)
+          ? Optional.empty()
+          : Optional.of(Keyring.parse(lines));
+    } catch (IOException | IllegalArgumentException e) {
+      // Neither message contains a key.
+      throw new IllegalStateException(
+          "expected gossip keys in " + file + ", got: " + e.getMessage(), e);
+    }
+  }
+
+  /** Replaces the file atomically and returns whether that succeeded. */
+  boolean write(Keyring keyring) {
+    try {
+      var directory = Files.createDirectories(file.toAbsolutePath().getParent());
+      var next = file.resolveSibling(file.getFileName() + ".next");
+      Files.deleteIfExists(next);
+      if (Files.getFileStore(directory).supportsFileAttributeView(PosixFileAttributeView.class)) {
+        var ownerOnly = PosixFilePermissions.fromString("rw-------");
+        Files.createFile(next, PosixFilePermissions.asFileAttribute(ownerOnly));
+      }
+      Files.write(next, keyring.keys().stream().map(GossipKey::encoded).toList());
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      return true;
+    } catch (IOException e) {
+      LOG.warn("cannot write {}: {}", file, e.toString());
+      return false;
+    }
+  }
+}

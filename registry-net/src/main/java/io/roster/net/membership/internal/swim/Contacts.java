@@ -1,0 +1,64 @@
+package io.roster.net.membership.internal.swim;
+
+import io.roster.core.identity.NodeName;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The time of the last packet from each member, and its smoothed round trip. */
+final class Contacts {
+
+  private static final long NEVER = Long.MIN_VALUE / 2;
+
+  private static final class Contact {
+    long receivedAtNanos = NEVER;
+    long answeredAtNanos = NEVER;
+    long roundTripNanos;
+  }
+
+  private final Map<NodeName, Contact> byName = new HashMap<>();
+
+  /** When the most recent acknowledged probe was sent. */
+  private long lastAskedNanos = NEVER;
+
+  void received(NodeName from, long nowNanos) {
+    of(from).receivedAtNanos = nowNanos;
+  }
+
+  boolean receivedSince(NodeName name, long sinceNanos) {
+    var contact = byName.get(name);
+    return contact != null && contact.receivedAtNanos >= sinceNanos;
+  }
+
+  void answered(NodeName name, long nowNanos, long tookNanos) {
+    var contact = of(name);
+    contact.answeredAtNanos = nowNanos;
+    lastAskedNanos = Math.max(lastAskedNanos, nowNanos - tookNanos);
+    long before = contact.roundTripNanos == 0 ? tookNanos : contact.roundTripNanos;
+    contact.roundTripNanos = before - before / 8 + tookNanos / 8;
+  }
+
+  boolean answeredSince(NodeName name, long sinceNanos) {
+    var contact = byName.get(name);
+    return contact != null && contact.answeredAtNanos >= sinceNanos;
+  }
+
+  boolean hasAnswerToProbeAfter(long nanos) {
+    return lastAskedNanos > nanos;
+  }
+
+  Optional<Duration> roundTrip(NodeName name) {
+    return Optional.ofNullable(byName.get(name))
+        .filter(contact -> contact.roundTripNanos > 0)
+        .map(contact -> Duration.ofNanos(contact.roundTripNanos));
+  }
+
+  void forget(NodeName name) {
+    byName.remove(name);
+  }
+
+  private Contact of(NodeName name) {
+    return byName.computeIfAbsent(name, _ -> new Contact());
+  }
+}

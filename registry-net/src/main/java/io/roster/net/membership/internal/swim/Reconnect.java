@@ -1,0 +1,99 @@
+package io.roster.net.membership.internal.swim;
+
+import io.roster.core.identity.NodeName;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.wire.Packet;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Pings dead members until they are forgotten, and seeds forever, so that any split heals. The ping
+ * carries the accusation, so the ack carries the refutation.
+ */
+final class Reconnect {
+
+  private static final int PER_TICK_MAX = 8;
+  private static final int SEEDS_PER_TICK = 4;
+
+  private final Context context;
+  private Set<InetSocketAddress> seeds = Set.of();
+  private final Map<InetSocketAddress, NodeName> seedOwners = new HashMap<>();
+
+  Reconnect(Context context) {
+    this.context = context;
+  }
+
+  /** Replaces the seeds. Returns the new ones that belong to no known member. */
+  List<InetSocketAddress> seeds(List<InetSocketAddress> found) {
+    var own = context.own().gossipAddress();
+    var before = seeds;
+    seeds = new LinkedHashSet<>(found);
+    seeds.remove(own);
+    seedOwners.keySet().retainAll(seeds);
+    context.table.forEach(this::noteOwner);
+    return seeds.stream()
+        .filter(seed -> !before.contains(seed) && !seedOwners.containsKey(seed))
+        .toList();
+  }
+
+  /** A seed is not pinged while the member at its address is up. */
+  void noteOwner(Member member) {
+    if (seeds.contains(member.gossipAddress())) {
+      seedOwners.put(member.gossipAddress(), member.id().name());
+    }
+  }
+
+  void tick() {
+    if (context.leaving) {
+      return;
+    }
+    context.afterAbout(context.options.reconnectInterval(), this::tick);
+    var dead = context.table.dead;
+    int share = (dead.size() + context.table.upCount() - 1) / context.table.upCount();
+    for (NodeName name : dead.draw(Math.min(PER_TICK_MAX, share), context.random)) {
+      context.table.get(name).ifPresent(this::ping);
+    }
+    trySeeds();
+  }
+
+  private void ping(Member target) {
+    context.sendBare(
+        target.gossipAddress(),
+        new Packet.Ping(context.nextSequence(), new Packet.AnyNode()),
+        context.accusation(target.id().name()));
+  }
+
+  /** Removes and returns the members that have been down for too long. */
+  List<NodeName> forget() {
+    long oldest = context.nowNanos - context.options.forgetAfter().toNanos();
+    var old =
+        context.table.downSinceNanos().entrySet().stream()
+            .filter(down -> down.getValue() < oldest && !down.getKey().equals(context.self.name()))
+            .map(Map.Entry::getKey)
+            .toList();
+    old.forEach(context.table::forget);
+    return old;
+  }
+
+  private void trySeeds() {
+    var missing = new ArrayList<InetSocketAddress>();
+    for (InetSocketAddress seed : seeds) {
+      var owner = seedOwners.get(seed);
+      if (owner == null
+          || !context.isAt(owner, seed)
+          || !context.table.get(owner).orElseThrow().isUp()) {
+        missing.add(seed);
+      }
+    }
+    for (int i = SEEDS_PER_TICK; i > 0 && !missing.isEmpty(); i--) {
+      var seed = missing.remove(context.random.nextInt(missing.size()));
+      context.sendBare(
+          seed, new Packet.Ping(context.nextSequence(), new Packet.AnyNode()), List.of());
+    }
+  }
+}

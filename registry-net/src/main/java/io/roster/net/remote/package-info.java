@@ -1,5 +1,0 @@
-/** Signals between processes on different nodes. */
-@NullMarked
-package io.roster.net.remote;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Traces messages with OpenTelemetry, if it is on the class path. */
-@NullMarked
-package io.roster.net.tracing;
-
-import org.jspecify.annotations.NullMarked;

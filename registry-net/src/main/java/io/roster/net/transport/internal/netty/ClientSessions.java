@@ -1,0 +1,113 @@
+package io.roster.net.transport.internal.netty;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.net.options.LinkTimes;
+import io.roster.net.transport.ClientPort.ClientListener;
+import io.roster.net.transport.ClientPort.ClientSession;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Sent;
+import io.roster.net.wire.RefusalCode;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The clients that are connected to this node. Thread-safe. */
+final class ClientSessions {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
+
+  /** Nodes do not count, so clients cannot lock them out. */
+  private static final int CLIENTS_MAX = 4096;
+
+  private final NodeId self;
+  private final LinkTimes times;
+  private final AtomicReference<@Nullable ClientListener> registered = new AtomicReference<>();
+
+  private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+  private volatile boolean isClosing;
+
+  private record Session(String label, LaneConnection lane) implements ClientSession {
+    @Override
+    public Sent send(ByteString payload) {
+      return lane.send(Feature.CLIENT, payload, 0);
+    }
+
+    @Override
+    public void close(String reason) {
+      lane.close(reason);
+    }
+  }
+
+  ClientSessions(NodeId self, LinkTimes times) {
+    this.self = self;
+    this.times = times;
+  }
+
+  void listen(ClientListener listener) {
+    if (!registered.compareAndSet(null, listener)) {
+      throw new IllegalStateException("a client listener is already registered");
+    }
+  }
+
+  void close() {
+    isClosing = true;
+    sessions.forEach(session -> session.close(self + " is closing"));
+  }
+
+  void onAuthenticated(String name, LaneConnection lane) {
+    var listener = registered.get();
+    if (listener == null || isClosing) {
+      lane.refuse(RefusalCode.CLOSING, self + " is not accepting clients");
+    } else if (sessions.size() >= CLIENTS_MAX) {
+      lane.refuse(RefusalCode.FULL, self + " already has " + sessions.size() + " clients");
+    } else {
+      var label = name + "@" + lane.channel.remoteAddress();
+      open(new Session(label, lane), listener);
+    }
+  }
+
+  private void open(Session session, ClientListener listener) {
+    var lane = session.lane;
+    sessions.add(session);
+    lane.attach(
+        data -> {
+          if (data.feature() == Feature.CLIENT.number()) {
+            guard(session, () -> listener.onFrame(session, data.payload()));
+          }
+        },
+        lane::sendHeartbeat,
+        _ -> {
+          sessions.remove(session);
+          guard(session, () -> listener.onClose(session));
+        });
+    lane.accept();
+    guard(session, () -> listener.onOpen(session));
+    var missed = new AtomicInteger();
+    lane.every(
+        times.heartbeat(),
+        () -> {
+          if (lane.pollActivity()) {
+            missed.set(0);
+          } else if (missed.incrementAndGet() > times.missedHeartbeatsMax()) {
+            lane.close("no heartbeat for " + missed + " intervals");
+          }
+        });
+    lane.open();
+    if (isClosing) {
+      lane.close(self + " is closing");
+    }
+  }
+
+  private void guard(Session session, Runnable callback) {
+    try {
+      callback.run();
+    } catch (RuntimeException e) {
+      LOG.error("{}: the client listener failed for {}", self, session.label, e);
+    }
+  }
+}

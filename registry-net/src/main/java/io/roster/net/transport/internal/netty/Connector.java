@@ -1,0 +1,213 @@
+package io.roster.net.transport.internal.netty;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.options.LinkOptions;
+import io.roster.net.transport.internal.link.LinkEffect;
+import io.roster.net.transport.internal.link.LinkMachine;
+import io.roster.net.transport.internal.netty.DialHandshake.Callbacks;
+import io.roster.net.wire.LinkMessage.Dialler;
+import io.roster.net.wire.LinkMessage.LaneInfo;
+import io.roster.net.wire.LinkMessage.Route;
+import io.roster.net.wire.RefusalCode;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/** Owns the event loops of a node or client, and opens its connections. Thread-safe. */
+final class Connector {
+
+  private static final WriteBufferWaterMark WATER_MARK =
+      new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+  /** Shorter than the handshake timeout, so that the dialler can try another relay. */
+  private static final Duration RELAY_CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final LaneInfo NO_LINK = new LaneInfo(0, 0, 1, Optional.empty());
+
+  private final EventLoopGroup loops;
+  private final Dialler self;
+  private final String name;
+  private final LinkOptions options;
+
+  /** Computes TLS handshakes, so that unauthenticated peers cannot occupy the event loops. */
+  private final ThreadPoolExecutor tlsTasks =
+      new ThreadPoolExecutor(
+          1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads("tls", "links"));
+
+  Connector(Dialler self, String name, LinkOptions options, int threads) {
+    this.self = self;
+    this.name = name;
+    this.options = options;
+    loops = new MultiThreadIoEventLoopGroup(threads, threads("link-io", name), ioHandlers());
+    tlsTasks.allowCoreThreadTimeOut(true);
+  }
+
+  static IoHandlerFactory ioHandlers() {
+    return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+  }
+
+  static ThreadFactory threads(String role, String owner) {
+    var next = new AtomicInteger();
+    return task ->
+        Thread.ofPlatform()
+            .daemon()
+            .name(role + "-" + next.getAndIncrement() + "@" + owner)
+            .unstarted(task);
+  }
+
+  /** Binds a port, which accepts connections once auto-read is on. A failure closes this object. */
+  Channel bind(InetSocketAddress address, Consumer<Channel> onAccepted) throws BindException {
+    var bound =
+        new ServerBootstrap()
+            .group(loops)
+            .channel(
+                Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .option(ChannelOption.AUTO_READ, false)
+            .option(ChannelOption.SO_BACKLOG, 1024)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childHandler(initializer(true, onAccepted))
+            .bind(address)
+            .awaitUninterruptibly();
+    if (bound.isSuccess()) {
+      return bound.channel();
+    }
+    close();
+    var failure =
+        new BindException(
+            "link port %s:%s: expected to listen on it, got: %s"
+                .formatted(address.getHostString(), address.getPort(), Causes.text(bound.cause())));
+    failure.initCause(bound.cause());
+    throw failure;
+  }
+
+  /** Opens a client's connection. */
+  void dial(InetSocketAddress address, Callbacks callbacks) {
+    var handshake = handshake(NO_LINK, new Route.Direct(), null, callbacks);
+    connect(loops, address, options.times().handshake(), handshake, callbacks.onFailed());
+  }
+
+  /** Opens one lane of a link. */
+  void dial(LinkEffect.Dial dial, Callbacks callbacks) {
+    var peer = dial.link().peer();
+    var handler = handshake(dial.info(), dial.route(), peer, callbacks);
+    if (dial.route() instanceof Route.Via) {
+      handler = viaRelay(peer.name(), LinkMachine.RELAYS_MAX - 1, handler, callbacks.onFailed());
+    }
+    connect(loops, dial.address(), dial.connectTimeout(), handler, callbacks.onFailed());
+  }
+
+  /** Connects {@code inbound} to the next hop. Call it on the event loop of {@code inbound}. */
+  void relay(LaneConnection inbound, LinkEffect.Relay relay) {
+    var target = relay.request().target();
+    BiConsumer<RefusalCode, String> refuse =
+        (_, detail) ->
+            inbound.refuse(RefusalCode.NO_ROUTE, name + " cannot reach " + target + ": " + detail);
+    var handler = Splice.onceActive(inbound.channel, inbound::accept);
+    if (!relay.isLastHop()) {
+      handler = viaRelay(target, relay.request().relaysLeft() - 1, handler, refuse);
+    }
+    connect(inbound.channel.eventLoop(), relay.nextHop(), RELAY_CONNECT_TIMEOUT, handler, refuse);
+  }
+
+  /** A handshake with a relay. After it, {@code next} talks to the target. */
+  private ChannelHandler viaRelay(
+      NodeName target,
+      int relaysLeft,
+      ChannelHandler next,
+      BiConsumer<RefusalCode, String> onFailed) {
+    BiConsumer<LaneConnection, NodeId> onOpen =
+        (lane, _) -> {
+          lane.channel.pipeline().replace(lane, "relayed", next);
+          lane.channel.config().setAutoRead(true);
+        };
+    var route = new Route.Onward(target, relaysLeft);
+    return handshake(NO_LINK, route, null, new Callbacks(() -> {}, onOpen, onFailed));
+  }
+
+  private ChannelHandler handshake(
+      LaneInfo info, Route route, @Nullable NodeId expected, Callbacks callbacks) {
+    var hello = Handshake.hello(options.cluster(), self, info, route);
+    return new DialHandshake(options, hello, expected, callbacks);
+  }
+
+  private void connect(
+      EventLoopGroup group,
+      InetSocketAddress address,
+      Duration timeout,
+      ChannelHandler handler,
+      BiConsumer<RefusalCode, String> onFailed) {
+    var _ =
+        new Bootstrap()
+            .group(group)
+            .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
+            .handler(initializer(false, channel -> channel.pipeline().addLast(handler)))
+            .connect(address)
+            .addListener(
+                connected -> {
+                  if (!connected.isSuccess()) {
+                    onFailed.accept(RefusalCode.OTHER, Causes.text(connected.cause()));
+                  }
+                });
+  }
+
+  /** Sets up TLS, if there are certificates, and framing. */
+  private ChannelHandler initializer(boolean isServer, Consumer<Channel> then) {
+    return new ChannelInitializer<>() {
+      @Override
+      protected void initChannel(Channel channel) {
+        var pipeline = channel.pipeline();
+        var certificates = options.certificates();
+        if (isServer) {
+          pipeline.addLast(new TlsDetector(certificates.map(own -> () -> tls(own.serverEngine()))));
+        } else {
+          certificates.ifPresent(own -> pipeline.addLast(tls(own.clientEngine())));
+        }
+        channel.config().setWriteBufferWaterMark(WATER_MARK);
+        pipeline.addLast(new FrameDecoder());
+        then.accept(channel);
+      }
+    };
+  }
+
+  private SslHandler tls(SSLEngine engine) {
+    var handler = new SslHandler(engine, tlsTasks);
+    handler.setHandshakeTimeoutMillis(options.times().handshake().toMillis());
+    return handler;
+  }
+
+  void close() {
+    var _ = loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

@@ -1,0 +1,328 @@
+package io.roster.net.transport.internal.netty;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.roster.net.options.LinkOptions;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.internal.link.Link;
+import io.roster.net.wire.LinkMessage;
+import io.roster.net.wire.LinkMessage.Data;
+import io.roster.net.wire.LinkMessage.Goodbye;
+import io.roster.net.wire.LinkMessage.Heartbeat;
+import io.roster.net.wire.LinkWire;
+import io.roster.net.wire.RefusalCode;
+import io.roster.net.wire.WireException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An authenticated connection of a link or client. Any thread may call its package-private methods.
+ *
+ * <p>Senders append to a buffer. The event loop drains it and flushes once, so a busy connection
+ * needs one system call for many frames and an idle one sends immediately.
+ */
+final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.Connection {
+
+  /** Limits one drain, so that the event loop also serves its other channels. */
+  private static final int DRAIN_BYTES_MAX = 1 << 20;
+
+  /** How long a closing connection may continue to write. */
+  private static final long LINGER_MILLIS = 1000;
+
+  private enum Reading {
+    WAITING,
+    OPEN,
+    STOPPED
+  }
+
+  final Channel channel;
+  private final LinkOptions.Limits limits;
+  private final int protocol;
+  private volatile SendBuffer buffer = new SendBuffer(this::drainSoon);
+
+  /** False while another connection writes the frames of {@link #buffer}. */
+  private volatile boolean isWriter = true;
+
+  /** Completes when the peer's {@code Switch} has arrived. */
+  private final CompletableFuture<Boolean> switched = new CompletableFuture<>();
+
+  private final AtomicBoolean hasActivity = new AtomicBoolean(true);
+  private final Queue<Data> early = new ArrayDeque<>();
+  private Reading reading = Reading.WAITING;
+  private Consumer<Data> onData = _ -> {};
+  private Runnable onHeartbeat = () -> {};
+  private volatile @Nullable String closeReason;
+
+  LaneConnection(Channel channel, LinkOptions.Limits limits, int protocol) {
+    this.channel = channel;
+    this.limits = limits;
+    this.protocol = protocol;
+  }
+
+  @Override
+  public int protocol() {
+    return protocol;
+  }
+
+  /** Sets the callbacks, which run on the event loop. Call it once, before {@link #open}. */
+  void attach(Consumer<Data> onData, Runnable onHeartbeat, Consumer<String> onClosed) {
+    this.onData = onData;
+    this.onHeartbeat = onHeartbeat;
+    var _ = channel.closeFuture().addListener(_ -> reportClose(onClosed));
+  }
+
+  private void reportClose(Consumer<String> onClosed) {
+    boolean isReplaced = switched.isDone() && !isWriter;
+    if (!isReplaced) {
+      buffer.close();
+      onClosed.accept(Objects.requireNonNullElse(closeReason, "the connection was lost"));
+    }
+  }
+
+  void accept() {
+    endHandshake(handshake -> handshake.accept(this));
+  }
+
+  void refuse(RefusalCode code, String detail) {
+    endHandshake(handshake -> handshake.onFailure(channel, code, detail));
+  }
+
+  private void endHandshake(Consumer<AcceptHandshake> action) {
+    execute(
+        () -> {
+          if (channel.isActive()) {
+            action.accept(channel.pipeline().get(AcceptHandshake.class));
+          }
+        });
+  }
+
+  /** Repeats {@code task} on the event loop until the channel closes. */
+  void every(Duration interval, Runnable task) {
+    long nanos = interval.toNanos();
+    var timer =
+        channel.eventLoop().scheduleWithFixedDelay(task, nanos, nanos, TimeUnit.NANOSECONDS);
+    var _ = channel.closeFuture().addListener(_ -> timer.cancel(false));
+  }
+
+  /** Starts to deliver frames, first those that arrived early. */
+  void open() {
+    execute(
+        () -> {
+          if (reading == Reading.WAITING) {
+            reading = Reading.OPEN;
+            while (!early.isEmpty()) {
+              onData.accept(early.remove());
+            }
+            channel.config().setAutoRead(true);
+          }
+        });
+  }
+
+  /** Stops delivering, writes the buffered frames and a {@code Goodbye}, and closes. */
+  void close(String reason) {
+    var _ = stop(reason, false);
+  }
+
+  /**
+   * Closes the connection. The result completes when no more frames are delivered.
+   *
+   * @param isAbort discards unsent data, which after a network split could arrive behind newer
+   *     messages
+   */
+  CompletableFuture<Boolean> stop(String reason, boolean isAbort) {
+    var stopped = new CompletableFuture<Boolean>();
+    execute(
+        () -> {
+          if (reading != Reading.STOPPED) {
+            reading = Reading.STOPPED;
+            early.clear();
+            closeReason = reason;
+            if (isAbort) {
+              abort();
+            } else {
+              closeGracefully(reason);
+            }
+          }
+          stopped.complete(true);
+        });
+    return stopped;
+  }
+
+  /**
+   * Moves this lane to {@code next}, which is attached but not open. Each end writes {@code Switch}
+   * as its last frame here, and opens {@code next} after it has read the peer's. So no frame is
+   * lost or reordered.
+   */
+  void switchTo(LaneConnection next) {
+    next.isWriter = false;
+    next.buffer = buffer;
+    var _ = switched.thenRun(next::open);
+    execute(
+        () -> {
+          isWriter = false;
+          var _ =
+              Handshake.write(channel, LinkWire.encode(new LinkMessage.Switch()))
+                  .addListener(
+                      _ -> {
+                        var _ = switched.thenRun(this::closeNow);
+                      });
+          next.isWriter = true;
+          buffer.setWriter(next::drainSoon);
+        });
+  }
+
+  /** Whether any bytes have arrived since the last call. */
+  boolean pollActivity() {
+    return hasActivity.getAndSet(false);
+  }
+
+  void sendHeartbeat() {
+    buffer.add(LinkWire.encode(new Heartbeat()));
+  }
+
+  /** Queues a frame, which may exceed the buffer limit by {@code reserveBytes}. */
+  Sent send(Feature feature, ByteString payload, long reserveBytes) {
+    if (payload.size() > limits.frameBytesMax()) {
+      return new Sent.TooLarge(payload.size(), limits.frameBytesMax());
+    }
+    return buffer.offer(feature.number(), payload, limits.bufferBytesMax() + reserveBytes);
+  }
+
+  void execute(Runnable task) {
+    if (!channel.eventLoop().isShutdown()) {
+      channel.eventLoop().execute(task);
+    }
+  }
+
+  private void drainSoon() {
+    execute(this::drain);
+  }
+
+  /** Returns whether the buffer is empty. */
+  @CanIgnoreReturnValue
+  private boolean drain() {
+    if (!isWriter || !channel.isActive()) {
+      return false;
+    }
+    boolean isEmpty = false;
+    for (int bytes = 0; !isEmpty && channel.isWritable() && bytes < DRAIN_BYTES_MAX; ) {
+      ByteBuf frames = buffer.take(channel.alloc());
+      if (frames == null) {
+        isEmpty = true;
+      } else {
+        bytes += write(frames);
+      }
+    }
+    channel.flush();
+    if (!isEmpty && channel.isWritable()) {
+      drainSoon();
+    }
+    return isEmpty;
+  }
+
+  private int write(ByteBuf frames) {
+    int bytes = frames.readableBytes();
+    var _ =
+        channel
+            .write(frames)
+            .addListener(
+                done -> {
+                  buffer.written(bytes);
+                  if (!done.isSuccess()) {
+                    closeNow();
+                  }
+                });
+    return bytes;
+  }
+
+  private void abort() {
+    buffer.close();
+    if (channel.isOpen()) {
+      channel.config().setOption(ChannelOption.SO_LINGER, 0);
+      closeNow();
+    }
+  }
+
+  private void closeGracefully(String reason) {
+    if (!channel.isActive()) {
+      closeNow();
+      return;
+    }
+    channel.config().setAutoRead(true);
+    buffer.add(LinkWire.encode(new Goodbye(reason)));
+    buffer.close();
+    boolean isEmpty = drain();
+    var _ = channel.eventLoop().schedule(this::closeNow, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    // The kernel still sends the contents of the socket buffer after the close.
+    if (isEmpty && channel.isWritable()) {
+      var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  private void closeNow() {
+    var _ = channel.close();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) throws WireException {
+    switch (LinkWire.decode((ByteString) message)) {
+      case Data data -> {
+        switch (reading) {
+          case WAITING -> early.add(data);
+          case OPEN -> onData.accept(data);
+          case STOPPED -> {}
+        }
+      }
+      case Heartbeat() -> {
+        if (reading == Reading.OPEN) {
+          onHeartbeat.run();
+        }
+      }
+      case LinkMessage.Switch() -> switched.complete(true);
+      case Goodbye(String reason) -> {
+        closeReason = "the peer closed: " + reason;
+        closeNow();
+      }
+      case LinkMessage _ -> throw new WireException("expected data, got: a handshake message");
+    }
+  }
+
+  /** Called after each read from the socket, so part of a large frame counts as activity. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    // A shortcut that never opens must count as silent.
+    if (reading == Reading.OPEN) {
+      hasActivity.set(true);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (channel.isWritable()) {
+      drain();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    if (closeReason == null) {
+      closeReason = Causes.text(cause);
+    }
+    closeNow();
+  }
+}

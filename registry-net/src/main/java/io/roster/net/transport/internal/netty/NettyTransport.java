@@ -1,0 +1,255 @@
+package io.roster.net.transport.internal.netty;
+
+import io.netty.channel.Channel;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.options.LinkOptions;
+import io.roster.net.transport.ClientPort;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.PendingHandshakes;
+import io.roster.net.transport.RefusalLog;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.net.transport.internal.link.LinkInput;
+import io.roster.net.wire.LinkMessage.Data;
+import io.roster.net.wire.LinkMessage.Dialler;
+import io.roster.net.wire.LinkMessage.Hello;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Links over TCP, and the port for nodes and clients. It dials the peers passed to {@link #connect}
+ * and accepts any authenticated peer. Thread-safe.
+ */
+public final class NettyTransport implements Transport, ClientPort, AutoCloseable {
+
+  public static final int PROTOCOL_OLDEST = Handshake.PROTOCOL_MIN;
+  public static final int PROTOCOL_NEWEST = Handshake.PROTOCOL_MAX;
+
+  private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+  private static final int IO_THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
+
+  private static final int HANDSHAKES_MAX = 1024;
+
+  /** High, because all clients behind one address may reconnect together. */
+  private static final int HANDSHAKES_PER_ADDRESS_MAX = 256;
+
+  private final NodeId self;
+  private final LinkOptions options;
+  private final Connector connector;
+  private final LinkHost links;
+  private final ClientSessions clients;
+  private final PendingHandshakes<Channel> handshakes =
+      new PendingHandshakes<>(HANDSHAKES_PER_ADDRESS_MAX);
+
+  /** Indexed by feature number. */
+  private final AtomicReferenceArray<@Nullable Handler> handlers =
+      new AtomicReferenceArray<>(
+          Stream.of(Feature.values()).mapToInt(Feature::number).max().orElse(0) + 1);
+
+  private final RefusalLog refusals = new RefusalLog();
+  private final AtomicBoolean closed = new AtomicBoolean();
+  private final Channel server;
+
+  private record Handler(Feature feature, FrameListener listener) {}
+
+  private NettyTransport(NodeId self, InetSocketAddress address, LinkOptions options)
+      throws BindException {
+    this.self = self;
+    this.options = options;
+    connector = new Connector(new Dialler.Node(self), self.name().value(), options, IO_THREADS);
+    links = new LinkHost(self, options, connector, this::onData);
+    clients = new ClientSessions(self, options.times());
+    server = connector.bind(address, this::onAccepted);
+  }
+
+  /** Binds the port but accepts nothing until {@link #open}, so listeners can register first. */
+  public static NettyTransport bind(NodeId self, InetSocketAddress address, LinkOptions options)
+      throws BindException {
+    return new NettyTransport(self, address, options);
+  }
+
+  /** Binds and opens. */
+  public static NettyTransport start(NodeId self, InetSocketAddress address, LinkOptions options)
+      throws BindException {
+    var transport = bind(self, address, options);
+    transport.open();
+    return transport;
+  }
+
+  public void open() {
+    server.config().setAutoRead(true);
+    Runnable log = () -> AcceptHandshake.logRefusals(self, refusals);
+    var _ = server.eventLoop().scheduleWithFixedDelay(log, 1, 1, TimeUnit.MINUTES);
+  }
+
+  private void onAccepted(Channel channel) {
+    if (!(channel.remoteAddress() instanceof InetSocketAddress peer)) {
+      var _ = channel.close(); // The peer has already disconnected.
+      return;
+    }
+    var evicted = handshakes.admit(channel, peer.getAddress(), HANDSHAKES_MAX);
+    if (evicted.isPresent()) {
+      var _ = evicted.get().close();
+    }
+    var _ = channel.closeFuture().addListener(_ -> handshakes.remove(channel));
+    channel.pipeline().addLast(new AcceptHandshake(self, options, refusals, this::onAuthenticated));
+  }
+
+  private void onAuthenticated(Hello hello, LaneConnection lane) {
+    handshakes.remove(lane.channel);
+    switch (hello.dialler()) {
+      case Dialler.Node(var peer) ->
+          links.send(new LinkInput.Incoming(peer, hello.laneInfo(), hello.route(), lane));
+      case Dialler.Client(var label) -> clients.onAuthenticated(label, lane);
+    }
+  }
+
+  public InetSocketAddress localAddress() {
+    return (InetSocketAddress) server.localAddress();
+  }
+
+  /** Keeps a link to {@code peer} or a later incarnation. Replaces an earlier address. */
+  public void connect(NodeId peer, InetSocketAddress address) {
+    if (peer.name().equals(self.name())) {
+      throw new IllegalArgumentException(self + " cannot connect to its own name: " + peer);
+    }
+    links.send(new LinkInput.Connect(peer, address));
+  }
+
+  /** Closes the link to {@code peer} or an earlier incarnation, and stops dialling it. */
+  public void forget(NodeId peer) {
+    links.send(new LinkInput.Forget(peer));
+  }
+
+  /**
+   * Aborts the link to {@code peer} or an earlier incarnation. Redials use no relay until the next
+   * {@link #connect}.
+   */
+  public void disconnect(NodeId peer, String reason) {
+    links.send(new LinkInput.Disconnect(peer, reason));
+  }
+
+  /** Closes the link to {@code peer} and redials as usual. Returns whether there was a link. */
+  public boolean reset(NodeName peer) {
+    var open = links.open.get(peer);
+    if (open != null) {
+      links.send(new LinkInput.Broken(open.link(), "disconnected on request"));
+    }
+    return open != null;
+  }
+
+  /** Stops dialling and accepting nodes. Existing links stay up. */
+  public void stopLinking() {
+    links.send(new LinkInput.StopLinking());
+  }
+
+  @Override
+  public NodeId self() {
+    return self;
+  }
+
+  @Override
+  public Set<NodeId> peers() {
+    return links.open.values().stream()
+        .map(open -> open.link().peer())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** The relay of each peer whose link has one. */
+  public Map<NodeName, NodeName> relays() {
+    var relays = new TreeMap<NodeName, NodeName>();
+    links.open.forEach((peer, open) -> open.relay().ifPresent(relay -> relays.put(peer, relay)));
+    return relays;
+  }
+
+  /** The last dial failure of each peer without a link. */
+  public Map<NodeName, LinkProblem> problems() {
+    return Map.copyOf(links.problems);
+  }
+
+  @Override
+  public int protocol(NodeName peer) {
+    var open = links.open.get(peer);
+    return open == null ? PROTOCOL_OLDEST : open.lanes().get(0).protocol();
+  }
+
+  @Override
+  public Sent send(NodeName peer, Lane lane, Frame frame) {
+    var open = links.open.get(peer);
+    return open == null
+        ? new Sent.NotConnected()
+        : open.connection(lane).send(frame.feature(), frame.payload(), 0);
+  }
+
+  @Override
+  public Sent sendOrBreak(NodeName peer, Lane lane, Frame frame) {
+    var open = links.open.get(peer);
+    if (open == null) {
+      return new Sent.NotConnected();
+    }
+    long reserve = options.limits().bufferBytesMax();
+    var sent = open.connection(lane).send(frame.feature(), frame.payload(), reserve);
+    if (sent instanceof Sent.Overloaded(long bytes)) {
+      links.send(new LinkInput.Broken(open.link(), "send buffer full: " + bytes + " bytes"));
+      return new Sent.NotConnected();
+    }
+    return sent;
+  }
+
+  @Override
+  public void onFrames(Feature feature, FrameListener listener) {
+    if (!handlers.compareAndSet(feature.number(), null, new Handler(feature, listener))) {
+      throw new IllegalStateException("feature " + feature + " already has a listener");
+    }
+  }
+
+  private void onData(NodeId from, Data data) {
+    int feature = data.feature();
+    var handler = feature >= 0 && feature < handlers.length() ? handlers.get(feature) : null;
+    if (handler == null) {
+      LOG.debug("{}: dropped a frame from {}: no handler for feature {}", self, from, feature);
+      return;
+    }
+    try {
+      handler.listener.onFrame(from, new Frame(handler.feature, data.payload()));
+    } catch (RuntimeException e) {
+      LOG.error("{}: failed to handle a {} frame from {}", self, handler.feature, from, e);
+    }
+  }
+
+  @Override
+  public void onLinks(LinkListener listener) {
+    links.listeners.add(listener);
+  }
+
+  @Override
+  public void onClients(ClientListener listener) {
+    clients.listen(listener);
+  }
+
+  /** Closes all connections, and waits up to five seconds for the links to go down. */
+  @Override
+  public void close() {
+    if (closed.getAndSet(true)) {
+      return;
+    }
+    var _ = server.close().awaitUninterruptibly();
+    clients.close();
+    links.shutdown();
+    connector.close();
+  }
+}

@@ -1,5 +1,0 @@
-/** The internal state machine that decides when links between nodes open and close. */
-@NullMarked
-package io.roster.net.transport.link;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Links and client connections over TCP; start with {@code NettyTransport}. */
-@NullMarked
-package io.roster.net.transport.netty;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,121 @@
+package io.roster.net.internal.entry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.transport.ClientPort;
+import io.roster.net.transport.Sent;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Recipient;
+import io.roster.net.wire.ClientMessage.Request;
+import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.ClientWire;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+class ClientAcceptorTest {
+  private final ProcessSystem system =
+      ProcessSystem.builder(new NodeId(new NodeName("a"), 1)).reporter(_ -> {}).build();
+  private final MessageTypes types = MessageTypes.standard();
+  private final CompletableFuture<Optional<Pid>> lookup = new CompletableFuture<>();
+  private final CompletableFuture<ClientPort.ClientListener> listener = new CompletableFuture<>();
+  private final ClientAcceptor acceptor =
+      ClientAcceptor.start(system, listener::complete, types, new SlowResolver());
+  private final FakeSession session = new FakeSession();
+
+  @BeforeEach
+  void connect() throws Exception {
+    listener.join().onOpen(session);
+    assertThat(session.next()).isEqualTo(new Result.Members(List.of()));
+  }
+
+  @AfterEach
+  void stop() {
+    system.close();
+  }
+
+  @Test
+  void a_restart_repeats_an_announcement_that_failed() throws Exception {
+    var addresses = List.of(InetSocketAddress.createUnresolved("b", 7001));
+    session.failOnce.set(true);
+
+    acceptor.members(addresses);
+
+    assertThat(session.next()).isEqualTo(new Result.Members(addresses));
+  }
+
+  @Test
+  void messages_that_waited_for_a_name_are_forwarded_in_order_by_the_part() throws Exception {
+    var received = new CompletableFuture<List<Object>>();
+    Pid owner = system.spawn(self -> received.complete(List.of(self.receive(), self.receive())));
+    send(1);
+    send(2);
+
+    lookup.complete(Optional.of(owner));
+
+    assertThat(received.get()).containsExactly(1, 2);
+    assertThat(session.next()).isEqualTo(new Result.Delivered());
+    assertThat(session.thread).isEqualTo("clients@a");
+  }
+
+  private void send(int number) throws CodecException {
+    var encoded = types.encode(number);
+    var to = new Recipient.Global(new ProcessName("name"));
+    var message = new Operation.Deliver(to, encoded.type(), encoded.value(), false);
+    listener.join().onFrame(session, ClientWire.encode(new Request(number, message, 30_000, "")));
+  }
+
+  private final class SlowResolver implements NameResolver {
+    @Override
+    public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget) {
+      return lookup;
+    }
+
+    @Override
+    public CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget) {
+      throw new AssertionError("unexpected retry");
+    }
+  }
+
+  private static final class FakeSession implements ClientPort.ClientSession {
+    final BlockingQueue<ByteString> frames = new LinkedBlockingQueue<>();
+    final AtomicBoolean failOnce = new AtomicBoolean();
+    volatile String thread = "";
+
+    Result next() throws Exception {
+      return ClientWire.decodeResponse(frames.take()).result();
+    }
+
+    @Override
+    public Sent send(ByteString payload) {
+      if (failOnce.getAndSet(false)) {
+        throw new IllegalStateException("injected");
+      }
+      thread = Thread.currentThread().getName();
+      frames.add(payload);
+      return new Sent.Queued();
+    }
+
+    @Override
+    public void close(String reason) {}
+  }
+}

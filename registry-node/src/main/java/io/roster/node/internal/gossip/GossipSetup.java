@@ -1,0 +1,130 @@
+package io.roster.node.internal.gossip;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.machine.Part;
+import io.roster.net.membership.GossipOptions;
+import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.ProtocolVersions;
+import io.roster.net.membership.internal.crypto.Keyring;
+import io.roster.net.membership.internal.discovery.DnsSeeds;
+import io.roster.net.membership.internal.discovery.SeedName;
+import io.roster.net.membership.internal.udp.GossipMembership;
+import io.roster.net.membership.internal.udp.GossipSettings;
+import io.roster.net.membership.internal.udp.Incarnations;
+import io.roster.net.membership.internal.udp.NodeMemory;
+import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.node.config.GossipKeyFile;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares gossip from a node's options: keys, seeds and the incarnation. Close it after gossip.
+ */
+public final class GossipSetup implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GossipSetup.class);
+  private static final Duration SEED_TIMEOUT = Duration.ofMillis(1_500);
+
+  private final NodeOptions options;
+  private final Optional<NodeMemory> memory;
+  private final Supplier<Keyring> configuredKeys;
+  private final Keyring keyring;
+  private final DnsSeeds seeds;
+
+  public GossipSetup(NodeOptions options) throws IOException {
+    this.options = options;
+    memory =
+        options.dataDirectory().map(folder -> new NodeMemory(folder, options.name()).checked());
+    configuredKeys = configuredKeys(options);
+    // Rotated keys take precedence over the configured ones.
+    var rotated = memory.flatMap(NodeMemory::keyring);
+    rotated.ifPresent(
+        keys -> LOG.info("using gossip keys from the data directory: {}", keys.keys()));
+    keyring = rotated.orElseGet(configuredKeys);
+    seeds = seeds(options);
+  }
+
+  /**
+   * Rereads a key file each time, as a restart would. Derives a key only once, because that is
+   * slow.
+   */
+  private static Supplier<Keyring> configuredKeys(NodeOptions options) {
+    var file = options.security().gossipKeyFile();
+    if (file.isPresent()) {
+      return () -> GossipKeyFile.read(file.get());
+    }
+    var derived = Keyring.fromPassphrase(options.security().secret().text(), options.cluster());
+    return () -> derived;
+  }
+
+  private static DnsSeeds seeds(NodeOptions options) throws IOException {
+    var names = new ArrayList<SeedName>();
+    options.seeds().forEach(seed -> names.add(new SeedName.Host(seed.host(), seed.port())));
+    options.srvNames().forEach(name -> names.add(new SeedName.Srv(name)));
+    var server = options.dnsServer();
+    return new DnsSeeds(
+        options.name(),
+        names,
+        server.isPresent() ? Optional.of(server.get().resolve()) : Optional.empty());
+  }
+
+  /** Chooses an incarnation above all that the seeds and the data directory know. Blocks. */
+  public NodeId chooseId() {
+    var choice =
+        new Incarnations(options.cluster(), keyring, Clock.systemUTC())
+            .choose(options.name(), memory, seeds.find(), SEED_TIMEOUT);
+    if (choice.isRejected()) {
+      throw new IllegalArgumentException(
+          "expected nodes of cluster \"%s\" with the same secret and gossip keys at the seeds, got: a refusal from %s"
+              .formatted(
+                  options.cluster(), choice.refusedBy().stream().map(HostPort::of).toList()));
+    }
+    return choice.id();
+  }
+
+  /** Joins the cluster. {@code onReplaced} is called if a newer node has this node's name. */
+  public GossipMembership start(NodeId id, Part part, Consumer<NodeId> onReplaced)
+      throws IOException {
+    var bind = new InetSocketAddress(options.bind(), options.gossipPort());
+    var protocols =
+        new ProtocolVersions(NettyTransport.PROTOCOL_OLDEST, NettyTransport.PROTOCOL_NEWEST);
+    var settings =
+        GossipSettings.of(id, options.cluster(), keyring, bind)
+            .withAdvertise(new InetSocketAddress(options.advertise(), 0))
+            .withOptions(timing(options))
+            .withMetadata(
+                NodeMetadata.PLAIN
+                    .withWeight(options.weight())
+                    .withRoles(options.roles())
+                    .withProtocols(protocols))
+            .withNextKeys(configuredKeys)
+            .withSeeds(seeds)
+            .withBackground(part)
+            .onSuperseded(onReplaced);
+    return GossipMembership.start(memory.map(settings::withMemory).orElse(settings));
+  }
+
+  static GossipOptions timing(NodeOptions options) {
+    var preset =
+        switch (options.preset()) {
+          case LOOPBACK -> GossipOptions.loopback();
+          case LAN -> GossipOptions.lan();
+          case WAN -> GossipOptions.wan();
+        };
+    return preset.withForgetAfter(options.forgetAfter());
+  }
+
+  @Override
+  public void close() {
+    seeds.close();
+  }
+}
