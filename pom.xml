@@ -77,7 +77,7 @@
     </roster.jvm.node>
     <!-- Tests tagged "slow" run in the profile of that name. -->
     <excludedGroups>slow</excludedGroups>
-    <!-- Integration tests mostly wait, so two JVMs run them. Short runs are faster without the optimizing compiler. -->
+    <!-- Two JVMs run the tests of a module. Short runs are faster without the optimizing compiler. -->
     <roster.test.forks>2</roster.test.forks>
     <roster.test.jit>-XX:TieredStopAtLevel=1</roster.test.jit>
     <!-- The heap limit leaves room for the nodes that some tests start. -->
@@ -421,6 +421,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${roster.jvm.flags} ${roster.test.flags}</argLine>
+            <forkCount>${roster.test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>

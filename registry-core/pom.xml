@@ -17,6 +17,7 @@
   <properties>
     <!-- Races in lock-free code appear only with the optimizing compiler. -->
     <roster.test.jit/>
+    <roster.test.forks>1</roster.test.forks>
   </properties>
 
   <dependencies>

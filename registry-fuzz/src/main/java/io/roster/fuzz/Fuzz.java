@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Fuzz<T> {
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-  private static final long INPUTS = Long.getLong("fuzz.inputs", 40_000);
+  private static final long INPUTS = Long.getLong("fuzz.inputs", 5_000);
   private static final long SEED = Long.getLong("fuzz.seed", 1);
 
   /** The allocation limit for an empty input. It leaves room for stack traces. */

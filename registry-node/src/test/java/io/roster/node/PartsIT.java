@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kills the parts of a running node, and their supervisor. */
 @Timeout(180)
+@Tag("slow")
 class PartsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final List<String> PARTS =

@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills or pauses the JVM that runs a worker. */
 @Timeout(180)
+@Tag("slow")
 class WorkerSurvivalIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

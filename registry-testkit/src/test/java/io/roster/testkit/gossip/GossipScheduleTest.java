@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Under random faults, the invariants hold at each step and all views converge afterwards. */
+@Tag("slow")
 class GossipScheduleTest {
 
   static LongStream seeds() {
