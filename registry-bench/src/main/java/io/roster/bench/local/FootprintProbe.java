@@ -53,12 +53,21 @@ final class FootprintProbe {
     try (var system = Harness.system()) {
       long before = Harness.liveHeapBytes();
       filling.fill(system, count);
+      awaitProcesses(system, count);
       long after = Harness.liveHeapBytes();
-      if (system.stats().processes() != count) {
+      return (after - before) / (double) count;
+    }
+  }
+
+  /** The process that started the others may still be exiting. */
+  private static void awaitProcesses(ProcessSystem system, int count) {
+    long deadline = System.nanoTime() + Harness.TIMEOUT.toNanos();
+    while (system.stats().processes() != count) {
+      if (System.nanoTime() - deadline > 0) {
         throw new IllegalStateException(
             "expected " + count + " processes, got: " + system.stats().processes());
       }
-      return (after - before) / (double) count;
+      Thread.onSpinWait();
     }
   }
 
