@@ -38,7 +38,7 @@ enum FaultKind {
   REPLAY(2),
   /** A node changes its metadata. */
   PUBLISH(1),
-  /** A node is asked to probe another one. */
+  /** A node probes another node immediately. */
   CHECK(1);
 
   /** The relative frequency. */

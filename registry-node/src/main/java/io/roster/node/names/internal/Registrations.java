@@ -22,8 +22,8 @@ import java.util.Set;
  * Runs the registrations of local processes, one at a time per name.
  *
  * <p>A registration is a compare-and-set in the store. If the replica or the store shows another
- * owner, that owner's node is asked first. A name that was just released is therefore not refused,
- * and a name that is held is not taken.
+ * owner, this node checks with that owner's node first. Registration then succeeds if the owner has
+ * just released the name, and fails if it still holds it.
  */
 final class Registrations {
 
