@@ -77,6 +77,9 @@
     </roster.jvm.node>
     <!-- Tests tagged "slow" run in the profile of that name. -->
     <excludedGroups>slow</excludedGroups>
+    <!-- The phases of a module's own steps that only tests need. -DskipTests turns them off. -->
+    <roster.phase.beforeTests>process-test-classes</roster.phase.beforeTests>
+    <roster.phase.test>test</roster.phase.test>
     <!-- Two JVMs run the tests of a module. Short runs are faster without the optimizing compiler. -->
     <roster.test.forks>2</roster.test.forks>
     <roster.test.jit>-XX:TieredStopAtLevel=1</roster.test.jit>
@@ -311,28 +314,6 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-              <arg>-Xdoclint:all,-missing</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -501,11 +482,29 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <!-- The compiler skips classes that are up to date. Delete those that were compiled without lints. -->
+            <id>lint-again</id>
+            <inherited>false</inherited>
+            <phase>validate</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                <property name="since" value="target/without-lints-since"/>
+                <available property="marked" file="${since}"/>
+                <touch file="${since}" mkdirs="true" verbose="false" if:true="${skipTests}" unless:set="marked"/>
+                <delete unless:true="${skipTests}" if:set="marked">
+                  <fileset dir="." includes="registry-*/target/classes/**/*.class">
+                    <depend targetdir="." granularity="0"><mergemapper to="${since}"/></depend>
+                  </fileset>
+                </delete>
+                <delete file="${since}" unless:true="${skipTests}"/>
+              </target>
+            </configuration>
+          </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -514,14 +513,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
@@ -541,7 +532,65 @@
       </properties>
     </profile>
     <profile>
-      <!-- Failsafe does not read skipTests. -->
+      <!-- Lints and integration tests: active unless -DskipTests is given. -->
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <showWarnings>true</showWarnings>
+                <compilerArgs>
+                  <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+                  <arg>-Xdoclint:all,-missing</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Only the jars. A step that is merely skipped would still download its plugin and the libraries of the tests. -->
       <id>skip-tests</id>
       <activation>
         <property>
@@ -550,8 +599,35 @@
         </property>
       </activation>
       <properties>
-        <skipITs>true</skipITs>
+        <roster.phase.beforeTests>none</roster.phase.beforeTests>
+        <roster.phase.test>none</roster.phase.test>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <!-- Only the tests tagged "slow": drills, failovers and long simulations. One at a time, because many check time limits. -->

@@ -24,11 +24,6 @@
     </dependency>
     <dependency>
       <groupId>io.roster</groupId>
-      <artifactId>registry-bench</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.roster</groupId>
       <artifactId>registry-demo</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -85,4 +80,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only "./roster bench" needs Pekko and JMH. -->
+      <id>bench</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.roster</groupId>
+          <artifactId>registry-bench</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -59,6 +59,7 @@
           <execution>
             <!-- Tests the fallback to the JDK's virtual-thread scheduler. -->
             <id>jdk-scheduler</id>
+            <phase>${roster.phase.test}</phase>
             <goals>
               <goal>test</goal>
             </goals>

@@ -99,7 +99,7 @@
         <executions>
           <execution>
             <id>runtime-class-path</id>
-            <phase>process-test-classes</phase>
+            <phase>${roster.phase.beforeTests}</phase>
             <goals>
               <goal>build-classpath</goal>
             </goals>
