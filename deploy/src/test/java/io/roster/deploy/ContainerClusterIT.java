@@ -2,7 +2,6 @@ package io.roster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Ticker;
 import io.roster.deploy.echo.EchoMessage.Heard;
 import io.roster.deploy.echo.EchoMessage.Say;
@@ -70,7 +69,7 @@ class ContainerClusterIT {
       var name = "echo-n" + number;
       Awaitility.await(name)
           .atMost(TIMEOUT)
-          .until(() -> client.whereis(new ProcessName(name), TIMEOUT).orElseThrow().isPresent());
+          .until(() -> client.whereis(name, TIMEOUT).orElseThrow().isPresent());
 
       var heard =
           client

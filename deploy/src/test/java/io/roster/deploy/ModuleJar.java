@@ -1,6 +1,6 @@
 package io.roster.deploy;
 
-import io.roster.node.RosterModule;
+import io.roster.worker.RosterModule;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;

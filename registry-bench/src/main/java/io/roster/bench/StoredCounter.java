@@ -5,8 +5,8 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
-import io.roster.node.ModuleContext;
-import io.roster.node.fleet.WorkerType;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.WorkerType;
 
 /** A worker with about 200 bytes of state, which every call changes. */
 public final class StoredCounter

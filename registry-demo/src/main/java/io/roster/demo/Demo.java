@@ -1,5 +1,6 @@
 package io.roster.demo;
 
+import io.roster.core.identity.NodeName;
 import io.roster.core.server.CallResult;
 import io.roster.demo.chat.Lobby;
 import io.roster.demo.input.ChatInput;
@@ -78,7 +79,7 @@ final class Demo {
     progress.step("opening %d rooms".formatted(input.rooms().size()));
     CallResult<Lobby.Opened> opened =
         client.call(
-            ClientTarget.onNode(Lobby.NAME, OBSERVER),
+            ClientTarget.onNode(Lobby.NAME, new NodeName(OBSERVER)),
             replyTo -> new Lobby.Open(new ArrayList<>(input.rooms().keySet()), replyTo),
             OPEN_TIMEOUT);
     var problems = opened.orElseThrow().problems();

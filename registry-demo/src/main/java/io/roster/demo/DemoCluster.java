@@ -1,5 +1,6 @@
 package io.roster.demo;
 
+import io.roster.core.identity.NodeName;
 import io.roster.core.server.CallResult;
 import io.roster.demo.chat.ChatModule;
 import io.roster.demo.chat.Lobby;
@@ -118,7 +119,10 @@ final class DemoCluster implements AutoCloseable {
 
   Optional<Lobby.Status> status(RosterClient client, String observer) {
     CallResult<Lobby.Status> result =
-        client.call(ClientTarget.onNode(Lobby.NAME, observer), Lobby.Ask::new, STATUS_TIMEOUT);
+        client.call(
+            ClientTarget.onNode(Lobby.NAME, new NodeName(observer)),
+            Lobby.Ask::new,
+            STATUS_TIMEOUT);
     return result instanceof CallResult.Replied<Lobby.Status>(Lobby.Status status)
         ? Optional.of(status)
         : Optional.empty();

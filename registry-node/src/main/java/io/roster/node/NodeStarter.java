@@ -5,6 +5,7 @@ import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Ticker;
 import io.roster.net.internal.entry.ClientAcceptor;
+import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.remote.RemoteSignals;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.membership.internal.udp.GossipMembership;
@@ -13,6 +14,7 @@ import io.roster.net.options.Cookie;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.Admin;
+import io.roster.node.admin.RouteTable;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetNode;
 import io.roster.node.fleet.internal.FleetOptions;
@@ -38,7 +40,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 
 /** Starts the parts of a node in order: gossip, links, names, groups, workers, clients, admin. */
-record NodeStarter(NodeOptions options, ModuleSetup modules, StopStack stops) {
+record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, StopStack stops) {
 
   RosterNode start() throws IOException {
     // With an unusable certificate, the node would become a member that no other can link to.
@@ -95,7 +97,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, StopStack stops) {
     var parts =
         new NodeParts(
             system, gossip, replacedBy, transport, arbiter, names, toolbox, fleet, kept, clients);
-    var admin = stops.push("admin", new Admin(options, parts, modules.routes()));
+    var admin = stops.push("admin", new Admin(options, parts, routes));
     admin.start(modules.messageClasses());
     return new RosterNode(options, parts, admin, stops);
   }

@@ -4,12 +4,14 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.transport.Transport;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.NodeView;
+import io.roster.node.admin.RouteTable;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.Fleet;
@@ -22,6 +24,10 @@ import io.roster.node.internal.StopStack;
 import io.roster.node.internal.links.Admission;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
+import io.roster.worker.RosterModule;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
+import io.roster.worker.Workers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -38,13 +44,14 @@ import org.slf4j.LoggerFactory;
  * One node of a cluster. Thread-safe. A JVM can run many nodes.
  *
  * {@snippet :
- * try (var node = RosterNode.loopback("a").start()) {
- *   node.awaitReady(Duration.ofSeconds(10));
+ * try (var node = RosterNode.start(NodeOptions.loopback("a").port(7001), new ShopModule())) {
+ *   int items = node.worker(Cart.TYPE, "ada").call(reply -> new Add("book", 1, reply));
  * }
  * }
  */
-public final class RosterNode implements AutoCloseable {
+public final class RosterNode implements Workers, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RosterNode.class);
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration READY_POLL = Duration.ofMillis(10);
 
   private final NodeOptions options;
@@ -62,6 +69,30 @@ public final class RosterNode implements AutoCloseable {
     this.parts = parts;
     this.admin = admin;
     this.stopper = new NodeStopper(options, parts, stops);
+  }
+
+  /**
+   * Starts a node with these modules and waits until it is ready.
+   *
+   * @throws NodeStartException if it cannot start, or is not ready within a minute; nothing is left
+   *     running
+   */
+  public static RosterNode start(NodeOptions options, RosterModule... modules)
+      throws NodeStartException {
+    var builder = builder(options);
+    List.of(modules).forEach(builder::module);
+    var node = builder.start();
+    try {
+      if (node.awaitReady(READY_TIMEOUT)) {
+        return node;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    String reason = node.refused.getNow(node.view().readiness().failing());
+    node.leave();
+    throw new NodeStartException(
+        "node " + options.name() + " did not become ready: " + reason, null);
   }
 
   /**
@@ -118,14 +149,15 @@ public final class RosterNode implements AutoCloseable {
       var stops = new StopStack();
       RosterNode node = null;
       try {
-        var setup = ModuleSetup.of(modules);
-        node = new NodeStarter(options, setup, stops).start();
-        // Before the start actions, because the JVM may shut down while they run.
+        var routes = new RouteTable();
+        nodeModules().forEach(module -> module.addRoutes(routes));
+        node = new NodeStarter(options, ModuleSetup.of(modules), routes, stops).start();
+        // Before the modules start, because the JVM may shut down meanwhile.
         if (leavesOnShutdown) {
           node.addShutdownHook();
         }
-        for (var action : setup.startActions()) {
-          action.run(node);
+        for (var module : nodeModules()) {
+          module.start(node);
         }
         node.publishLinkAddress();
         node.stopOnFatalEvents();
@@ -140,6 +172,13 @@ public final class RosterNode implements AutoCloseable {
         throw new NodeStartException(
             "node " + options.name() + " cannot start: " + e.getMessage(), e);
       }
+    }
+
+    private List<NodeModule> nodeModules() {
+      return modules.stream()
+          .filter(NodeModule.class::isInstance)
+          .map(NodeModule.class::cast)
+          .toList();
     }
   }
 
@@ -159,6 +198,11 @@ public final class RosterNode implements AutoCloseable {
   /** The cluster-wide names. */
   public GlobalNames names() {
     return parts.names();
+  }
+
+  @Override
+  public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    return fleet().worker(type, id);
   }
 
   /** The workers of the cluster. */

@@ -5,7 +5,9 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
-import io.roster.node.fleet.WorkerType;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.RosterModule;
+import io.roster.worker.WorkerType;
 import java.util.concurrent.Semaphore;
 
 /** A user module with a counter worker. */

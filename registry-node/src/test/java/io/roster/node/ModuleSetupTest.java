@@ -3,9 +3,12 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.net.internal.module.ModuleSetup;
 import io.roster.node.CounterModule.Count;
 import io.roster.node.CounterModule.Counter;
-import io.roster.node.fleet.WorkerType;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.RosterModule;
+import io.roster.worker.WorkerType;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;

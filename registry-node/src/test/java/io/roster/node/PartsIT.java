@@ -19,6 +19,7 @@ import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
 import io.roster.node.internal.NodeStopper;
+import io.roster.worker.RosterModule;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -196,16 +197,15 @@ class PartsIT {
   }
 
   /** Kills the supervisor at startup. */
-  public static final class KillModule implements RosterModule {
+  public static final class KillModule implements NodeModule {
     @Override
     public String name() {
       return "kill";
     }
 
     @Override
-    public void install(ModuleContext context) {
-      context.onStart(
-          node -> node.system().exit(Part.supervisor(node.system()), ExitReason.killed()));
+    public void start(RosterNode node) {
+      node.system().exit(Part.supervisor(node.system()), ExitReason.killed());
     }
   }
 

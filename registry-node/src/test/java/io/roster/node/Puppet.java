@@ -15,6 +15,7 @@ import io.roster.net.rpc.RemoteFunction;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.ModuleContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +78,7 @@ record Puppet(Pid master) implements GenServer<ProcessContext, Puppet.Order> {
     }
   }
 
-  private static final class Puppets implements RosterModule {
+  private static final class Puppets implements NodeModule {
     private final CompletableFuture<ProcessSystem> system = new CompletableFuture<>();
 
     @Override
@@ -93,8 +94,12 @@ record Puppet(Pid master) implements GenServer<ProcessContext, Puppet.Order> {
           .process(TYPE, Puppet::new)
           .process(CRASHING, why -> PlainProcess.of(self -> self.exit(new ExitReason.Crashed(why))))
           .function(RUN, this::run)
-          .function(GREET, this::greet)
-          .onStart(node -> system.complete(node.system()));
+          .function(GREET, this::greet);
+    }
+
+    @Override
+    public void start(RosterNode node) {
+      system.complete(node.system());
     }
 
     @SuppressWarnings("NullAway") // the only value of Void

@@ -164,17 +164,16 @@ class ShutdownIT {
     assertThat(shutdownHooks()).isEmpty();
   }
 
-  private static RosterNode startWith(ModuleContext.StartAction action) throws NodeStartException {
-    var module =
-        new RosterModule() {
-          @Override
-          public String name() {
-            return "actions";
-          }
+  private interface StartAction {
+    void run(RosterNode node) throws Exception;
+  }
 
+  private static RosterNode startWith(StartAction action) throws NodeStartException {
+    var module =
+        new NodeModule() {
           @Override
-          public void install(ModuleContext context) {
-            context.onStart(action);
+          public void start(RosterNode node) throws Exception {
+            action.run(node);
           }
         };
     return RosterNode.builder(NodeOptions.loopback("a")).module(module).start();

@@ -13,6 +13,8 @@ import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.Rpc;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.RosterModule;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

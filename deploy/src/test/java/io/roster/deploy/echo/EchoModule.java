@@ -4,13 +4,13 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessContext;
-import io.roster.node.ModuleContext;
-import io.roster.node.RosterModule;
+import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
+import io.roster.worker.ModuleContext;
 import java.time.Duration;
 
 /** Starts one echo on every node, under the global name {@code echo-<node>}. */
-public final class EchoModule implements RosterModule {
+public final class EchoModule implements NodeModule {
 
   private static final Duration AGAIN = Duration.ofMillis(200);
 
@@ -23,11 +23,11 @@ public final class EchoModule implements RosterModule {
   public void install(ModuleContext context) {
     context
         .message("echo.say", EchoMessage.Say.class)
-        .message("echo.heard", EchoMessage.Heard.class)
-        .onStart(EchoModule::start);
+        .message("echo.heard", EchoMessage.Heard.class);
   }
 
-  private static void start(RosterNode node) {
+  @Override
+  public void start(RosterNode node) {
     var self = node.id().name().value();
     var echo = node.system().start(new EchoServer(self)).pid().orElseThrow();
     node.system().spawn(claimer -> claim(claimer, node, new ProcessName("echo-" + self), echo));

@@ -11,17 +11,17 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
-import io.roster.node.ModuleContext;
-import io.roster.node.RosterModule;
+import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.ModuleContext;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The servers, functions and worker type of every bench node. */
-final class BenchModule implements RosterModule {
+final class BenchModule implements NodeModule {
 
   static final String SERVER = "bench-echo";
 
@@ -72,13 +72,15 @@ final class BenchModule implements RosterModule {
                         Thread.sleep(pause);
                       }
                     }))
-        .process(SUBSCRIBER, Listener::new)
-        .onStart(started::complete)
-        .onStart(
-            node ->
-                node.system()
-                    .start(
-                        new BenchServer(), StartOptions.named(SERVER).withMailboxMax(MAILBOX_MAX)));
+        .process(SUBSCRIBER, Listener::new);
+  }
+
+  @Override
+  public void start(RosterNode node) {
+    started.complete(node);
+    var _ =
+        node.system()
+            .start(new BenchServer(), StartOptions.named(SERVER).withMailboxMax(MAILBOX_MAX));
   }
 
   private static long memory() {

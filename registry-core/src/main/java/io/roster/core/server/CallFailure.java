@@ -49,7 +49,7 @@ public sealed interface CallFailure {
   /** The caller cancelled the call. */
   record Cancelled() implements CallFailure {}
 
-  /** A client reached no node, or its entry node has no link to the server's node. */
+  /** A client reached no node, there is no link to the server's node, or a worker did not start. */
   record NotSent(String detail) implements CallFailure {}
 
   /**

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerRef<M> {
 
+  /** The timeout of calls that name none, as in OTP. */
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+
   private final ProcessSystem system;
   private final Target target;
 
@@ -98,7 +101,19 @@ public final class ServerRef<M> {
   }
 
   /**
-   * Sends a request and waits for the reply.
+   * Sends a request and returns the reply, waiting at most five seconds.
+   *
+   * <p>Java infers {@code R} from a constructor reference, as in {@code call(Total::new)}, or from
+   * the variable that receives the result.
+   *
+   * @throws CallException if there is no reply
+   */
+  public <R extends @Nullable Object> R call(Function<ReplyTo<R>, ? extends M> request) {
+    return this.<R>call(request, DEFAULT_TIMEOUT).orElseThrow();
+  }
+
+  /**
+   * Sends a request and returns the reply or the failure.
    *
    * @param request builds the message from the reply address, for example {@code Get::new}
    * @param timeout when it expires, the outcome is unknown: a request that is still queued is

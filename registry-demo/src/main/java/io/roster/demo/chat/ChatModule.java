@@ -1,14 +1,15 @@
 package io.roster.demo.chat;
 
 import io.roster.core.process.StartOptions;
-import io.roster.node.ModuleContext;
-import io.roster.node.RosterModule;
-import io.roster.node.fleet.WorkerType;
+import io.roster.node.NodeModule;
+import io.roster.node.RosterNode;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.WorkerType;
 import java.util.List;
 import java.util.Map;
 
 /** Registers the worker type of rooms and starts the node's lobby. */
-public final class ChatModule implements RosterModule {
+public final class ChatModule implements NodeModule {
   static final String WORKER = "chat-room";
 
   /** The message types that nodes and clients register, by alias. */
@@ -23,16 +24,16 @@ public final class ChatModule implements RosterModule {
   @Override
   public void install(ModuleContext context) {
     MESSAGES.forEach(context::message);
-    context
-        .worker(
-            WorkerType.of(WORKER, ChatRoom.class, String.class, (_, _) -> new ChatRoom())
-                .withStoredForm(SavedRoom.class, SavedRoom::of, SavedRoom::log))
-        .onStart(
-            node ->
-                node.system()
-                    .start(
-                        new Lobby(node.fleet(), node.membership()),
-                        StartOptions.named(Lobby.NAME)));
+    context.worker(
+        WorkerType.of(WORKER, ChatRoom.class, String.class, (_, _) -> new ChatRoom())
+            .withStoredForm(SavedRoom.class, SavedRoom::of, SavedRoom::log));
+  }
+
+  @Override
+  public void start(RosterNode node) {
+    var _ =
+        node.system()
+            .start(new Lobby(node.fleet(), node.membership()), StartOptions.named(Lobby.NAME));
   }
 
   record SavedRoom(List<ChatEntry> entries, long moves) {

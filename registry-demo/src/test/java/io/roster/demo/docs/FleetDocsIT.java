@@ -10,13 +10,13 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
-import io.roster.node.ModuleContext;
-import io.roster.node.RosterModule;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.Durability;
-import io.roster.node.fleet.ReplyCache;
-import io.roster.node.fleet.WorkerType;
+import io.roster.worker.Durability;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.ReplyCache;
+import io.roster.worker.RosterModule;
+import io.roster.worker.WorkerType;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,15 +33,12 @@ class FleetDocsIT {
 
   // @start region=type
   static final class ShopModule implements RosterModule {
-    @Override
-    public String name() {
-      return "shop";
-    }
+    static final WorkerType<Long, Visits.Message, String> VISITS =
+        WorkerType.of("visits", Visits.class, String.class, (worker, door) -> new Visits());
 
     @Override
     public void install(ModuleContext context) {
-      context.worker(
-          WorkerType.of("visits", Visits.class, String.class, (worker, door) -> new Visits()));
+      context.worker(VISITS);
     }
   }
 
@@ -144,7 +141,7 @@ class FleetDocsIT {
   @Test
   void a_worker_is_started_and_called_by_its_name() {
     // @start region=start
-    node.fleet().start(new ProcessName("lobby"), "visits", "front door");
+    node.fleet().start("lobby", ShopModule.VISITS, "front door");
     ServerRef<Visits.Message> visits = node.names().ref("lobby");
     visits.cast(new Visits.Arrived("Ada"));
     // @end

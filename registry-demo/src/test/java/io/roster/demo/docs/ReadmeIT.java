@@ -3,9 +3,9 @@ package io.roster.demo.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.server.ServerRef;
-import io.roster.node.ModuleContext;
-import io.roster.node.RosterModule;
 import io.roster.node.RosterNode;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.RosterModule;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

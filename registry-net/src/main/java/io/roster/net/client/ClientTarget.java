@@ -14,8 +14,8 @@ public record ClientTarget(Recipient recipient) {
   }
 
   /** The owner of a local name on {@code node}. */
-  public static ClientTarget onNode(String name, String node) {
-    return new ClientTarget(new Recipient.At(new Named(new ProcessName(name), new NodeName(node))));
+  public static ClientTarget onNode(String name, NodeName node) {
+    return new ClientTarget(new Recipient.At(new Named(new ProcessName(name), node)));
   }
 
   public static ClientTarget at(Pid pid) {

@@ -1,5 +1,7 @@
 package io.roster.net.client;
 
+import com.google.common.base.Splitter;
+import com.google.common.net.HostAndPort;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -13,6 +15,7 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
@@ -21,6 +24,12 @@ import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.internal.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
+import io.roster.worker.RosterModule;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
+import io.roster.worker.Workers;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +54,9 @@ import java.util.function.Supplier;
  *
  * <p>Messages from one thread to one process keep their order while the connection lasts.
  */
-public final class RosterClient implements AutoCloseable {
+public final class RosterClient implements Workers, AutoCloseable {
 
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Tracing TRACING = Tracings.detect();
 
   private final MessageTypes types;
@@ -57,7 +67,7 @@ public final class RosterClient implements AutoCloseable {
   private final AtomicLong nextAlias = new AtomicLong();
 
   private RosterClient(Builder builder) {
-    this.types = builder.types;
+    this.types = builder.messageTypes();
     this.traceparent = builder.traceparent;
     // A ReplyTo needs a process system. No process runs in this one.
     this.handles = ProcessSystem.builder(new NodeId(new NodeName(builder.label), 1)).build();
@@ -65,6 +75,20 @@ public final class RosterClient implements AutoCloseable {
     this.connection =
         new ClientConnection(
             builder.label, builder.addresses, dialer, handles.timers(), builder.options);
+  }
+
+  /**
+   * Connects to nodes that run with the development defaults: on this machine, without a secret.
+   * Use {@link #builder} for any other cluster.
+   *
+   * @param addresses {@code host:port} of one or more nodes' link ports, separated by commas
+   * @param modules the modules of the nodes, for their message types
+   * @throws UncheckedIOException if no node accepts the client within ten seconds
+   */
+  public static RosterClient connect(String addresses, RosterModule... modules) {
+    var builder = builder("roster", Cookie.DEVELOPMENT).addresses(addresses);
+    List.of(modules).forEach(builder::module);
+    return builder.connect();
   }
 
   /** Starts building a client that authenticates with the client secret, without encryption. */
@@ -103,6 +127,11 @@ public final class RosterClient implements AutoCloseable {
   /** Every address that the client would try. */
   public Set<InetSocketAddress> addresses() {
     return connection.addresses();
+  }
+
+  @Override
+  public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    return new ClientWorkerRef<>(this, type.nameOf(id).value());
   }
 
   /**
@@ -155,10 +184,10 @@ public final class RosterClient implements AutoCloseable {
   }
 
   /** Looks up a global name. The reply is empty if the name is not registered. */
-  public CallResult<Optional<Pid>> whereis(ProcessName name, Duration timeout) {
+  public CallResult<Optional<Pid>> whereis(String name, Duration timeout) {
     return await(
         connection
-            .request(new Operation.Whereis(name), timeout, traceparent.get())
+            .request(new Operation.Whereis(new ProcessName(name)), timeout, traceparent.get())
             .thenApply(
                 result ->
                     result instanceof Result.Owner(var pid)
@@ -213,7 +242,8 @@ public final class RosterClient implements AutoCloseable {
 
     private final LinkOptions options;
     private final List<InetSocketAddress> addresses = new ArrayList<>();
-    private MessageTypes types = MessageTypes.standard();
+    private final List<RosterModule> modules = new ArrayList<>();
+    private Optional<MessageTypes> types = Optional.empty();
     private String label = "client";
     private Supplier<String> traceparent = TRACING::current;
 
@@ -236,10 +266,49 @@ public final class RosterClient implements AutoCloseable {
       return this;
     }
 
-    /** The types of messages and replies. Default: {@link MessageTypes#standard}. */
-    public Builder types(MessageTypes types) {
-      this.types = types;
+    /** Adds link addresses as {@code host:port}, separated by commas. */
+    public Builder addresses(String list) {
+      for (String text : Splitter.on(',').trimResults().split(list)) {
+        HostAndPort parsed = parse(text);
+        address(parsed.getHost(), parsed.getPort());
+      }
       return this;
+    }
+
+    private static HostAndPort parse(String text) {
+      String expected = "expected host:port, such as localhost:7101, got: \"" + text + "\"";
+      HostAndPort parsed;
+      try {
+        parsed = HostAndPort.fromString(text);
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(expected, e);
+      }
+      if (parsed.getHost().isEmpty() || parsed.getPortOrDefault(0) == 0) {
+        throw new IllegalArgumentException(expected);
+      }
+      return parsed;
+    }
+
+    /** Adds the message types that a module registers. */
+    public Builder module(RosterModule module) {
+      modules.add(module);
+      return this;
+    }
+
+    /** Sets the types of messages and replies, for a client without modules. */
+    public Builder types(MessageTypes types) {
+      this.types = Optional.of(types);
+      return this;
+    }
+
+    private MessageTypes messageTypes() {
+      if (modules.isEmpty()) {
+        return types.orElseGet(MessageTypes::standard);
+      }
+      if (types.isPresent()) {
+        throw new IllegalArgumentException("expected modules or message types, got: both");
+      }
+      return ModuleSetup.of(modules).messageTypes();
     }
 
     /**
@@ -258,6 +327,27 @@ public final class RosterClient implements AutoCloseable {
     public Builder traceparent(Supplier<String> traceparent) {
       this.traceparent = traceparent;
       return this;
+    }
+
+    /**
+     * Opens the client and waits for its first connection.
+     *
+     * @throws UncheckedIOException if no node accepts the client within ten seconds
+     */
+    public RosterClient connect() {
+      var client = open();
+      if (client.awaitConnected(CONNECT_TIMEOUT)) {
+        return client;
+      }
+      String got =
+          client.refusal().orElse("no connection within " + CONNECT_TIMEOUT.toSeconds() + " s");
+      client.close();
+      var tried =
+          addresses.stream().map(it -> HostAndPort.fromParts(it.getHostString(), it.getPort()));
+      String message =
+          "expected the link port of a node (7101 by default) at %s, got: %s"
+              .formatted(tried.toList(), got);
+      throw new UncheckedIOException(message, new ConnectException(got));
     }
 
     /** Opens the client, which connects in the background. */

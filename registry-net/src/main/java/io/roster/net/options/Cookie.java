@@ -9,6 +9,9 @@ import javax.crypto.spec.SecretKeySpec;
 /** A secret shared by both ends of a connection. It is used as an HMAC key and never sent. */
 public final class Cookie {
 
+  /** The secret of nodes and clients on loopback. It is public and gives no protection. */
+  public static final String DEVELOPMENT = "roster-development-only";
+
   private static final String ALGORITHM = "HmacSHA256";
 
   private final SecretKeySpec key;

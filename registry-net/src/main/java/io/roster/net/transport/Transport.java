@@ -17,6 +17,11 @@ public interface Transport {
   /** The peers with an established link. */
   Set<NodeId> peers();
 
+  /** Whether {@link #peers} contains this incarnation. */
+  default boolean isLinked(NodeId peer) {
+    return peers().contains(peer);
+  }
+
   /** Sends a frame to the linked incarnation of {@code peer}, which cannot be this node. */
   Sent send(NodeName peer, Lane lane, Frame frame);
 

@@ -3,6 +3,7 @@ package io.roster.net.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.SendResult;
@@ -114,7 +115,7 @@ class RosterClientIT {
       assertThat(client.<String>call(target, to -> new ClientMessages.Echo("far", to), TIMEOUT))
           .isEqualTo(new CallResult.Replied<>("far"));
     }
-    assertThat(client.whereis(new ProcessName("log"), TIMEOUT))
+    assertThat(client.whereis("log", TIMEOUT))
         .isEqualTo(new CallResult.Replied<>(Optional.of(pid)));
   }
 
@@ -155,7 +156,7 @@ class RosterClientIT {
     var found =
         client(a)
             .<String>call(
-                ClientTarget.onNode("only-there", "b"),
+                ClientTarget.onNode("only-there", new NodeName("b")),
                 to -> new ClientMessages.Echo("here", to),
                 TIMEOUT);
 
@@ -186,7 +187,10 @@ class RosterClientIT {
         .isEqualTo(CallResult.failed(new CallFailure.ServerDown(null, ExitReason.noProcess())));
     assertThat(client.send(LOG, new Object(), TIMEOUT).toString()).contains("NotEncodable");
     assertThat(
-            client.send(ClientTarget.onNode("x", "nowhere"), new ClientMessages.Append(1), TIMEOUT))
+            client.send(
+                ClientTarget.onNode("x", new NodeName("nowhere")),
+                new ClientMessages.Append(1),
+                TIMEOUT))
         .isEqualTo(CallResult.failed(new CallFailure.NotSent("no link to node nowhere")));
     assertThat(client.send(LOG, new byte[17 << 20], TIMEOUT).toString()).contains("TooLarge");
   }

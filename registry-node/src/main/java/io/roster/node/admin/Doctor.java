@@ -57,7 +57,7 @@ public final class Doctor {
         check(
             "no orphans",
             node.workers().stream()
-                .filter(worker -> worker.node().isEmpty())
+                .filter(worker -> worker.node().isEmpty() && !worker.status().equals("idle"))
                 .map(NodeView.WorkerRow::name)
                 .toList(),
             "workers that should run but do not"));

@@ -166,6 +166,9 @@ record LiveView(NodeParts parts, NodeReadiness checks, CertificateExpiry expiry)
     if (worker.pid().isPresent()) {
       return "running";
     }
+    if (worker.isIdle()) {
+      return "idle";
+    }
     if (worker.belongsOn().isEmpty()) {
       return "no node can run it";
     }

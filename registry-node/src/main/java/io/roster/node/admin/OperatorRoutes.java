@@ -2,16 +2,15 @@ package io.roster.node.admin;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.naming.Via;
-import io.roster.core.process.SendResult;
+import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
-import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
+import io.roster.node.fleet.internal.NodeWorkerRef;
 import io.roster.node.internal.NodeParts;
 import java.time.Duration;
 import java.util.Map;
@@ -41,7 +40,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     var type = request.required("type");
 
     CallResult<Object> result =
-        ServerRef.<Object>of(parts.system(), new Via(parts.names(), name))
+        new NodeWorkerRef<Object>(parts.system(), parts.fleet(), name)
             .call(
                 (ReplyTo<Object> replyTo) ->
                     messages.read(type, request.body(), Optional.of(replyTo)),
@@ -65,16 +64,13 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private Object send(Request request) {
     var name = new ProcessName(request.segment("name"));
     var message = messages.read(request.required("type"), request.body(), Optional.empty());
-    var result = parts.names().send(name, message);
-    return switch (result) {
-      case SendResult.Delivered() -> Map.of("sent", true);
-      case SendResult.NoSuchProcess _ -> Answer.notFound("no such name: " + name);
-      case SendResult.ConnectionLost _,
-          SendResult.Overloaded _,
-          SendResult.TooLarge _,
-          SendResult.NotEncodable _ ->
-          Answer.conflict("send " + name + ": " + result);
-    };
+    var to = new NodeWorkerRef<Object>(parts.system(), parts.fleet(), name);
+    if (!(to.cast(message, timeout(request)) instanceof CallResult.Failed<?>(var failure))) {
+      return Map.of("sent", true);
+    }
+    return failure instanceof CallFailure.NoSuchName
+        ? Answer.notFound("no such name: " + name)
+        : Answer.conflict("send " + name + ": " + failure);
   }
 
   private Object kill(Request request) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The options of a node. Each {@code with} method returns a changed copy, or throws {@link
@@ -78,6 +79,27 @@ public final class NodeOptions {
    */
   public static NodeOptions loopback(String name, HostPort... seeds) {
     return new NodeOptions(new NodeName(name), new Values()).withSeeds(List.of(seeds));
+  }
+
+  /**
+   * Sets all ports as {@code roster node --port} does: gossip to {@code port}, links and clients to
+   * {@code port + 100}, the admin port to {@code port + 200} and Hazelcast to {@code port + 300}.
+   * Zero selects any free ports.
+   */
+  public NodeOptions port(int port) {
+    checkArgument(
+        port >= 0 && port <= 65_235, "expected a port from 0 (any) to 65235, got: %s", port);
+    int step = port == 0 ? 0 : 100;
+    return withPorts(port, port + step, port + 3 * step)
+        .withAdmin(admin().getAddress(), port + 2 * step);
+  }
+
+  /**
+   * Sets the gossip addresses of nodes to join, as {@code host:port}. The list may include this
+   * node.
+   */
+  public NodeOptions seeds(String... addresses) {
+    return withSeeds(Stream.of(addresses).map(HostPort::parse).toList());
   }
 
   /** Sets the cluster name. Nodes of other clusters are refused. */

@@ -1,6 +1,7 @@
 package io.roster.node.config;
 
 import com.google.common.hash.Hashing;
+import io.roster.net.options.Cookie;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -11,7 +12,7 @@ public record Secret(String text) {
   public static final int CHARACTERS_MIN = 16;
 
   /** The default on loopback. It is public and gives no protection. */
-  public static final Secret DEVELOPMENT = new Secret("roster-development-only");
+  public static final Secret DEVELOPMENT = new Secret(Cookie.DEVELOPMENT);
 
   public Secret {
     if (text.isEmpty()) {

@@ -1,7 +1,12 @@
 package io.roster.node.fleet;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallResult;
+import io.roster.worker.WorkerType;
+import io.roster.worker.Workers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * #stop stopped} or exits without a restart. A consistent-hash ring selects its node. It restarts
  * elsewhere when that node fails, and moves with its state when nodes join or leave.
  */
-public interface Fleet extends AutoCloseable {
+public interface Fleet extends Workers, AutoCloseable {
 
   /**
    * Lets this node start and run workers of a type.
@@ -33,6 +38,13 @@ public interface Fleet extends AutoCloseable {
    */
   WorkerStart start(ProcessName name, String workerType, Object args);
 
+  /**
+   * Like {@link #start(ProcessName, String, Object)}, with the arguments checked by the compiler.
+   */
+  default <A> WorkerStart start(String name, WorkerType<?, ?, A> type, A args) {
+    return start(new ProcessName(name), type.alias(), args);
+  }
+
   /** Like {@link #start}, but does not wait. */
   CompletableFuture<WorkerStart> startAsync(ProcessName name, String workerType, Object args);
 
@@ -44,7 +56,22 @@ public interface Fleet extends AutoCloseable {
    */
   boolean stop(ProcessName name);
 
+  default boolean stop(String name) {
+    return stop(new ProcessName(name));
+  }
+
   boolean isDesired(ProcessName name);
+
+  /**
+   * Finds the process that should get a message for a global name. For a worker, waits until it
+   * runs on a connected node; a worker with an id is started or woken. Dependent stages must not
+   * block.
+   *
+   * @param gone a process that is known to have exited
+   * @return {@code NoSuchName} if the name is free and no worker's; {@code NotSent} if the worker
+   *     did not start
+   */
+  CompletableFuture<CallResult<Pid>> locate(ProcessName name, Optional<Pid> gone, Duration timeout);
 
   /** All desired workers that this node knows, sorted by name. */
   List<WorkerView> workers();

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param pid empty while the worker is not running
  * @param belongsOn empty if no node can run it
  * @param isStateLost whether it cannot start because its state is unreachable
+ * @param isIdle whether it has an id and no process, and waits for a message to start it
  */
 public record WorkerView(
     ProcessName name,
@@ -19,4 +20,5 @@ public record WorkerView(
     long generation,
     Optional<Pid> pid,
     Optional<NodeName> belongsOn,
-    boolean isStateLost) {}
+    boolean isStateLost,
+    boolean isIdle) {}

@@ -166,6 +166,21 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     }
   }
 
+  /** {@link #unregister} without waiting for the result. */
+  public void unregisterAsync(ProcessName name, Pid pid) {
+    var _ = part.unregister(name, pid);
+  }
+
+  /** Same as {@link #unregister(ProcessName, Pid)}. */
+  public boolean unregister(String name, Pid pid) {
+    return unregister(new ProcessName(name), pid);
+  }
+
+  /** Same as {@link #whereis(ProcessName)}. */
+  public Optional<Pid> whereis(String name) {
+    return whereis(new ProcessName(name));
+  }
+
   @Override
   public Optional<Pid> whereis(ProcessName name) {
     return part.replica.whereis(name);

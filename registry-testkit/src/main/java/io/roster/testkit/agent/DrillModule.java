@@ -1,14 +1,14 @@
 package io.roster.testkit.agent;
 
-import io.roster.node.ModuleContext;
-import io.roster.node.RosterModule;
+import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
+import io.roster.worker.ModuleContext;
 
 /**
  * Installs the drill agents and an {@link AgentEchoServer} if the system property {@value
  * #PROPERTY} is {@code on}.
  */
-public final class DrillModule implements RosterModule {
+public final class DrillModule implements NodeModule {
 
   public static final String PROPERTY = "roster.drill.agent";
 
@@ -22,15 +22,22 @@ public final class DrillModule implements RosterModule {
 
   @Override
   public void install(ModuleContext context) {
-    if ("on".equals(System.getProperty(PROPERTY))) {
+    if (isEnabled()) {
       context
           .message(AgentEchoServer.ALIAS, AgentEchoServer.Ask.class)
-          .message("drill.news", TrafficAgent.Publication.class)
-          .onStart(DrillModule::start);
+          .message("drill.news", TrafficAgent.Publication.class);
     }
   }
 
-  private static void start(RosterNode node) {
+  private static boolean isEnabled() {
+    return "on".equals(System.getProperty(PROPERTY));
+  }
+
+  @Override
+  public void start(RosterNode node) {
+    if (!isEnabled()) {
+      return;
+    }
     AgentEchoServer.start(node);
     var agent = new DrillAgent(node.system(), node.names(), node.membership(), System.out::println);
     var traffic = new TrafficAgent(node, System.out::println);

@@ -6,7 +6,7 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
-import io.roster.node.fleet.ReplyCache;
+import io.roster.worker.ReplyCache;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -2,17 +2,18 @@ package io.roster.testkit.journal;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.ModuleContext;
-import io.roster.node.RosterModule;
-import io.roster.node.fleet.WorkerType;
+import io.roster.node.NodeModule;
+import io.roster.node.RosterNode;
 import io.roster.testkit.agent.AgentInput;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.WorkerType;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /** Installs journals and a {@link JournalAgent} if the property {@value #PROPERTY} is "on". */
-public final class JournalModule implements RosterModule {
+public final class JournalModule implements NodeModule {
 
   public static final String PROPERTY = "roster.drill.journals";
 
@@ -22,6 +23,9 @@ public final class JournalModule implements RosterModule {
 
   private static final String KEPT = "drill.journal";
 
+  /** Journals report their own processes, so the check does not depend on the global names. */
+  private final ConcurrentHashMap<Pid, ProcessName> alive = new ConcurrentHashMap<>();
+
   @Override
   public String name() {
     return "journals";
@@ -29,20 +33,25 @@ public final class JournalModule implements RosterModule {
 
   @Override
   public void install(ModuleContext context) {
-    if (!"on".equals(System.getProperty(PROPERTY))) {
+    if (!isEnabled()) {
       return;
     }
-    // Journals report their own processes, so the check does not depend on the global names.
-    var alive = new ConcurrentHashMap<Pid, ProcessName>();
     context
         .message(MESSAGES, Journal.Message.class)
         .worker(type(KEPT, alive))
-        .worker(type(MERGED, alive).withMerge(Journal.State::merge))
-        .onStart(
-            node ->
-                AgentInput.listen(
-                    "journals@" + node.id().name(),
-                    new JournalAgent(node, alive, System.out::println)::on));
+        .worker(type(MERGED, alive).withMerge(Journal.State::merge));
+  }
+
+  @Override
+  public void start(RosterNode node) {
+    if (isEnabled()) {
+      AgentInput.listen(
+          "journals@" + node.id().name(), new JournalAgent(node, alive, System.out::println)::on);
+    }
+  }
+
+  private static boolean isEnabled() {
+    return "on".equals(System.getProperty(PROPERTY));
   }
 
   public static List<String> names(int count) {

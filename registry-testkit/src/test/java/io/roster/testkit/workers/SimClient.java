@@ -46,7 +46,7 @@ final class SimClient {
     if (isDone) {
       return;
     }
-    if (open < OPEN_MAX) {
+    if (open < OPEN_MAX && !cluster.isQuiet()) {
       open++;
       boolean isRead = random.nextInt(4) == 0;
       new Call(isRead ? 0 : base + ++sent, cluster.checker().known(worker)).send();

@@ -91,16 +91,19 @@ final class SimHost {
   private long serial;
 
   /** The owner of a name. The greater generation wins, then the greater epoch. */
-  record Claim(long generation, Epoch epoch, Pid pid, boolean hasExited) {
+  record Claim(long generation, Epoch epoch, Pid pid, int releases, boolean hasExited) {
     Claim over() {
-      return new Claim(generation, epoch, pid, true);
+      return new Claim(generation, epoch, pid, releases, true);
     }
 
     boolean isAbove(Claim other) {
       if (generation != other.generation) {
         return generation > other.generation;
       }
-      int order = epoch.compareTo(other.epoch);
+      int order =
+          epoch.equals(other.epoch)
+              ? Integer.compare(releases, other.releases)
+              : epoch.compareTo(other.epoch);
       return order > 0 || (order == 0 && hasExited && !other.hasExited);
     }
   }
@@ -227,6 +230,17 @@ final class SimHost {
   }
 
   private void reconcile(DesiredWorker desired) {
+    boolean isIdle =
+        cluster.idleTimeout().isPresent()
+            && desired.status() != Status.NEW
+            && isFree(desired.name())
+            && owner(desired.name()).isEmpty();
+    if (!isIdle) {
+      act(desired);
+    }
+  }
+
+  private void act(DesiredWorker desired) {
     long now = nowNanos();
     long stableNanos = now - changedNanos;
     Optional<SimWorker> worker = worker(desired.name()).filter(_ -> !isFree(desired.name()));
@@ -265,7 +279,7 @@ final class SimHost {
   private static Local local(SimWorker worker) {
     return switch (worker.phase()) {
       case OPENING, UNREACHABLE, LOADING, NAMING, CATCHING_UP -> Local.STARTING;
-      case RUNNING -> Local.RUNNING;
+      case RUNNING, IDLE -> Local.RUNNING;
       case FLUSHING, OFFERING, HANDING_OVER, RESUMING, STOPPING, REPLACED, EXITED -> Local.ENDING;
     };
   }
@@ -281,6 +295,7 @@ final class SimHost {
             desired,
             new Pid(id, ++serial),
             cluster.durability(),
+            cluster.idleTimeout(),
             epochs,
             this::canOtherStore,
             offer);
@@ -391,8 +406,28 @@ final class SimHost {
     cluster.records().submit(this, operation, done);
   }
 
+  void releaseName(SimWorker worker) {
+    Optional.ofNullable(names.get(worker.name()))
+        .filter(claim -> claim.pid().equals(worker.pid()))
+        .ifPresent(claim -> announce(worker.name(), claim.over()));
+  }
+
+  /** Asks all nodes for a worker that may be idle. */
+  void wake(ProcessName name) {
+    if (cluster.idleTimeout().isPresent()) {
+      onWake(name);
+      up.forEach(node -> cluster.send(this, node, host -> host.onWake(name)));
+    }
+  }
+
+  private void onWake(ProcessName name) {
+    sendToWorker(name, new WorkerInput.Called());
+    table.find(name).ifPresent(this::act);
+  }
+
   void takeName(SimWorker worker, Epoch epoch) {
-    var claim = new Claim(worker.desired().generation(), epoch, worker.pid(), false);
+    var claim =
+        new Claim(worker.desired().generation(), epoch, worker.pid(), worker.releases(), false);
     announce(worker.name(), claim);
     boolean isKnown = !cluster.isFlaky();
     scheduler.after(
@@ -434,6 +469,8 @@ final class SimHost {
     if (claim != null && !claim.hasExited() && claim.epoch().compareTo(after) > 0) {
       scheduler.after(
           Duration.ofMillis(1), () -> worker.input(new WorkerInput.OwnerFound(claim.pid())));
+    } else {
+      wake(worker.name());
     }
   }
 
@@ -507,6 +544,7 @@ final class SimHost {
     if (to.isPresent()) {
       send(to.get(), request);
     } else {
+      wake(request.worker());
       answer(request, new SimRequest.Answer.NoProcess());
     }
   }

@@ -43,6 +43,7 @@ final class SimWorker {
   private SimState entries = new SimState(0);
   private Optional<Epoch> epoch = Optional.empty();
   private long handled;
+  private int releases;
   private boolean isBusy;
 
   /** The server's {@code init} is running, which blocks the process. */
@@ -77,6 +78,11 @@ final class SimWorker {
 
   boolean hasRun() {
     return hasRun;
+  }
+
+  /** How often it has released its name because it was idle. */
+  int releases() {
+    return releases;
   }
 
   Pid pid() {
@@ -191,6 +197,10 @@ final class SimWorker {
         load(state);
       }
       case WorkerEffect.RegisterName(Epoch by) -> host.takeName(this, by);
+      case WorkerEffect.ReleaseName() -> {
+        releases++;
+        host.releaseName(this);
+      }
       case WorkerEffect.Resume() -> {
         isServing = true;
         hasRun = true;

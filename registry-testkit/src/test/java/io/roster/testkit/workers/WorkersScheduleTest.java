@@ -1,13 +1,14 @@
 package io.roster.testkit.workers;
 
-import io.roster.node.fleet.Durability;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.FaultSchedule.Fault;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.workers.WorkersSim.Plan;
+import io.roster.worker.Durability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -77,8 +78,16 @@ class WorkersScheduleTest {
     if (seed % 14 == 0) {
       faults.removeIf(fault -> fault.kind().mayDelayWrites());
     }
+    Optional<Duration> idleTimeout =
+        Optional.of(Duration.ofMillis(150 + seed * 37 % 1_200))
+            .filter(_ -> seed % 3 == 1 && !hasOnlyMoves);
     var plan =
-        new Plan(3 + random.nextInt(3), 1 + random.nextInt(2), durability, random.nextBoolean());
+        new Plan(
+            3 + random.nextInt(3),
+            1 + random.nextInt(2),
+            durability,
+            idleTimeout,
+            random.nextBoolean());
 
     new FaultSchedule<>(faults)
         .check(seed, (simulation, schedule) -> new WorkersSim(simulation, plan, schedule).run());

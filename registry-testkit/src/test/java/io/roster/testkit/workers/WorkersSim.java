@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.Phase;
 import io.roster.node.fleet.internal.protocol.Ring;
@@ -15,6 +14,7 @@ import io.roster.testkit.sim.FaultSchedule.Fault;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
+import io.roster.worker.Durability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,7 +43,12 @@ final class WorkersSim {
   /** The longest transit time of a reply. */
   private static final Duration ANSWER_MAX = Duration.ofMillis(5);
 
-  record Plan(int nodes, int workers, Durability durability, boolean canMerge) {}
+  record Plan(
+      int nodes,
+      int workers,
+      Durability durability,
+      Optional<Duration> idleTimeout,
+      boolean canMerge) {}
 
   private final Plan plan;
   private final FaultSchedule<SimFault> schedule;
@@ -107,7 +112,10 @@ final class WorkersSim {
     long limit = simulation.nowNanos() + SETTLED.toNanos();
     Optional<String> missing = missing();
     while (missing.isPresent() && simulation.nowNanos() < limit) {
-      simulation.runFor(Duration.ofMillis(500));
+      for (int i = 0; i < 5; i++) {
+        awake(0).ifPresent(host -> workers.forEach(host::wake));
+        simulation.runFor(Duration.ofMillis(100));
+      }
       missing = missing();
     }
     if (missing.isPresent()) {
@@ -348,6 +356,16 @@ final class WorkersSim {
 
   boolean canMerge() {
     return plan.canMerge();
+  }
+
+  /** Clients rest for three of every seven seconds, so that some workers are passivated. */
+  boolean isQuiet() {
+    return plan.idleTimeout().isPresent()
+        && Duration.ofNanos(simulation.nowNanos()).toSeconds() % 7 >= 4;
+  }
+
+  Optional<Duration> idleTimeout() {
+    return plan.idleTimeout();
   }
 
   Durability durability() {

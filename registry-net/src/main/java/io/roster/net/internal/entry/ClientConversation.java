@@ -63,7 +63,7 @@ final class ClientConversation {
       case Operation.Deliver message -> deliver(id, message, budget, request.traceparent());
       case Operation.Whereis(var name) ->
           node.names
-              .resolve(name, budget)
+              .whereis(name, budget)
               .<Result>thenApply(Result.Owner::new)
               .exceptionally(e -> new Result.Failure(new CallFailure.Unknown(e.toString())))
               .thenAccept(result -> respond(id, result));

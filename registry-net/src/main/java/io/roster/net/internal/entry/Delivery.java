@@ -9,6 +9,7 @@ import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.Tracing;
+import io.roster.core.server.CallException;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
@@ -89,7 +90,10 @@ final class Delivery {
     return future.whenCompleteAsync(
         (owner, error) -> {
           if (error != null) {
-            fail(new CallFailure.NotSent(error.toString()));
+            fail(
+                error.getCause() instanceof CallException known
+                    ? known.failure()
+                    : new CallFailure.NotSent(error.toString()));
           } else if (owner.isEmpty()) {
             fail(new CallFailure.NoSuchName(name));
           } else {

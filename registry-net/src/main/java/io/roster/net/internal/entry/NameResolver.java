@@ -12,7 +12,13 @@ import java.util.concurrent.CompletionStage;
  */
 public interface NameResolver {
 
+  /** Finds the recipient of a message. A {@code CallException} becomes the client's failure. */
   CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget);
+
+  /** Looks the name up without starting a worker. */
+  default CompletionStage<Optional<Pid>> whereis(ProcessName name, Duration budget) {
+    return resolve(name, budget);
+  }
 
   /** Looks the name up again because {@code gone} has exited. Never returns {@code gone}. */
   CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget);

@@ -11,10 +11,12 @@ import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
-import io.roster.node.fleet.WorkerType;
+import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.internal.protocol.DesiredTable;
+import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.wire.FleetWire;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +35,7 @@ final class FleetContext {
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Duration IDLE_TICK = Duration.ofSeconds(1);
 
+  final Fleet api;
   final FleetPorts ports;
   final ProcessSystem system;
   final NodeName self;
@@ -48,7 +51,8 @@ final class FleetContext {
   /**
    * {@code onTick} runs periodically after the first task, and returns whether the fleet is idle.
    */
-  FleetContext(FleetPorts ports, FleetOptions options, BooleanSupplier onTick) {
+  FleetContext(Fleet api, FleetPorts ports, FleetOptions options, BooleanSupplier onTick) {
+    this.api = api;
     this.ports = ports;
     this.onTick = onTick;
     system = ports.processes();
@@ -98,6 +102,17 @@ final class FleetContext {
   boolean isUp(NodeId node) {
     var member = ports.membership().member(node.name());
     return member.filter(found -> found.id().equals(node) && found.isUp()).isPresent();
+  }
+
+  /** False if this node lacks the worker's type. */
+  boolean isPerId(DesiredWorker desired) {
+    var type = types.get(desired.workerType());
+    return type != null && type.isPerId();
+  }
+
+  /** Whether only a message starts the worker. Its first start needs none. */
+  boolean startsOnDemand(DesiredWorker desired) {
+    return desired.status() != DesiredWorker.Status.NEW && isPerId(desired);
   }
 
   /** The registered types whose role this node has. */

@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Part;
+import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.transport.Feature;
@@ -17,7 +18,6 @@ import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.FleetStats;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
-import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
@@ -29,6 +29,8 @@ import io.roster.node.fleet.internal.wire.FleetWire;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,13 +61,14 @@ public final class FleetNode implements Fleet {
   private final PendingStarts starts;
   private final Reconciliation reconciliation;
   private final LocalWorkers workers;
+  private final WaitingSenders senders;
   private final Drain drain;
   private final Optional<DesiredFile> file;
   private final AtomicLong framesRefused = new AtomicLong();
   private volatile boolean isClosed;
 
   private FleetNode(FleetPorts ports, FleetOptions options) {
-    fleet = new FleetContext(ports, options, this::tick);
+    fleet = new FleetContext(this, ports, options, this::tick);
     names = ports.names();
     startTimeout = options.startTimeout();
     supervisor = Part.supervisor(fleet.system);
@@ -73,6 +76,7 @@ public final class FleetNode implements Fleet {
     starts = new PendingStarts(fleet.self);
     reconciliation = new Reconciliation(fleet, sync, starts);
     workers = reconciliation.workers;
+    senders = new WaitingSenders(fleet, reconciliation);
     drain = new Drain(fleet, workers);
     file = options.dataDirectory().map(folder -> new DesiredFile(folder, fleet.self, fleet.table));
   }
@@ -213,6 +217,24 @@ public final class FleetNode implements Fleet {
   }
 
   @Override
+  public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    ProcessName name = type.nameOf(id);
+    var known = fleet.types.get(type.alias());
+    if (known == null || !known.isPerId()) {
+      throw new IllegalArgumentException(
+          "expected a module of node %s to register %s with ids, got: %s"
+              .formatted(fleet.self, type, fleet.types.keySet()));
+    }
+    return new NodeWorkerRef<>(fleet.system, this, name);
+  }
+
+  @Override
+  public CompletableFuture<CallResult<Pid>> locate(
+      ProcessName name, Optional<Pid> gone, Duration timeout) {
+    return senders.locate(name, gone, timeout);
+  }
+
+  @Override
   public List<WorkerView> workers() {
     return fleet.table.desired().stream().map(this::view).toList();
   }
@@ -220,8 +242,10 @@ public final class FleetNode implements Fleet {
   private WorkerView view(DesiredWorker desired) {
     ProcessName name = desired.name();
     boolean isLost = workerClaim(name).filter(FleetNode::isStateLost).isPresent();
+    Optional<Pid> pid = processOf(name);
+    boolean isIdle = pid.isEmpty() && !isLost && fleet.startsOnDemand(desired);
     return new WorkerView(
-        name, desired.workerType(), desired.generation(), processOf(name), placeOf(name), isLost);
+        name, desired.workerType(), desired.generation(), pid, placeOf(name), isLost, isIdle);
   }
 
   @Override
@@ -292,6 +316,7 @@ public final class FleetNode implements Fleet {
         case FleetMessage.Digest digest -> enqueue(() -> sync.onDigest(from.name(), digest));
         case FleetMessage.Pull(var buckets) -> enqueue(() -> sync.onPull(from.name(), buckets));
         case FleetMessage.Update(var entries) -> enqueue(() -> entries.forEach(this::onUpdate));
+        case FleetMessage.Wake(var called) -> enqueue(() -> called.forEach(reconciliation::wake));
         case FleetMessage.NotStarted(var name, var failure) ->
             enqueue(() -> starts.onNotStarted(name, failure));
       }
@@ -315,6 +340,7 @@ public final class FleetNode implements Fleet {
       ours.filter(our -> our.writer().equals(fleet.self) && starts.contains(our.name()))
           .flatMap(our -> our.above(update))
           .ifPresent(sync::publish);
+      senders.check(update.name());
       reconciliation.request(update.name());
     }
   }
@@ -343,7 +369,11 @@ public final class FleetNode implements Fleet {
           .find(event.name())
           .filter(worker -> !owner.equals(Optional.of(worker.pid)))
           .ifPresent(worker -> worker.send(new WorkerInput.NameLost()));
-      fleet.execute(() -> reconciliation.request(event.name()));
+      fleet.execute(
+          () -> {
+            senders.check(event.name());
+            reconciliation.request(event.name());
+          });
     }
     if (event instanceof NameEvent.Unregistered(var name, Pid last) && !fleet.isUp(last.node())) {
       fleet.execute(() -> workers.cleanUpStopped(name));

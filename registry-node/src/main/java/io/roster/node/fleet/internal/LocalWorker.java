@@ -3,10 +3,10 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.Situation.Local;
 import io.roster.node.fleet.internal.protocol.WorkerInput;
+import io.roster.worker.WorkerType;
 
 /** The node's view of one worker process. The mutable fields are confined to the fleet's part. */
 final class LocalWorker {

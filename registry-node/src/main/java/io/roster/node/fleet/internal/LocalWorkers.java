@@ -7,7 +7,6 @@ import io.roster.core.process.StartOptions;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.HybridClock;
 import io.roster.node.fleet.FleetStats;
-import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.internal.LocalWorker.State;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
@@ -15,10 +14,12 @@ import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.MoveMessage;
 import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
 import io.roster.node.fleet.internal.protocol.WorkerInput;
+import io.roster.node.fleet.internal.protocol.WorkerMachine;
 import io.roster.node.fleet.internal.protocol.WorkerSetup;
 import io.roster.node.fleet.internal.protocol.WorkerSetup.Epochs;
 import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +112,15 @@ final class LocalWorkers {
       DesiredWorker desired, WorkerType<?, ?, ?> type, Optional<MoveMessage.Offer> offer) {
     ProcessName name = desired.name();
     Function<Pid, WorkerSetup> setup =
-        pid -> new WorkerSetup(desired, pid, type.durability(), epochs, this::canPeerStore, offer);
+        pid ->
+            new WorkerSetup(
+                desired,
+                pid,
+                type.durability(),
+                type.idleTimeout(),
+                epochs,
+                this::canPeerStore,
+                offer);
     BiConsumer<Pid, Event> listener =
         (pid, event) -> execute(name, pid, worker -> onEvent(worker, event));
     var process = new WorkerProcess<>(fleet, desired, type, setup, listener);
@@ -259,6 +268,8 @@ final class LocalWorkers {
       worker.isResident = true; // the drain also counts a worker that it stopped during its start
       fleet.view.leave(fleet.now());
     }
+    boolean isPassivated = reason.equals(WorkerMachine.PASSIVATED);
+    worker.isResident &= !isPassivated;
     remove(worker, reason.toString());
     if (!(reason instanceof ExitReason.Moved)) {
       closeRecord(worker, isFinal);
@@ -274,6 +285,8 @@ final class LocalWorkers {
       case RUNNING, LEAVING -> {
         if (isFinal) {
           sync.publish(worker.desired.with(Status.STOPPED));
+        } else if (isPassivated) {
+          backOff.succeeded(worker.name);
         } else if (!reason.isRelinquished()) {
           retryLater(worker);
         }

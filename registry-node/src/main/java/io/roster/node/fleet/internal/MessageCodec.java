@@ -8,7 +8,7 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
-import io.roster.node.fleet.WorkerType;
+import io.roster.worker.WorkerType;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 

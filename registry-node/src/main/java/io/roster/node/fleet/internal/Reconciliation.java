@@ -7,6 +7,7 @@ import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
 import io.roster.node.fleet.internal.protocol.Reconciler;
 import io.roster.node.fleet.internal.protocol.Situation;
 import io.roster.node.fleet.internal.protocol.Situation.Local;
+import io.roster.node.fleet.internal.protocol.WorkerInput;
 import io.roster.node.names.claim.Claim;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -91,7 +92,25 @@ final class Reconciliation {
     startMoves(now);
   }
 
+  /** A sender waits for this worker. Keeps it running, or starts it if it belongs here. */
+  void wake(ProcessName name) {
+    workers.send(name, new WorkerInput.Called());
+    fleet.table.find(name).ifPresent(desired -> act(desired, fleet.now()));
+  }
+
   private void reconcile(DesiredWorker desired, long now) {
+    ProcessName name = desired.name();
+    // While the name has an owner, senders do not ask for the worker, even if that owner is stuck.
+    boolean isIdle =
+        fleet.startsOnDemand(desired)
+            && workers.find(name).isEmpty()
+            && fleet.ports.names().whereis(name).isEmpty();
+    if (!isIdle) {
+      act(desired, now);
+    }
+  }
+
+  private void act(DesiredWorker desired, long now) {
     ProcessName name = desired.name();
     Optional<LocalWorker> local = workers.find(name);
     if (desired.isDesired() || local.isPresent()) {

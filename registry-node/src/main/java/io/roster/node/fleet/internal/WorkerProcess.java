@@ -3,7 +3,6 @@ package io.roster.node.fleet.internal;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.Labelled;
@@ -22,9 +21,6 @@ import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.ExitReason.StateUnreachable;
 import io.roster.core.signal.Signal;
-import io.roster.core.time.Timers;
-import io.roster.node.fleet.WorkerContext;
-import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.WorkerEffect;
 import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
@@ -34,12 +30,11 @@ import io.roster.node.fleet.internal.protocol.WorkerSetup;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
-import io.roster.node.names.GlobalNames;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -64,6 +59,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
   private static final String MDC_KEY = "worker";
+  private static final Duration WAKE_TIMEOUT = Duration.ofMillis(250);
   private static final long TIMER_MIN_NANOS = 1_000_000;
 
   private enum Wake {
@@ -204,6 +200,10 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     Object visibleState = state == null ? name : state;
     ExitReason reason = exitReason;
     if (reason != null) {
+      if (reason.equals(WorkerMachine.PASSIVATED)) {
+        // These calls have not run, so their senders try the next process.
+        held.drain(0).forEach(call -> self.refuse(call, ExitReason.noProcess()));
+      }
       return switch (failure) {
         case null -> Next.stop(reason, visibleState);
         case Error error -> throw error;
@@ -340,6 +340,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       }
       case WorkerEffect.Load(var stored) -> results.add(load(stored));
       case WorkerEffect.RegisterName(Epoch by) -> registerName(by);
+      case WorkerEffect.ReleaseName() -> fleet.ports.names().unregisterAsync(name, self.pid());
       case WorkerEffect.Resume() -> isServing = true;
       case WorkerEffect.Suspend() -> isServing = false;
       case WorkerEffect.Encode() -> results.add(encode());
@@ -371,9 +372,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     self.setLabel(name.value());
     try {
       A args = type.args().cast(codec.decodeValue(type.args(), desired.args()));
-      var context =
-          new Context(
-              name, fleet.self, fleet.ports.names(), system.timers(), fleet.ports.provided());
+      var context = new NodeWorkerContext(fleet, name, type.idOf(name).orElse(name.value()));
       GenServer<S, M> created = type.factory().create(context, args);
       return switch (created.init(self)) {
         case Init.Ok<S>(S first, Follow follow) -> {
@@ -453,6 +452,9 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       results.add(new WorkerInput.OwnerFound(later.get().owner()));
     } else if (!fleet.table.isDesired(name, desired.generation())) {
       results.add(new WorkerInput.Stop(NOT_DESIRED, true));
+    } else if (type.isPerId()) {
+      // The successor may be idle, and this process has messages for it.
+      var _ = fleet.api.locate(name, Optional.of(self.pid()), WAKE_TIMEOUT);
     }
   }
 
@@ -467,25 +469,6 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
               instanceof SendResult.Delivered)) {
         self.refuse(message, new ExitReason.NoConnection(to.nodeName()));
       }
-    }
-  }
-
-  private record Context(
-      ProcessName name,
-      NodeName node,
-      GlobalNames names,
-      Timers timers,
-      Map<Class<?>, Object> objects)
-      implements WorkerContext {
-    @Override
-    public <T> T provided(Class<T> type) {
-      Object found = objects.get(type);
-      if (found == null) {
-        throw new IllegalArgumentException(
-            "worker %s: expected a module that provides a %s, got: %s"
-                .formatted(name, type.getName(), objects.keySet()));
-      }
-      return type.cast(found);
     }
   }
 }

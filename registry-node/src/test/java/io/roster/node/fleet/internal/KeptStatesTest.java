@@ -10,12 +10,12 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.KeptStates.KeptState;
-import io.roster.node.fleet.WorkerType;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.record.InMemoryRecordStore;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
+import io.roster.worker.WorkerType;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +30,7 @@ class KeptStatesTest {
   private final KeptStates kept = keptStates(List.of(Tally.type()));
 
   private KeptStates keptStates(List<WorkerType<?, ?, ?>> types) {
-    var worker = new WorkerView(NAME, "tally", 1, Optional.empty(), Optional.empty(), false);
+    var worker = new WorkerView(NAME, "tally", 1, Optional.empty(), Optional.empty(), false, false);
     return new StoredKeptStates(records, messages, () -> List.of(worker), types);
   }
 

@@ -6,7 +6,7 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.fleet.WorkerType;
+import io.roster.worker.WorkerType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -6,9 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.MessageTypes;
-import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.worker.Durability;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,10 @@ final class TallyFleet implements AutoCloseable {
   }
 
   TallyFleet(Duration startTimeout) {
+    this(startTimeout, List.of());
+  }
+
+  TallyFleet(Duration startTimeout, List<WorkerType<?, ?, ?>> more) {
     cluster =
         new FleetCluster(
             MessageTypes.builder().register("tally", Tally.Message.class).build(),
@@ -35,6 +40,7 @@ final class TallyFleet implements AutoCloseable {
                 Duration.ofMillis(100), Duration.ofMillis(300), startTimeout, Optional.empty()),
             fleet -> {
               fleet.register(Tally.type());
+              more.forEach(fleet::register);
               var draft = Tally.type("draft").withDurability(new Durability.OnMove());
               fleet.register(draft.withMerge(Tally::merge));
               fleet.register(Tally.type("note").withDurability(new Durability.OnMove()));

@@ -163,6 +163,12 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   }
 
   @Override
+  public boolean isLinked(NodeId peer) {
+    var open = links.open.get(peer.name());
+    return open != null && open.link().peer().equals(peer);
+  }
+
+  @Override
   public Set<NodeId> peers() {
     return links.open.values().stream()
         .map(open -> open.link().peer())

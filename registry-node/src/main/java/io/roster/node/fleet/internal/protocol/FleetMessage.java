@@ -11,6 +11,7 @@ public sealed interface FleetMessage
         FleetMessage.Digest,
         FleetMessage.Pull,
         FleetMessage.Update,
+        FleetMessage.Wake,
         FleetMessage.NotStarted {
 
   /** The worker types that the sender can run, and the checksums of its {@link DesiredTable}. */
@@ -20,6 +21,9 @@ public sealed interface FleetMessage
   record Pull(Set<Integer> buckets) implements FleetMessage {}
 
   record Update(List<DesiredWorker> entries) implements FleetMessage {}
+
+  /** Senders wait for these workers, which may be idle. */
+  record Wake(List<ProcessName> names) implements FleetMessage {}
 
   /** A worker's first {@code init} failed or, if there is no failure, returned "ignore". */
   record NotStarted(ProcessName name, Optional<String> failure) implements FleetMessage {}

@@ -11,6 +11,8 @@ public enum Phase {
   NAMING,
   CATCHING_UP(Duration.ofSeconds(2)),
   RUNNING,
+  /** Messages that were sent before the name was released arrive within this time. */
+  IDLE(Duration.ofSeconds(2)),
   FLUSHING(Duration.ofSeconds(5)),
   OFFERING(Duration.ofSeconds(5)),
   HANDING_OVER(Duration.ofSeconds(10)),
@@ -27,6 +29,16 @@ public enum Phase {
 
   Phase(Duration timeout) {
     timeoutNanos = timeout.toNanos();
+  }
+
+  /** Whether changes of the state are written as the worker's durability requires. */
+  boolean mayWrite() {
+    return this == NAMING || this == CATCHING_UP || isServing();
+  }
+
+  /** Whether the server handles messages. */
+  boolean isServing() {
+    return this == RUNNING || this == IDLE;
   }
 
   long deadlineNanos(long sinceNanos) {

@@ -4,12 +4,12 @@ import static io.roster.core.machine.Machine.NEVER;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.StateChange;
 import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
+import io.roster.worker.Durability;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

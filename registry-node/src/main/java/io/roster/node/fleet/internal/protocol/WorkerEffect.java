@@ -31,6 +31,9 @@ public sealed interface WorkerEffect {
   /** Take the name from any lower epoch. Result: {@code NameRegistered} or {@code NameLost}. */
   record RegisterName(Epoch epoch) implements WorkerEffect {}
 
+  /** Release the name, so that senders have to ask for the worker. No result. */
+  record ReleaseName() implements WorkerEffect {}
+
   /** Handle messages: first the backlog, then the held messages, then the mailbox. */
   record Resume() implements WorkerEffect {}
 

@@ -48,6 +48,9 @@ public sealed interface WorkerInput {
 
   record OwnerFound(Pid owner) implements WorkerInput {}
 
+  /** A sender waits for the worker to own its name. */
+  record Called() implements WorkerInput {}
+
   record NodeDown(NodeId node) implements WorkerInput {}
 
   /** The store may have lost the record, or joined it with another copy. */

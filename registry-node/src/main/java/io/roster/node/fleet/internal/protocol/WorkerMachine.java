@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
+  /** The exit reason of an idle worker. Its state stays stored. */
+  public static final ExitReason PASSIVATED = new ExitReason.Shutdown("passivated");
+
   private static final long RETRY_NANOS = 250_000_000;
 
   /** Messages that are already in transit to the old process arrive within this time. */
@@ -35,6 +38,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private final WorkerSetup setup;
   private final RecordKeeper keeper;
+  private final Arrival arrival;
   private List<WorkerEffect> out = new ArrayList<>();
   private Phase phase = Phase.OPENING;
   private long now;
@@ -45,12 +49,6 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   private long retryNanos = NEVER;
 
   private boolean isEncoding;
-
-  /** The move that brings the worker here; empty once it handles messages. */
-  private Optional<Offer> arrival;
-
-  /** The index of the next backlog frame. */
-  private int expected;
 
   private @Nullable NodeId target;
 
@@ -65,7 +63,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   public WorkerMachine(WorkerSetup setup) {
     this.setup = setup;
     this.keeper = new RecordKeeper(setup.durability());
-    this.arrival = setup.offer();
+    this.arrival = new Arrival(setup);
   }
 
   public Phase phase() {
@@ -77,9 +75,9 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     if (phase == Phase.EXITED) {
       return NEVER;
     }
-    boolean mayWriteNow = mayWrite() && !keeper.isWaiting();
+    boolean mayWriteNow = phase.mayWrite() && !keeper.isWaiting();
     long writeNanos = mayWriteNow ? keeper.dueNanos() : NEVER;
-    long phaseNanos = Math.min(retryNanos, phase.deadlineNanos(sinceNanos));
+    long phaseNanos = Math.min(retryNanos, setup.deadlineNanos(phase, sinceNanos));
     return Math.min(phaseNanos, Math.min(writeNanos, keeper.retryNanos()));
   }
 
@@ -97,7 +95,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   private void dispatch(WorkerInput input) {
     switch (input) {
       case WorkerInput.Start() ->
-          open(arrival.map(Offer::epoch), arrival.map(Offer::version).orElse(0L));
+          open(arrival.offer().map(Offer::epoch), arrival.offer().map(Offer::version).orElse(0L));
       case WorkerInput.Answered(var answer) ->
           keeper.answered().ifPresent(operation -> onAnswered(operation, answer));
       case WorkerInput.Loaded(var state) -> onLoaded(state);
@@ -118,13 +116,14 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       }
       case WorkerInput.Merged(var merged, var kept) -> keeper.merged(merged, kept);
       case WorkerInput.MoveTo(NodeId to) -> moveTo(to);
-      case WorkerInput.FromPeer(NodeId from, MoveMessage message) -> onPeerMessage(from, message);
+      case WorkerInput.FromPeer(var _, MoveMessage message) -> onPeerMessage(message);
       case WorkerInput.BacklogEncoded(var messages) -> {
         backlog.fill(messages);
         sendBacklog();
       }
       case WorkerInput.Stop request -> stop(request);
       case WorkerInput.OwnerFound(Pid owner) -> onOwnerFound(owner);
+      case WorkerInput.Called() -> onActivity();
       case WorkerInput.NodeDown(NodeId node) -> onNodeDown(node);
       case WorkerInput.Repaired() -> {
         keeper.requestCheck();
@@ -141,7 +140,8 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     if (isEncoding || keeper.isWaiting()) {
       return;
     }
-    if (mayWrite() && now >= keeper.dueNanos()) {
+    if (phase.mayWrite()
+        && (now >= keeper.dueNanos() || (phase == Phase.IDLE && keeper.isDirty()))) {
       store();
     } else if (phase == Phase.FLUSHING || phase == Phase.STOPPING) {
       if (keeper.isDirty() || keeper.needsCheck()) {
@@ -155,10 +155,6 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
         finish("stopped");
       }
     }
-  }
-
-  private boolean mayWrite() {
-    return phase == Phase.NAMING || phase == Phase.CATCHING_UP || phase == Phase.RUNNING;
   }
 
   private void store() {
@@ -205,7 +201,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       case RecordAnswer.Lost() -> {
         if (keeper.isOpen()) {
           submit(keeper.restore());
-        } else if (phase == Phase.STOPPING || arrival.isPresent()) {
+        } else if (phase == Phase.STOPPING || arrival.offer().isPresent()) {
           finish("the stored state cannot be reached");
         } else {
           onUnreachable();
@@ -244,7 +240,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   }
 
   private void onHeld(RecordAnswer.Held held) {
-    if ((phase == Phase.RESUMING || (shouldOpen() && arrival.isEmpty()))
+    if ((phase == Phase.RESUMING || (shouldOpen() && arrival.offer().isEmpty()))
         && setup.mayReplace(held)) {
       open(Optional.of(held.epoch()), 0);
     } else if (phase == Phase.RESUMING) {
@@ -276,7 +272,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     out.add(new WorkerEffect.Release(keeper.covered()));
     if (phase == Phase.RESUMING) {
       reopen();
-    } else if (mayWrite() && !stored.unmerged().isEmpty()) {
+    } else if (phase.mayWrite() && !stored.unmerged().isEmpty()) {
       out.add(new WorkerEffect.Merge(stored.unmerged()));
     }
   }
@@ -335,10 +331,9 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     if (phase != Phase.NAMING) {
       return;
     }
-    Optional<Offer> offer = arrival.filter(known -> setup.isUp().test(known.from().node()));
-    if (offer.isPresent()) {
+    if (arrival.offer().filter(offer -> setup.isUp().test(offer.from().node())).isPresent()) {
       enter(Phase.CATCHING_UP);
-      sendTaken(offer.get());
+      out.add(arrival.taken());
     } else {
       run();
     }
@@ -353,7 +348,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   }
 
   private void run() {
-    arrival = Optional.empty();
+    arrival.finish();
     enter(Phase.RUNNING);
     out.add(new WorkerEffect.Resume());
     out.add(new Event.Running());
@@ -361,15 +356,25 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void onHandled(long count) {
     keeper.handled(count);
+    onActivity();
     if (!setup.durability().holdsAnswers()) {
       out.add(new WorkerEffect.Release(count));
+    }
+  }
+
+  private void onActivity() {
+    if (phase == Phase.IDLE) {
+      enter(Phase.RUNNING);
+      registerName();
+    } else if (phase == Phase.RUNNING) {
+      sinceNanos = now;
     }
   }
 
   // A move, at the source
 
   private void moveTo(NodeId to) {
-    if (phase == Phase.RUNNING) {
+    if (phase.isServing()) {
       target = to;
       backlog = new BacklogFrames();
       enter(Phase.FLUSHING);
@@ -386,23 +391,23 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   private void sendToTarget(MoveMessage message) {
     retryNanos = now + RETRY_NANOS;
     if (target != null) {
-      send(target, message);
+      out.add(new WorkerEffect.Send(target, message));
     }
   }
 
-  private void onPeerMessage(NodeId from, MoveMessage message) {
+  private void onPeerMessage(MoveMessage message) {
     switch (message) {
       case Offer offer -> {
         // The source repeats the offer if the reply was lost.
-        boolean hasTaken = phase == Phase.CATCHING_UP || phase == Phase.RUNNING;
+        boolean hasTaken = phase == Phase.CATCHING_UP || phase.isServing();
         if (hasTaken && setup.isStartedBy(offer)) {
-          sendTaken(offer);
+          out.add(arrival.taken());
         } else if (keeper.isOpen() && offer.epoch().compareTo(keeper.record().epoch()) > 0) {
           // This process has been replaced, and must exit before the worker can move here.
           keeper.requestCheck();
         }
       }
-      case Backlog part -> onBacklog(from, part);
+      case Backlog part -> onBacklog(part);
       case MoveMessage.ToSource answer -> {
         if (target != null && answer.epoch().equals(keeper.record().epoch())) {
           onTargetReply(answer);
@@ -471,28 +476,19 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   // A move, at the target
 
-  private void sendTaken(Offer offer) {
-    send(offer.from().node(), new MoveMessage.Taken(setup.name(), offer.epoch(), setup.self()));
-  }
-
   /** Also accepts a backlog that arrives after the timeout. */
-  private void onBacklog(NodeId from, Backlog part) {
+  private void onBacklog(Backlog part) {
     if (!setup.isStartedBy(part)) {
       return;
     }
-    if (part.index() == expected) {
-      expected++;
+    if (arrival.accept(part)) {
       sinceNanos = now;
       out.add(new WorkerEffect.AddBacklog(part.messages()));
       if (part.isLast() && phase == Phase.CATCHING_UP) {
         run();
       }
     }
-    send(from, new MoveMessage.Received(setup.name(), part.epoch(), expected));
-  }
-
-  private void send(NodeId to, MoveMessage message) {
-    out.add(new WorkerEffect.Send(to, message));
+    out.add(arrival.received());
   }
 
   // Stopping
@@ -522,17 +518,14 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   }
 
   private void finish(ExitReason reason) {
-    arrival.ifPresent(
-        offer ->
-            send(
-                offer.from().node(),
-                new MoveMessage.Refused(setup.name(), offer.epoch(), reason.toString())));
+    arrival.offer().ifPresent(_ -> out.add(arrival.refused(reason)));
     enter(Phase.EXITED);
     out.add(new WorkerEffect.Exit(reason));
   }
 
   private void onNodeDown(NodeId node) {
-    boolean isSource = arrival.filter(offer -> offer.from().node().equals(node)).isPresent();
+    boolean isSource =
+        arrival.offer().filter(offer -> offer.from().node().equals(node)).isPresent();
     if (phase == Phase.CATCHING_UP && isSource) {
       run();
     } else if (node.equals(target)) {
@@ -550,7 +543,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     now = nowNanos;
     out = new ArrayList<>();
     keeper.dueRetry(now).ifPresent(this::submit);
-    if (now >= phase.deadlineNanos(sinceNanos)) {
+    if (now >= setup.deadlineNanos(phase, sinceNanos)) {
       onTimeout();
     } else if (now >= retryNanos) {
       retryNanos = NEVER;
@@ -563,11 +556,21 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   private void onTimeout() {
     switch (phase) {
       case CATCHING_UP -> run();
+      case RUNNING -> {
+        enter(Phase.IDLE);
+        out.add(new WorkerEffect.ReleaseName());
+      }
+      case IDLE -> {
+        sinceNanos = now; // a worker is not passivated before its state is stored
+        if (!keeper.isWaiting()) {
+          stop(new WorkerInput.Stop(PASSIVATED, false));
+        }
+      }
       case FLUSHING -> abortMove("its state could not be stored in time");
       case OFFERING, HANDING_OVER -> abortMove("node " + target + " did not reply");
       case STOPPING -> finish("stopped");
       case REPLACED -> finish("replaced by an unknown process");
-      case OPENING, UNREACHABLE, LOADING, NAMING, RUNNING, RESUMING, EXITED -> {}
+      case OPENING, UNREACHABLE, LOADING, NAMING, RESUMING, EXITED -> {}
     }
   }
 
@@ -584,7 +587,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
         }
       }
       case REPLACED -> findOwner();
-      case OPENING, LOADING, CATCHING_UP, FLUSHING, RESUMING, STOPPING, EXITED -> {}
+      case OPENING, LOADING, CATCHING_UP, IDLE, FLUSHING, RESUMING, STOPPING, EXITED -> {}
     }
   }
 

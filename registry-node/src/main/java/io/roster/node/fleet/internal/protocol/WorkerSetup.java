@@ -4,9 +4,10 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
-import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordAnswer;
+import io.roster.worker.Durability;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -14,6 +15,7 @@ import java.util.function.Predicate;
 /**
  * The parameters of a {@link WorkerMachine}.
  *
+ * @param idleTimeout empty if the worker is never passivated
  * @param isUp whether an incarnation of another node is up and can use the store; false for this
  *     node
  * @param offer the move that brings the worker here, if any
@@ -22,6 +24,7 @@ public record WorkerSetup(
     DesiredWorker desired,
     Pid self,
     Durability durability,
+    Optional<Duration> idleTimeout,
     Epochs epochs,
     Predicate<NodeId> isUp,
     Optional<MoveMessage.Offer> offer) {
@@ -39,6 +42,13 @@ public record WorkerSetup(
         return new Epoch(Math.max(above, clock.next()), node, attempts.incrementAndGet());
       };
     }
+  }
+
+  /** When a phase times out. {@code RUNNING} does so if the worker gets no message. */
+  long deadlineNanos(Phase phase, long sinceNanos) {
+    return phase == Phase.RUNNING && idleTimeout.isPresent()
+        ? sinceNanos + idleTimeout.get().toNanos()
+        : phase.deadlineNanos(sinceNanos);
   }
 
   ProcessName name() {

@@ -38,6 +38,8 @@ public final class FleetWire {
           frame.getPullBuilder().addAllBuckets(new TreeSet<>(buckets));
       case FleetMessage.Update(var entries) ->
           frame.getUpdateBuilder().addAllEntries(entries.stream().map(FleetWire::entry).toList());
+      case FleetMessage.Wake(var names) ->
+          frame.getWakeBuilder().addAllNames(names.stream().map(ProcessName::value).toList());
       case FleetMessage.NotStarted(var name, var failure) -> {
         var outcome = frame.getStartOutcomeBuilder().setName(name.value());
         failure.ifPresentOrElse(outcome::setFailed, () -> outcome.setIgnored(true));
@@ -90,6 +92,9 @@ public final class FleetWire {
       case UPDATE ->
           new FleetMessage.Update(
               StoreWire.decodeAll(frame.getUpdate().getEntriesList(), FleetWire::entry));
+      case WAKE ->
+          new FleetMessage.Wake(
+              StoreWire.decodeAll(frame.getWake().getNamesList(), name -> processName(name)));
       case START_OUTCOME -> {
         var start = frame.getStartOutcome();
         expect(start.hasFailed() || start.hasIgnored(), "a known outcome", start.getKindCase());

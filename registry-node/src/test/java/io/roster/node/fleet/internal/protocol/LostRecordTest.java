@@ -8,7 +8,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Offer;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Refused;
 import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
@@ -16,6 +15,7 @@ import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.worker.Durability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +45,7 @@ class LostRecordTest {
             WorkerMachineProbe.STARTED,
             new Pid(HERE, 7),
             new Durability.EachAnswer(),
+            Optional.empty(),
             _ -> EPOCH,
             THERE::equals,
             offer));

@@ -49,7 +49,9 @@ class LostWriteTest extends WorkerMachineProbe {
 
   private void startTarget() {
     var offered = Optional.of((Offer) sent().getFirst());
-    var setup = new WorkerSetup(STARTED, OTHER, durability, _ -> LATER, HERE::equals, offered);
+    var setup =
+        new WorkerSetup(
+            STARTED, OTHER, durability, Optional.empty(), _ -> LATER, HERE::equals, offered);
     feedWithStore(new WorkerMachine(setup), new WorkerInput.Start());
   }
 

@@ -7,7 +7,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.protocol.MoveMessage.HeldMessage;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Offer;
 import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
@@ -16,6 +15,7 @@ import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordAnswer.Opened;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.worker.Durability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +41,7 @@ abstract class WorkerMachineProbe {
   static final HeldMessage MESSAGE = new HeldMessage(ByteString.copyFromUtf8("m"), 0);
 
   Durability durability = new Durability.EachAnswer();
+  Optional<Duration> idleTimeout = Optional.empty();
   Optional<Offer> offer = Optional.empty();
   WorkerMachine machine = machine();
   long attempts;
@@ -51,7 +52,8 @@ abstract class WorkerMachineProbe {
 
   WorkerMachine machine() {
     return new WorkerMachine(
-        new WorkerSetup(STARTED, SELF, durability, this::next, Set.of(THERE)::contains, offer));
+        new WorkerSetup(
+            STARTED, SELF, durability, idleTimeout, this::next, Set.of(THERE)::contains, offer));
   }
 
   Epoch next(Optional<Epoch> previous) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.fleet.Durability;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Offer;
 import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
 import io.roster.node.fleet.internal.record.Epoch;
@@ -18,6 +17,7 @@ import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
 import io.roster.node.fleet.internal.record.WorkerRecord.Status;
+import io.roster.worker.Durability;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

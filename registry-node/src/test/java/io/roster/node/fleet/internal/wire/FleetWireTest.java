@@ -49,6 +49,7 @@ final class FleetWireTest {
             Stream.of(Status.values())
                 .map(s -> new DesiredWorker(NAME, 7, s, A.name(), "room", BYTES, 5))
                 .toList()),
+        new FleetMessage.Wake(List.of(NAME, new ProcessName("cart/ada"))),
         new FleetMessage.NotStarted(NAME, Optional.empty()),
         new FleetMessage.NotStarted(NAME, Optional.of("no such table")));
   }

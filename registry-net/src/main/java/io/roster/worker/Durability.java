@@ -1,4 +1,4 @@
-package io.roster.node.fleet;
+package io.roster.worker;
 
 import java.time.Duration;
 

@@ -1,4 +1,4 @@
-package io.roster.node.fleet;
+package io.roster.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

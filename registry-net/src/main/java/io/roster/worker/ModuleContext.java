@@ -1,11 +1,8 @@
-package io.roster.node;
+package io.roster.worker;
 
 import io.roster.core.process.Startable;
 import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
-import io.roster.node.admin.AdminRoutes;
-import io.roster.node.fleet.WorkerContext;
-import io.roster.node.fleet.WorkerType;
 
 /** Receives the registrations of a {@link RosterModule}. Use it only during {@code install}. */
 public interface ModuleContext {
@@ -26,11 +23,11 @@ public interface ModuleContext {
    */
   ModuleContext worker(WorkerType<?, ?, ?> type);
 
-  /** Registers a function that all nodes can run here through {@link RosterNode#rpc}. */
+  /** Registers a function that all nodes can run here through {@code RosterNode.rpc()}. */
   <A, R> ModuleContext function(RemoteFunction<A, R> function, RemoteFunction.Body<A, R> body);
 
   /**
-   * Registers a process type that all nodes can start here through {@link RosterNode#rpc}.
+   * Registers a process type that all nodes can start here through {@code RosterNode.rpc()}.
    *
    * @param factory creates a server, a supervisor or a {@code PlainProcess} from the argument
    */
@@ -43,21 +40,4 @@ public interface ModuleContext {
    * @throws IllegalArgumentException if a module has provided a {@code type} already
    */
   <T> ModuleContext provide(Class<T> type, T object);
-
-  /** Lets the module add HTTP routes to the admin port. */
-  AdminRoutes routes();
-
-  /**
-   * Runs {@code action} after all parts have started and before the node is ready. It may start
-   * processes and register names. If it throws, the node does not start.
-   */
-  ModuleContext onStart(StartAction action);
-
-  /** See {@link #onStart}. */
-  @FunctionalInterface
-  interface StartAction {
-
-    /** Called once, on the starting thread; may block. */
-    void run(RosterNode node) throws Exception;
-  }
 }

@@ -1,4 +1,4 @@
-package io.roster.node;
+package io.roster.net.internal.module;
 
 import io.roster.core.process.Startable;
 import io.roster.net.codec.MessageTypes;
@@ -6,26 +6,29 @@ import io.roster.net.rpc.Exports;
 import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.Rpc;
-import io.roster.node.admin.RouteTable;
-import io.roster.node.fleet.WorkerType;
+import io.roster.worker.ModuleContext;
+import io.roster.worker.RosterModule;
+import io.roster.worker.WorkerType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Collects the registrations of a node's modules. Confined to the starting thread. */
-final class ModuleSetup implements ModuleContext {
+/**
+ * Collects the registrations of the modules of a node or client. Confined to the starting thread.
+ */
+public final class ModuleSetup implements ModuleContext {
 
-  private final RouteTable routes = new RouteTable();
   private final MessageTypes.Builder types = Rpc.withMessages(MessageTypes.builder());
   private final Exports exports = new Exports();
   private final Map<String, Class<?>> classes = new LinkedHashMap<>();
-  private final List<WorkerType<?, ?, ?>> workers = new ArrayList<>();
+  private final Set<WorkerType<?, ?, ?>> workers = new LinkedHashSet<>();
   private final Map<Class<?>, Object> provided = new HashMap<>();
-  private final List<StartAction> actions = new ArrayList<>();
 
-  static ModuleSetup of(List<RosterModule> modules) {
+  public static ModuleSetup of(List<RosterModule> modules) {
     var setup = new ModuleSetup();
     for (var module : modules) {
       try {
@@ -93,38 +96,23 @@ final class ModuleSetup implements ModuleContext {
     return this;
   }
 
-  @Override
-  public RouteTable routes() {
-    return routes;
-  }
-
-  @Override
-  public ModuleContext onStart(StartAction action) {
-    actions.add(action);
-    return this;
-  }
-
-  Exports exports() {
+  public Exports exports() {
     return exports;
   }
 
-  MessageTypes messageTypes() {
+  public MessageTypes messageTypes() {
     return types.build();
   }
 
-  Map<String, Class<?>> messageClasses() {
+  public Map<String, Class<?>> messageClasses() {
     return classes;
   }
 
-  Map<Class<?>, Object> provided() {
+  public Map<Class<?>, Object> provided() {
     return Map.copyOf(provided);
   }
 
-  List<WorkerType<?, ?, ?>> workerTypes() {
+  public List<WorkerType<?, ?, ?>> workerTypes() {
     return List.copyOf(workers);
-  }
-
-  List<StartAction> startActions() {
-    return List.copyOf(actions);
   }
 }

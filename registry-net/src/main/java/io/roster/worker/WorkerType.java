@@ -1,0 +1,310 @@
+package io.roster.worker;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.reflect.TypeToken;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.GenServer;
+import io.roster.core.supervisor.Restart;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A kind of worker. Immutable. Register it on every node that runs or starts such workers: nodes
+ * exchange only the alias, never code. Registering the type also registers its messages under that
+ * alias.
+ *
+ * <p>Create a type with {@link #perId} or {@link #of}, and configure it with the {@code with}
+ * methods. A type is also a module that registers only itself.
+ *
+ * @param <S> the server's state
+ * @param <M> the server's messages; anything else goes to {@code handleSignal}
+ * @param <A> the start arguments
+ */
+public final class WorkerType<S, M, A> implements RosterModule {
+
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(365);
+
+  private final String alias;
+  private final Class<M> messages;
+  private final Class<A> args;
+  private final Factory<S, M, A> factory;
+  private final Options<S> options;
+
+  /** Never changed after it is passed to the constructor. */
+  private static final class Options<S> {
+    StoredForm<S> form;
+    Durability durability = new Durability.EachAnswer();
+    Optional<BinaryOperator<S>> merge = Optional.empty();
+    Restart restart = Restart.TRANSIENT;
+    int mailboxMax;
+    Optional<String> role = Optional.empty();
+    Optional<Duration> idleTimeout = Optional.empty();
+
+    Options(StoredForm<S> form) {
+      this.form = form;
+    }
+
+    Options<S> copy() {
+      var copy = new Options<>(form);
+      copy.durability = durability;
+      copy.merge = merge;
+      copy.restart = restart;
+      copy.mailboxMax = mailboxMax;
+      copy.role = role;
+      copy.idleTimeout = idleTimeout;
+      return copy;
+    }
+  }
+
+  /** Creates a worker's server each time the worker starts on a node. */
+  @FunctionalInterface
+  public interface Factory<S, M, A> {
+    GenServer<S, M> create(WorkerContext worker, A args) throws Exception;
+  }
+
+  /** The type that is stored for a state, and the conversions to and from that type. */
+  public record StoredForm<S>(Type type, Function<S, Object> to, Function<Object, S> from) {}
+
+  private WorkerType(
+      String alias,
+      Class<M> messages,
+      Class<A> args,
+      Factory<S, M, A> factory,
+      Options<S> options) {
+    checkArgument(
+        alias.matches("[a-z][A-Za-z0-9._-]{0,62}"),
+        "expected an alias of 1 to 63 letters, digits, '.', '_' or '-' that begins with a"
+            + " lower-case letter, got: \"%s\"",
+        alias);
+    checkArgument(
+        options.mailboxMax >= 0,
+        "expected mailboxMax of zero (the node's limit) or more, got: %s",
+        options.mailboxMax);
+    checkArgument(
+        options.idleTimeout.isEmpty() || options.restart != Restart.TEMPORARY,
+        "expected a transient or permanent restart for workers with an id, got: %s",
+        options.restart);
+    this.alias = alias;
+    this.messages = messages;
+    this.args = args;
+    this.factory = factory;
+    this.options = options;
+  }
+
+  /**
+   * Creates a type with a worker for each id, named {@code alias/id}. Its first message starts the
+   * worker. After two minutes without a message, the worker is passivated: its process exits and
+   * its state stays stored. The next message starts it again, as it does after a crash.
+   *
+   * @param alias as for {@link #of}
+   * @param factory creates the server each time the worker starts on a node
+   */
+  public static <S, M> WorkerType<S, M, String> perId(
+      String alias,
+      Class<? extends GenServer<S, M>> server,
+      Function<WorkerContext, ? extends GenServer<S, M>> factory) {
+    return WorkerType.<S, M, String>of(
+            alias, server, String.class, (worker, _) -> factory.apply(worker))
+        .with(next -> next.idleTimeout = Optional.of(IDLE_TIMEOUT));
+  }
+
+  /**
+   * Creates a type whose workers are started by name, with arguments, and then always run. They are
+   * transient and store their state before each reply.
+   *
+   * @param alias the type's name on every node: a lower-case letter, then up to 62 letters, digits,
+   *     {@code .}, {@code _} or {@code -}
+   * @param args a type that can be encoded like a message, such as {@code String}
+   * @throws IllegalArgumentException if the state or message type of {@code server} is a type
+   *     variable
+   */
+  @SuppressWarnings("unchecked") // the type arguments of the server are S and M
+  public static <S, M, A> WorkerType<S, M, A> of(
+      String alias,
+      Class<? extends GenServer<S, M>> server,
+      Class<A> args,
+      Factory<S, M, A> factory) {
+    return new WorkerType<>(
+        alias,
+        (Class<M>) TypeToken.of(typeArgument(server, 1)).getRawType(),
+        args,
+        factory,
+        new Options<>(
+            new StoredForm<S>(typeArgument(server, 0), state -> state, stored -> (S) stored)));
+  }
+
+  private static Type typeArgument(Class<?> server, int index) {
+    var variable = GenServer.class.getTypeParameters()[index];
+    Type type = TypeToken.of(server).resolveType(variable).getType();
+    if (type instanceof TypeVariable<?>) {
+      throw new IllegalArgumentException(
+          "expected a server class with a definite state and message type, got: " + server);
+    }
+    return type;
+  }
+
+  /** Converts a state that cannot be encoded to a {@code type} that can, such as a record. */
+  public <F> WorkerType<S, M, A> withStoredForm(
+      Class<F> type, Function<S, F> to, Function<F, S> from) {
+    var form = new StoredForm<S>(type, to::apply, stored -> from.apply(type.cast(stored)));
+    return with(next -> next.form = form);
+  }
+
+  /** Sets when the state is stored. Default: {@link Durability.EachAnswer}. */
+  public WorkerType<S, M, A> withDurability(Durability durability) {
+    return with(next -> next.durability = durability);
+  }
+
+  /**
+   * Sets the function that merges two states after a network split. Its first argument is the state
+   * of the surviving process. By default, the other state is kept for an operator.
+   */
+  public WorkerType<S, M, A> withMerge(BinaryOperator<S> function) {
+    return with(next -> next.merge = Optional.of(function));
+  }
+
+  /**
+   * Sets when a worker restarts: unless it exited normally (transient, the default), until it is
+   * stopped (permanent), or never (temporary).
+   */
+  public WorkerType<S, M, A> withRestart(Restart restart) {
+    return with(next -> next.restart = restart);
+  }
+
+  /**
+   * Limits the number of waiting messages, including those held during a move. Further senders get
+   * {@code Overloaded}. Default: zero, which means the node's limit.
+   */
+  public WorkerType<S, M, A> withMailboxMax(int mailboxMax) {
+    return with(next -> next.mailboxMax = mailboxMax);
+  }
+
+  /**
+   * Runs the workers only on nodes with this role in {@code roster.roles}. Other nodes can still
+   * start and call them.
+   */
+  public WorkerType<S, M, A> withRole(String name) {
+    return with(next -> next.role = Optional.of(name));
+  }
+
+  /**
+   * Sets how long a {@linkplain #perId worker with an id} waits for a message before it is
+   * passivated. Default: two minutes.
+   */
+  public WorkerType<S, M, A> withIdleTimeout(Duration timeout) {
+    requirePerId();
+    checkArgument(
+        timeout.isPositive() && timeout.compareTo(IDLE_TIMEOUT_MAX) <= 0,
+        "expected a positive idle timeout of at most 365 days, got: %s",
+        timeout);
+    return with(next -> next.idleTimeout = Optional.of(timeout));
+  }
+
+  private WorkerType<S, M, A> with(Consumer<Options<S>> change) {
+    Options<S> next = options.copy();
+    change.accept(next);
+    return new WorkerType<>(alias, messages, args, factory, next);
+  }
+
+  public String alias() {
+    return alias;
+  }
+
+  public Class<M> messages() {
+    return messages;
+  }
+
+  public Class<A> args() {
+    return args;
+  }
+
+  public Factory<S, M, A> factory() {
+    return factory;
+  }
+
+  public StoredForm<S> form() {
+    return options.form;
+  }
+
+  public Durability durability() {
+    return options.durability;
+  }
+
+  public Optional<BinaryOperator<S>> merge() {
+    return options.merge;
+  }
+
+  public Restart restart() {
+    return options.restart;
+  }
+
+  public int mailboxMax() {
+    return options.mailboxMax;
+  }
+
+  public Optional<String> role() {
+    return options.role;
+  }
+
+  /** Empty unless the type has a worker for each id. */
+  public Optional<Duration> idleTimeout() {
+    return options.idleTimeout;
+  }
+
+  /** Whether {@link #perId} has created this type. */
+  public boolean isPerId() {
+    return options.idleTimeout.isPresent();
+  }
+
+  /**
+   * The global name of the worker with this id.
+   *
+   * @throws IllegalArgumentException if the type has no ids, the id is empty or has control
+   *     characters, or the name exceeds 255 bytes
+   */
+  public ProcessName nameOf(String id) {
+    requirePerId();
+    checkArgument(!id.isEmpty(), "%s: expected an id, got: an empty string", this);
+    return new ProcessName(alias + "/" + id);
+  }
+
+  /** Reverses {@link #nameOf}. Empty for any other name. */
+  public Optional<String> idOf(ProcessName name) {
+    String prefix = alias + "/";
+    return isPerId() && name.value().startsWith(prefix)
+        ? Optional.of(name.value().substring(prefix.length())).filter(id -> !id.isEmpty())
+        : Optional.empty();
+  }
+
+  private void requirePerId() {
+    checkArgument(
+        isPerId(), "expected a type from WorkerType.perId, got: %s from WorkerType.of", this);
+  }
+
+  @Override
+  public void install(ModuleContext context) {
+    context.worker(this);
+  }
+
+  @Override
+  public String name() {
+    return alias;
+  }
+
+  /** Whether workers keep their state when they move. */
+  public boolean isMovable() {
+    return !(options.durability instanceof Durability.Never);
+  }
+
+  @Override
+  public String toString() {
+    return "worker type " + alias;
+  }
+}

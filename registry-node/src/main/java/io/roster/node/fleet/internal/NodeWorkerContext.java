@@ -1,0 +1,51 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.ServerRef;
+import io.roster.core.time.Timers;
+import io.roster.node.names.GlobalNames;
+import io.roster.worker.WorkerContext;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
+
+/** The services of this node for one worker. */
+record NodeWorkerContext(FleetContext fleet, ProcessName name, String id) implements WorkerContext {
+
+  @Override
+  public NodeName node() {
+    return fleet.self;
+  }
+
+  @Override
+  public GlobalNames names() {
+    return fleet.ports.names();
+  }
+
+  @Override
+  public <M> ServerRef<M> ref(String other) {
+    return names().ref(other);
+  }
+
+  @Override
+  public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String otherId) {
+    return fleet.api.worker(type, otherId);
+  }
+
+  @Override
+  public Timers timers() {
+    return fleet.system.timers();
+  }
+
+  @Override
+  public <T> T provided(Class<T> type) {
+    var objects = fleet.ports.provided();
+    Object found = type == GlobalNames.class ? names() : objects.get(type);
+    if (found == null) {
+      throw new IllegalArgumentException(
+          "worker %s: expected a module that provides a %s, got: %s"
+              .formatted(name, type.getName(), objects.keySet()));
+    }
+    return type.cast(found);
+  }
+}

@@ -1,0 +1,160 @@
+package io.roster.node.fleet.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.server.CallException;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.supervisor.Restart;
+import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.worker.Durability;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Workers that their first message starts. */
+final class PerIdIT {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** The id is the tally's argument, so the id "throw" fails to start. */
+  private static final WorkerType<Tally.State, Tally.Message, String> CART =
+      WorkerType.perId("cart", Tally.class, worker -> new Tally(worker.id()))
+          .withMerge(Tally::merge);
+
+  private static final WorkerType<Tally.State, Tally.Message, String> BRIEF =
+      WorkerType.perId("brief", Tally.class, _ -> new Tally(""))
+          .withDurability(new Durability.OnMove())
+          .withIdleTimeout(Duration.ofMillis(1));
+
+  private final TallyFleet fleet = new TallyFleet(TIMEOUT, List.of(CART, BRIEF));
+  private final Node a = fleet.cluster.start("a");
+  private final Node b = fleet.cluster.start("b");
+  private final Node caller = fleet.cluster.start("caller", 0);
+
+  @AfterEach
+  void stop() {
+    fleet.close();
+  }
+
+  private static int add(Node from, WorkerType<?, Tally.Message, ?> type, String id, long number) {
+    CallResult<Integer> count =
+        from.fleet.worker(type, id).call(reply -> new Tally.Add(number, reply), TIMEOUT);
+    return count.orElseThrow();
+  }
+
+  private List<Long> numbers(WorkerType<?, Tally.Message, ?> type, String id) {
+    return caller.fleet.worker(type, id).call(Tally.Numbers::new, TIMEOUT).orElseThrow();
+  }
+
+  private Node nodeOf(String name) {
+    return caller.names.await(name, TIMEOUT).orElseThrow().node().equals(a.id) ? a : b;
+  }
+
+  @Test
+  void first_messages_from_all_nodes_at_once_start_one_worker_for_each_id() {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 60; i++) {
+        int number = i;
+        threads.execute(
+            () -> add(List.of(a, b, caller).get(number % 3), CART, "id" + number / 3, number));
+      }
+    }
+
+    for (long id = 0; id < 20; id++) {
+      assertThat(numbers(CART, "id" + id))
+          .containsExactlyInAnyOrder(3 * id, 3 * id + 1, 3 * id + 2);
+    }
+  }
+
+  @Test
+  void an_idle_worker_has_no_process_and_returns_with_its_state() {
+    add(caller, BRIEF, "ada", 7);
+
+    await().atMost(TIMEOUT).until(() -> a.userProcesses().isEmpty() && b.userProcesses().isEmpty());
+    await().until(() -> caller.fleet.workers().getFirst().isIdle());
+
+    assertThat(numbers(BRIEF, "ada")).containsExactly(7L);
+  }
+
+  @Test
+  void casts_keep_their_order_while_the_worker_releases_and_retakes_its_name() {
+    var ada = caller.fleet.worker(BRIEF, "ada");
+    var ignored = ReplyTo.<Integer>of(caller.processes, new Alias(caller.id, 0));
+
+    for (long number = 0; number < 100; number++) {
+      ada.cast(new Tally.Add(number, ignored), TIMEOUT).orElseThrow();
+      if (number % 10 == 0) {
+        await()
+            .pollInterval(Duration.ofMillis(1))
+            .until(() -> caller.names.whereis(ada.name()).isEmpty());
+      }
+    }
+
+    assertThat(numbers(BRIEF, "ada")).hasSize(100).isSorted();
+  }
+
+  @Test
+  void after_a_crash_only_a_message_restarts_the_worker() {
+    add(caller, CART, "ada", 7);
+    Node failed = nodeOf("cart/ada");
+    Node survivor = failed.equals(a) ? b : a;
+
+    fleet.cluster.kill(failed);
+    // A declared worker shows that the survivor has handled the failure.
+    fleet.startAll(caller, 1);
+    assertThat(survivor.userProcesses()).hasSize(1);
+
+    assertThat(numbers(CART, "ada")).containsExactly(7L);
+  }
+
+  @Test
+  void an_idle_worker_whose_state_is_lost_does_not_start_empty() {
+    add(caller, CART, "ada", 7);
+    Node failed = nodeOf("cart/ada");
+    fleet.cluster.kill(failed);
+    fleet.cluster.lose(caller, CART.nameOf("ada"));
+
+    assertThatThrownBy(() -> numbers(CART, "ada"))
+        .hasMessageContaining("state of worker cart/ada cannot be reached");
+  }
+
+  @Test
+  void a_stopped_worker_starts_again_without_its_state() {
+    add(caller, CART, "ada", 7);
+
+    assertThat(caller.fleet.stop("cart/ada")).isTrue();
+    await().until(() -> caller.names.whereis("cart/ada").isEmpty());
+
+    assertThat(numbers(CART, "ada")).isEmpty();
+  }
+
+  @Test
+  void a_failed_init_fails_the_call_with_its_reason() {
+    var result = caller.fleet.worker(CART, "throw").call(Tally.Numbers::new, TIMEOUT);
+
+    assertThatThrownBy(result::orElseThrow)
+        .hasMessageContainingAll("worker cart/throw cannot start", "init is broken")
+        .isInstanceOfSatisfying(
+            CallException.class, e -> assertThat(e.failure().certainlyNotRun()).isTrue());
+  }
+
+  @Test
+  void a_reference_needs_a_registered_type_with_ids_and_a_valid_id() {
+    var unknown = WorkerType.perId("unknown", Tally.class, _ -> new Tally(""));
+
+    assertThatThrownBy(() -> a.fleet.worker(unknown, "ada"))
+        .hasMessageContaining("expected a module of node a to register worker type unknown");
+    assertThatThrownBy(() -> a.fleet.worker(Tally.type(), "ada"))
+        .hasMessageContaining("expected a type from WorkerType.perId");
+    assertThatThrownBy(() -> a.fleet.worker(CART, "")).hasMessageContaining("expected an id");
+    assertThatThrownBy(() -> CART.withRestart(Restart.TEMPORARY))
+        .hasMessageContaining("got: TEMPORARY");
+  }
+}
