@@ -10,6 +10,7 @@ import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.ClientDialer.NodeConnection;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Request;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,8 +43,9 @@ import org.slf4j.LoggerFactory;
  * A client's connection, which moves to another node when it is lost. Thread-safe.
  *
  * <p>Only unsent requests move to a new connection. Sent requests fail with {@code Unknown}. When a
- * node announces that it is leaving, the client stops sending and waits for the pending replies
- * before it reconnects, so that no later message overtakes an earlier one.
+ * node announces that it is leaving, the client connects to another node and keeps the old
+ * connection until it has all replies. Meanwhile it holds new messages to the recipients that have
+ * not replied, so that no later message overtakes an earlier one (ADR 205).
  *
  * <p>All mutable state is guarded by the lock.
  */
@@ -54,8 +57,8 @@ final class ClientConnection implements AutoCloseable {
   /** The delay before the next address is dialed in parallel: the minimum of RFC 8305. */
   private static final Duration DIAL_DELAY = Duration.ofMillis(100);
 
-  /** How long a leaving node may take to send its pending replies. */
-  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+  /** Limits the wait behind an earlier message, whose recipient may defer its reply on purpose. */
+  private static final Duration HOLD_MAX = Duration.ofSeconds(2);
 
   private final String label;
   private final List<InetSocketAddress> seeds;
@@ -65,7 +68,9 @@ final class ClientConnection implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition connected = lock.newCondition();
   private final Map<Long, Pending> unsent = new LinkedHashMap<>();
-  private final Map<Long, Pending> sent = new HashMap<>();
+
+  /** The open connections: {@link #current}, and those to leaving nodes that still owe replies. */
+  private final List<Dial> open = new ArrayList<>();
 
   /** Completing a request runs the caller's code, so it is deferred until the lock is released. */
   private final List<Runnable> completions = new ArrayList<>();
@@ -73,10 +78,9 @@ final class ClientConnection implements AutoCloseable {
   private final Set<Dial> dialing = new HashSet<>();
   private final List<InetSocketAddress> untried = new ArrayList<>();
   private volatile List<InetSocketAddress> members = List.of();
-  private volatile @Nullable NodeConnection connection;
 
-  /** The dial that opened {@link #connection}. */
-  private @Nullable Dial current;
+  /** The connection for new requests. */
+  private volatile @Nullable Dial current;
 
   /** The latest refusal in the current round over all addresses. */
   private @Nullable String refusedInRound;
@@ -86,7 +90,6 @@ final class ClientConnection implements AutoCloseable {
 
   private @Nullable InetSocketAddress lastAddress;
   private @Nullable String lastFailure;
-  private boolean leaving;
   private boolean closed;
   private int failedRounds;
   private long nextId = 1;
@@ -97,7 +100,12 @@ final class ClientConnection implements AutoCloseable {
       String traceparent,
       long deadlineNanos,
       Timers.Scheduled expiry,
-      CompletableFuture<Result> future) {}
+      CompletableFuture<Result> future) {
+
+    @Nullable Recipient recipient() {
+      return operation instanceof Operation.Deliver message ? message.to() : null;
+    }
+  }
 
   ClientConnection(
       String label,
@@ -136,7 +144,7 @@ final class ClientConnection implements AutoCloseable {
     long nanos = timeout.toNanos();
     lock.lock();
     try {
-      while (connection == null || leaving) {
+      while (current == null) {
         if (nanos <= 0 || closed || refusal != null) {
           return false;
         }
@@ -152,7 +160,7 @@ final class ClientConnection implements AutoCloseable {
   }
 
   Optional<NodeId> node() {
-    return Optional.ofNullable(connection).map(NodeConnection::node);
+    return Optional.ofNullable(current).map(dial -> dial.connection().node());
   }
 
   Optional<String> refusal() {
@@ -188,20 +196,24 @@ final class ClientConnection implements AutoCloseable {
     if (reason != null) {
       return new CallFailure.NotSent(reason);
     }
-    int pending = unsent.size() + sent.size();
+    int pending = unsent.size();
+    for (Dial dial : open) {
+      pending += dial.sent.size();
+    }
     return pending >= PENDING_MAX ? new CallFailure.Overloaded(null, pending) : null;
   }
 
   private void send(Pending pending) {
-    if (connection == null || leaving || !unsent.isEmpty()) {
+    Dial to = current;
+    if (to == null || isHeld(pending)) {
       unsent.put(pending.id, pending);
       return;
     }
     long millis =
         Math.max(1, TimeUnit.NANOSECONDS.toMillis(pending.deadlineNanos - System.nanoTime()));
     var request = new Request(pending.id, pending.operation, millis, pending.traceparent);
-    switch (connection.send(ClientWire.encode(request))) {
-      case Sent.Queued() -> sent.put(pending.id, pending);
+    switch (to.connection().send(ClientWire.encode(request))) {
+      case Sent.Queued() -> to.sent.put(pending.id, pending);
       // onClosed follows. The request waits for the next connection.
       case Sent.NotConnected() -> unsent.put(pending.id, pending);
       case Sent.Overloaded(long buffered) ->
@@ -211,18 +223,54 @@ final class ClientConnection implements AutoCloseable {
     }
   }
 
+  private boolean isHeld(Pending pending) {
+    for (Dial dial : open) {
+      if (!dial.held.isEmpty() && dial.held.containsKey(pending.recipient())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void sendUnsent() {
+    var queued = List.copyOf(unsent.values());
+    unsent.clear();
+    queued.forEach(this::send);
+  }
+
   private void expire(long id) {
     var waiting = unsent.remove(id);
-    var pending = sent.remove(id);
     if (waiting != null) {
       String cause = lastFailure == null ? "" : " (" + lastFailure + ")";
-      fail(waiting, new CallFailure.NotSent("no connection to any node in time" + cause));
-    } else if (pending != null) {
-      fail(pending, new CallFailure.Unknown("no reply in time"));
-      if (connection != null) {
-        connection.send(ClientWire.encode(new Request(id, new Operation.Cancel(), 1, "")));
+      String reason =
+          isHeld(waiting)
+              ? "an earlier call through a leaving node had no reply in time"
+              : "no connection to any node in time" + cause;
+      fail(waiting, new CallFailure.NotSent(reason));
+    }
+    for (Dial dial : List.copyOf(open)) {
+      if (dial.sent.containsKey(id)) {
+        dial.connection().send(ClientWire.encode(new Request(id, new Operation.Cancel(), 1, "")));
+        finish(dial, id, new Result.Failure(new CallFailure.Unknown("no reply in time")));
       }
-      leaveIfDrained();
+    }
+  }
+
+  private void finish(Dial dial, long id, Result result) {
+    var pending = dial.sent.remove(id);
+    if (pending == null) {
+      return;
+    }
+    complete(pending, result);
+    if (dial != current) {
+      var recipient = pending.recipient();
+      if (dial.sent.isEmpty()) {
+        disconnect(dial, "the node is leaving");
+      } else if (recipient != null && dial.held.remove(recipient, 1)) {
+        sendUnsent();
+      } else if (recipient != null) {
+        dial.held.computeIfPresent(recipient, (_, count) -> count - 1);
+      }
     }
   }
 
@@ -244,14 +292,9 @@ final class ClientConnection implements AutoCloseable {
     connected.signalAll();
   }
 
-  private void failSent(String reason) {
-    sent.values().forEach(pending -> fail(pending, new CallFailure.Unknown(reason)));
-    sent.clear();
-  }
-
   /** Each round dials every address once, in random order, and the previous node last. */
   private void dialNext() {
-    if (closed || connection != null || (untried.isEmpty() && !dialing.isEmpty())) {
+    if (closed || current != null || (untried.isEmpty() && !dialing.isEmpty())) {
       return;
     }
     if (untried.isEmpty()) {
@@ -285,12 +328,10 @@ final class ClientConnection implements AutoCloseable {
     refusal = null;
     lastFailure = null;
     failedRounds = 0;
-    leaving = false;
+    dial.connection = opened;
+    open.add(dial);
     current = dial;
-    connection = opened;
-    var queued = List.copyOf(unsent.values());
-    unsent.clear();
-    queued.forEach(this::send);
+    sendUnsent();
     connected.signalAll();
     LOG.debug("{}: connected to {}", label, opened.node());
   }
@@ -322,39 +363,54 @@ final class ClientConnection implements AutoCloseable {
   }
 
   private void receive(Dial from, Response response) {
-    var pending = sent.remove(response.id());
-    if (pending != null) {
-      complete(pending, response.result());
-    } else if (from == current && response.result() instanceof Result.Members(var addresses)) {
+    if (from == current && response.result() instanceof Result.Members(var addresses)) {
       members = addresses.stream().limit(ADDRESSES_MAX).toList();
     } else if (from == current && response.result() instanceof Result.Leaving) {
-      leaving = true;
-      after(DRAIN_TIMEOUT, () -> reconnect(from, "the node stopped before it replied"));
-    }
-    leaveIfDrained();
-  }
-
-  private void leaveIfDrained() {
-    if (leaving && sent.isEmpty() && current != null) {
-      reconnect(current, "the node is leaving");
+      onLeaving(from);
+    } else {
+      finish(from, response.id(), response.result());
     }
   }
 
-  private void reconnect(Dial from, String reason) {
-    var old = connection;
-    if (from != current || old == null) {
+  private void onLeaving(Dial from) {
+    if (from.sent.isEmpty()) {
+      disconnect(from, "the node is leaving");
+      return;
+    }
+    for (Pending pending : from.sent.values()) {
+      var recipient = pending.recipient();
+      if (recipient != null) {
+        from.held.merge(recipient, 1, Integer::sum);
+      }
+    }
+    after(
+        HOLD_MAX,
+        () -> {
+          from.held.clear();
+          sendUnsent();
+        });
+    replace(from);
+  }
+
+  private void disconnect(Dial from, String reason) {
+    if (!open.remove(from)) {
       return;
     }
     LOG.debug("{}: disconnected from {}: {}", label, from.address, reason);
-    failSent(reason);
-    connection = null;
-    current = null;
-    leaving = false;
-    lastAddress = from.address;
-    if (!closed) {
-      old.close();
-      dialNext();
+    from.sent.values().forEach(pending -> fail(pending, new CallFailure.Unknown(reason)));
+    from.sent.clear();
+    from.connection().close();
+    if (from == current) {
+      replace(from);
+    } else {
+      sendUnsent();
     }
+  }
+
+  private void replace(Dial old) {
+    current = null;
+    lastAddress = old.address;
+    dialNext();
   }
 
   @Override
@@ -363,19 +419,26 @@ final class ClientConnection implements AutoCloseable {
         () -> {
           closed = true;
           failUnsent("the client is closed");
-          failSent("the client was closed");
-          if (connection != null) {
-            connection.close();
-          }
+          List.copyOf(open).forEach(dial -> disconnect(dial, "the client was closed"));
         });
   }
 
   /** One connection attempt and, if it succeeds, the listener of that connection. */
   private final class Dial implements ClientDialer.Listener {
     private final InetSocketAddress address;
+    private final Map<Long, Pending> sent = new HashMap<>();
+
+    /** While the node leaves: the number of sent messages without a reply, by recipient. */
+    private final Map<Recipient, Integer> held = new HashMap<>();
+
+    private @Nullable NodeConnection connection;
 
     Dial(InetSocketAddress address) {
       this.address = address;
+    }
+
+    NodeConnection connection() {
+      return Objects.requireNonNull(connection, "invariant: the dial has succeeded");
     }
 
     @Override
@@ -395,7 +458,7 @@ final class ClientConnection implements AutoCloseable {
 
     @Override
     public void onClosed(String reason) {
-      locked(() -> reconnect(this, "connection lost: " + reason));
+      locked(() -> disconnect(this, "connection lost: " + reason));
     }
 
     @Override

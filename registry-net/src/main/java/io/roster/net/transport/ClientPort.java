@@ -11,6 +11,11 @@ public interface ClientPort {
   /** Callbacks for authenticated clients. They run in order for each session and must not block. */
   interface ClientListener {
 
+    /** While this is false, new clients are refused and try another node. */
+    default boolean isAccepting() {
+      return true;
+    }
+
     void onOpen(ClientSession session);
 
     void onFrame(ClientSession session, ByteString payload);

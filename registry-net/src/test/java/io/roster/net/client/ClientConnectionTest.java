@@ -5,20 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Sent;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Recipient;
+import io.roster.net.wire.ClientMessage.Response;
+import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.ClientWire;
+import io.roster.net.wire.WireException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which nodes a client tries, and when. */
+/** Which nodes a client tries, and which connection a request takes. */
 class ClientConnectionTest {
 
   private final List<ClientDialer.Listener> dials = new ArrayList<>();
@@ -59,6 +68,85 @@ class ClientConnectionTest {
     }
   }
 
+  @Test
+  void a_pending_call_through_a_leaving_node_delays_only_its_own_recipient() {
+    try (var connection = connection(2)) {
+      var a = new Line("a");
+      var b = new Line("b");
+      dials.get(0).onOpen(a);
+      var slow = call(connection, "slow");
+      var _ = call(connection, "other");
+      respond(0, 0, new Result.Leaving());
+      dials.get(1).onOpen(b);
+
+      var _ = call(connection, "slow");
+      var _ = call(connection, "other");
+      var _ = call(connection, "new");
+      assertThat(b.requests).containsExactly(5L);
+
+      respond(0, 2, new Result.Delivered());
+      assertThat(b.requests).containsExactly(5L, 4L);
+      assertThat(closed).isEmpty();
+
+      respond(0, 1, new Result.Delivered());
+      assertThat(slow).isCompletedWithValue(new Result.Delivered());
+      assertThat(b.requests).containsExactly(5L, 4L, 3L);
+      assertThat(a.requests).containsExactly(1L, 2L);
+      assertThat(closed).containsExactly(node("a"));
+    }
+  }
+
+  @Test
+  void a_deferred_reply_through_a_leaving_node_arrives_after_the_hold_has_ended() {
+    try (var connection = connection(2)) {
+      var b = new Line("b");
+      dials.get(0).onOpen(new Line("a"));
+      var deferred = call(connection, "slow");
+      timers.clear();
+      respond(0, 0, new Result.Leaving());
+      dials.get(1).onOpen(b);
+      var _ = call(connection, "slow");
+
+      timers.removeFirst().run();
+      assertThat(b.requests).containsExactly(2L);
+
+      respond(0, 1, new Result.Delivered());
+      assertThat(deferred).isCompletedWithValue(new Result.Delivered());
+    }
+  }
+
+  @Test
+  void a_leaving_node_that_stops_fails_only_its_own_requests() {
+    try (var connection = connection(2)) {
+      var b = new Line("b");
+      dials.get(0).onOpen(new Line("a"));
+      var lost = call(connection, "slow");
+      respond(0, 0, new Result.Leaving());
+      dials.get(1).onOpen(b);
+      var held = call(connection, "slow");
+
+      dials.get(0).onClosed("reset");
+
+      assertThat(lost)
+          .isCompletedWithValue(
+              new Result.Failure(new CallFailure.Unknown("connection lost: reset")));
+      assertThat(held).isNotDone();
+      assertThat(b.requests).containsExactly(2L);
+      assertThat(connection.node()).contains(node("b"));
+    }
+  }
+
+  /** Requests are numbered from 1. */
+  private static CompletableFuture<Result> call(ClientConnection connection, String name) {
+    var to = new Recipient.Global(new ProcessName(name));
+    return connection.request(
+        new Operation.Deliver(to, "text", ByteString.EMPTY, true), Duration.ofHours(1), "");
+  }
+
+  private void respond(int dial, long id, Result result) {
+    dials.get(dial).onFrame(ClientWire.encode(new Response(id, result)));
+  }
+
   private ClientConnection connection(int nodes) {
     var addresses =
         IntStream.rangeClosed(1, nodes)
@@ -94,6 +182,7 @@ class ClientConnectionTest {
 
   private final class Line implements ClientDialer.NodeConnection {
     private final NodeId node;
+    private final List<Long> requests = new ArrayList<>();
 
     Line(String name) {
       this.node = ClientConnectionTest.node(name);
@@ -106,6 +195,11 @@ class ClientConnectionTest {
 
     @Override
     public Sent send(ByteString payload) {
+      try {
+        requests.add(ClientWire.decodeRequest(payload).id());
+      } catch (WireException e) {
+        throw new AssertionError(e);
+      }
       return new Sent.Queued();
     }
 

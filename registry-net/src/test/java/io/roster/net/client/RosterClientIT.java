@@ -400,7 +400,7 @@ class RosterClientIT {
     a.acceptor.members(List.of(b.address()));
     await().until(() -> client.addresses().size() > 1);
 
-    a.acceptor.leave();
+    var _ = a.acceptor.leave();
     int count = 0;
     while (!client.node().equals(Optional.of(b.system.node()))) {
       assertThat(client.send(LOG, new ClientMessages.Append(count++), TIMEOUT))
@@ -409,6 +409,20 @@ class RosterClientIT {
 
     assertThat(client.<List<Integer>>call(LOG, ClientMessages.All::new, TIMEOUT).orElseThrow())
         .isEqualTo(IntStream.range(0, count).boxed().toList());
+  }
+
+  @Test
+  void a_leaving_node_refuses_new_clients_before_they_send() throws Exception {
+    var a = node("a", 1);
+    log(a);
+    assertThat(a.acceptor.leave()).isDone();
+
+    var result = client(a).send(LOG, new ClientMessages.Append(1), Duration.ofMillis(500));
+
+    assertThat(result)
+        .isInstanceOfSatisfying(
+            CallResult.Failed.class,
+            failed -> assertThat(failed.failure()).isInstanceOf(CallFailure.NotSent.class));
   }
 
   @Test

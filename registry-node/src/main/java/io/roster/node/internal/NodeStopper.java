@@ -39,9 +39,10 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   private void drain() {
     // Announce the drain first, so that other nodes stop moving workers here.
     parts.membership().updateMetadata(NodeMetadata::asLeaving);
-    parts.clients().leave();
+    var clientsGone = parts.clients().leave();
     var drained = parts.fleet().drain();
-    if (!await(drained, options.drainTimeout())) {
+    // Replies to the clients of this node pass through it, also from workers on other nodes.
+    if (!await(CompletableFuture.allOf(drained, clientsGone), options.drainTimeout())) {
       // The remaining workers still need time to store their states.
       parts.fleet().endDrain();
       var _ = await(drained, options.stopTimeout().dividedBy(4));

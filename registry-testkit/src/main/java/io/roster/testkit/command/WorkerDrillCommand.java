@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
       "Injects faults into nodes while clients write to workers, then checks every worker's state.",
       "Exit code 0 only if every acknowledged write is present, once and in order, every worker"
           + " runs once, and no reply took too long: 1.5 s after a kill, 3 s after a pause or a"
-          + " split, 1 s after a node joined or left.",
+          + " split, 1 s after a node joined or left. During a rolling restart, no call may fail.",
       "split and link need Linux network namespaces: root, or a user who may create namespaces."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -38,10 +38,11 @@ public final class WorkerDrillCommand implements RosterCommand {
       names = "--faults",
       paramLabel = "FAULT",
       split = ",",
-      defaultValue = "pause,kill,sigterm,drain-kill,join,split,link",
+      defaultValue = "pause,kill,sigterm,drain-kill,join,rolling,split,link",
       description =
           "pause: SIGSTOP of a node for up to 12 s; kill: kill -9; sigterm: a node leaves;"
               + " drain-kill: a node leaves, and another is killed meanwhile; join: a node joins;"
+              + " rolling: every node restarts in turn;"
               + " split: a cut between two sides; link: a cut between two nodes."
               + " Default: all.")
   private List<WorkerFault> faults;

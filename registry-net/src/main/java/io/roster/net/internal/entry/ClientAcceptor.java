@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -30,6 +31,7 @@ public final class ClientAcceptor {
   final NameResolver names;
   final Part part;
   private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
+  private final CompletableFuture<Void> deserted = new CompletableFuture<>();
   private volatile ByteString members = announcement(new Result.Members(List.of()));
   private volatile boolean leaving;
 
@@ -55,11 +57,22 @@ public final class ClientAcceptor {
     part.execute(this::announceToAll);
   }
 
-  /** Asks all clients to connect to another node. Pending requests still get their replies. */
-  public void leave() {
+  /**
+   * Refuses new clients and asks the others to connect to another node. Pending requests still get
+   * their replies. Completes when the last client has disconnected.
+   */
+  public CompletableFuture<?> leave() {
     leaving = true;
     // On the caller's thread, because the caller may close the connections next.
     announceToAll();
+    completeIfDeserted();
+    return deserted.copy();
+  }
+
+  private void completeIfDeserted() {
+    if (leaving && conversations.isEmpty()) {
+      deserted.complete(null);
+    }
   }
 
   /** The number of connected clients. */
@@ -84,6 +97,11 @@ public final class ClientAcceptor {
 
   private final class Sessions implements ClientPort.ClientListener {
     @Override
+    public boolean isAccepting() {
+      return !leaving;
+    }
+
+    @Override
     public void onOpen(ClientSession session) {
       var conversation = new ClientConversation(session, ClientAcceptor.this);
       // Added first, so that the client misses no later announcement.
@@ -104,6 +122,7 @@ public final class ClientAcceptor {
       var conversation = conversations.remove(session);
       if (conversation != null) {
         part.execute(conversation::cancelAll);
+        completeIfDeserted();
       }
     }
   }

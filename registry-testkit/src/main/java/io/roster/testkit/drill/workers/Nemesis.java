@@ -68,6 +68,7 @@ final class Nemesis {
         replace(List.of(joiner));
         leave(joiner);
       }
+      case ROLLING -> restartEach(nodes);
       case SPLIT -> split(nodes);
       case LINK -> breakLink(victim, nodes.get(1));
     }
@@ -91,6 +92,17 @@ final class Nemesis {
   private void leave(int leaver) throws InterruptedException {
     step(Kind.LEAVE, "n%d leaves".formatted(leaver));
     awaitExit(leaver, cluster.leave(leaver));
+  }
+
+  /** Waits only for readiness between two nodes, as Kubernetes does. */
+  private void restartEach(List<Integer> nodes) throws InterruptedException {
+    for (int number : nodes) {
+      step(Kind.ROLLING, "n%d restarts".formatted(number));
+      awaitExit(number, cluster.leave(number));
+      cluster.start(number);
+      cluster.awaitReady(number);
+    }
+    cluster.awaitShare(nodes.getLast());
   }
 
   private void drainAndKill(int leaver, int victim) throws InterruptedException {

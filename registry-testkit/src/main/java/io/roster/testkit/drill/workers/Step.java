@@ -15,6 +15,7 @@ public record Step(Kind kind, long atNanos) {
     RESUME("end of the pause", 3_000),
     JOIN("join", 1_000),
     LEAVE("leave", 1_000),
+    ROLLING("rolling restart", 1_000),
     SPLIT("split", 3_000),
     HEAL("end of the split", 3_000),
     LINK("broken link"),

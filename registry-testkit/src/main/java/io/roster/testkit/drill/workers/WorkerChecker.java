@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that every acknowledged write is in its journal once and in order, and that no reply was
- * late. It uses only the recorded history.
+ * late. During a rolling restart, no attempt may fail. It uses only the recorded history.
  */
 public final class WorkerChecker {
 
@@ -79,6 +79,7 @@ public final class WorkerChecker {
   private void checkAnswers() {
     var missing = new HashMap<Part, Long>();
     var late = new ArrayList<String>();
+    var failed = new ArrayList<String>();
     for (var written : history.writes()) {
       var kind = kindOf(written);
       var tally = tally(kind);
@@ -86,6 +87,9 @@ public final class WorkerChecker {
       if (written.nanos() > kind.allowedNanos() || !written.isAcknowledged()) {
         tally.late++;
         late.add(describe(written, kind));
+      }
+      if (kind == Step.Kind.ROLLING && !written.failure().isEmpty()) {
+        failed.add(written.journal() + ": " + written.failure());
       }
       if (written.isAcknowledged()) {
         var part = new Part(written.journal(), written.writer());
@@ -98,6 +102,7 @@ public final class WorkerChecker {
       }
     }
     report("answers that took too long", late);
+    report("calls that failed during a rolling restart", failed);
   }
 
   /** The kind with the highest time limit among the steps that overlap the write. */

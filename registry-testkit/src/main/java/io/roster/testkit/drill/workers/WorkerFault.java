@@ -14,6 +14,8 @@ public enum WorkerFault {
   DRAIN_KILL,
   /** An extra node joins and then leaves. */
   JOIN,
+  /** Every node leaves and restarts, one after the other. No call may fail. */
+  ROLLING,
   SPLIT,
   /** The link between two nodes fails. All other nodes reach both. */
   LINK;

@@ -122,6 +122,7 @@ class WorkerCheckerTest {
     "SPLIT, 3000, true", "SPLIT, 3001, false",
     "JOIN, 1000, true", "JOIN, 1001, false",
     "LEAVE, 1000, true", "LEAVE, 1001, false",
+    "ROLLING, 1000, true", "ROLLING, 1001, false",
     "LINK, 60000, true",
   })
   void a_reply_may_take_as_long_as_its_fault_allows(Kind kind, int millis, boolean passes) {
@@ -142,6 +143,19 @@ class WorkerCheckerTest {
 
     assertThat(check().isPass()).isTrue();
     assertThat(check().longest()).isEqualTo(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void a_call_that_needed_a_retry_fails_a_rolling_restart_but_not_a_kill() {
+    writes.add(
+        new WriteResult(ADA, "j", 4, nanos(2_100), nanos(2_110), OptionalLong.of(0), "lost"));
+    held.set(0, held(ADA, 1, 4));
+    assertThat(check().isPass()).isTrue();
+
+    steps.add(step(Kind.ROLLING, 2_000));
+
+    assertThat(check().complaints())
+        .containsExactly("1 calls that failed during a rolling restart: j: lost");
   }
 
   @Test

@@ -106,7 +106,9 @@ final class AcceptHandshake extends Handshake {
 
   @Override
   void onFailure(Channel channel, RefusalCode code, String detail) {
-    if (code == RefusalCode.CROSSED || code == RefusalCode.NO_ROUTE) {
+    if (code == RefusalCode.CROSSED
+        || code == RefusalCode.NO_ROUTE
+        || code == RefusalCode.CLOSING) {
       LOG.debug("{}: refused a link from {}: {}", self, channel.remoteAddress(), detail);
     } else {
       // The detail may quote the peer's bytes, so every refusal would get its own log line.

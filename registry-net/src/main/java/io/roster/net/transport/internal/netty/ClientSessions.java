@@ -61,7 +61,7 @@ final class ClientSessions {
 
   void onAuthenticated(String name, LaneConnection lane) {
     var listener = registered.get();
-    if (listener == null || isClosing) {
+    if (listener == null || isClosing || !listener.isAccepting()) {
       lane.refuse(RefusalCode.CLOSING, self + " is not accepting clients");
     } else if (sessions.size() >= CLIENTS_MAX) {
       lane.refuse(RefusalCode.FULL, self + " already has " + sessions.size() + " clients");
