@@ -82,11 +82,15 @@ public record NodeMetadata(
   }
 
   public NodeMetadata asLeaving() {
+    return withLeaving(true);
+  }
+
+  public NodeMetadata withLeaving(boolean leaving) {
     return new NodeMetadata(
         linkAddress,
         arbiterAddress,
         arbiterReady,
-        true,
+        leaving,
         weight,
         roles,
         protocols,

@@ -6,21 +6,28 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.membership.NodeMetadata;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
+import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.NodeWorkerRef;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.names.claim.Claim;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** HTTP routes that act on the processes and workers of a node. */
 record OperatorRoutes(NodeParts parts, JsonMessages messages) {
 
   private static final Duration DRAIN_MAX = Duration.ofMinutes(2);
+  private static final Duration WAIT_MAX = Duration.ofSeconds(15);
   private static final long CALL_TIMEOUT_MS = 5_000;
   private static final long CALL_TIMEOUT_MS_MAX = 60_000;
 
@@ -31,6 +38,9 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     routes.post("/names/{name}/send", this::send);
     routes.post("/names/{name}/kill", this::kill);
     routes.post("/drain", _ -> drain());
+    routes.post("/undrain", _ -> undrain());
+    routes.post("/workers/{name}", this::startWorker);
+    routes.delete("/workers/{name}", this::stopWorker);
     routes.get("/kept-states/{worker}/{id}", this::readState);
     routes.delete("/kept-states/{worker}/{id}", this::discardState);
   }
@@ -105,10 +115,96 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
             .formatted(request.segment("worker"), request.segment("id")));
   }
 
-  /** Announces the drain first, so that other nodes stop moving workers here. */
+  private Object startWorker(Request request) throws Exception {
+    var name = new ProcessName(request.segment("name"));
+    var alias = request.required("type");
+    var type = parts.fleet().type(alias);
+    if (type.isEmpty()) {
+      return unknownType(alias, parts.fleet().types());
+    }
+    if (type.get().isPerId()) {
+      return wake(name, type.get());
+    }
+    Object args = JsonMessages.argument(alias, type.get().args(), argumentsOf(request, type.get()));
+    return switch (parts.fleet().start(name, alias, args)) {
+      case WorkerStart.Started(Pid pid) -> started(name, pid);
+      case WorkerStart.AlreadyDesired(String existing, var _) ->
+          Answer.conflict("worker %s already exists, with type %s".formatted(name, existing));
+      case WorkerStart.Pending(String reason) ->
+          Answer.conflict(
+              "worker %s is not running yet, and starts as soon as it can: %s"
+                  .formatted(name, reason));
+      case WorkerStart.Ignored() -> notStarted(name, "its init returned ignore");
+      case WorkerStart.Failed(String reason) -> notStarted(name, reason);
+      case WorkerStart.BadArguments(String reason) -> notStarted(name, reason);
+      case WorkerStart.UnknownType(var _, var known) -> unknownType(alias, known);
+    };
+  }
+
+  /** A worker with an id has no arguments, and may already have a stored state. */
+  private Object wake(ProcessName name, WorkerType<?, ?, ?> type) throws Exception {
+    if (type.idOf(name).isEmpty()) {
+      throw new IllegalArgumentException(
+          "expected a name such as %s/ID, got: %s".formatted(type.alias(), name));
+    }
+    if (parts.names().whereis(name).isPresent()) {
+      return Answer.conflict("worker %s is already running".formatted(name));
+    }
+    return switch (parts.fleet().locate(name, Optional.empty(), WAIT_MAX).get()) {
+      case CallResult.Replied<Pid>(Pid pid) -> started(name, pid);
+      case CallResult.Failed<Pid>(var failure) -> notStarted(name, failure.toString());
+    };
+  }
+
+  private static Object started(ProcessName name, Pid pid) {
+    return Map.of("started", name.value(), "node", pid.nodeName().value(), "pid", pid.toString());
+  }
+
+  private static String argumentsOf(Request request, WorkerType<?, ?, ?> type) {
+    String none = type.args().equals(String.class) ? "\"\"" : "{}";
+    return request.body().isBlank() ? none : request.body();
+  }
+
+  private static Answer unknownType(String alias, Set<String> known) {
+    return Answer.notFound(
+        "expected one of the worker types %s, got: %s".formatted(new TreeSet<>(known), alias));
+  }
+
+  private static Answer notStarted(ProcessName name, String reason) {
+    return Answer.conflict("worker %s did not start: %s".formatted(name, reason));
+  }
+
+  /** Replies when the worker's process has exited. */
+  private Object stopWorker(Request request) {
+    var name = new ProcessName(request.segment("name"));
+    var owner = parts.names().claim(name).filter(Claim::isFenced).map(Claim::owner);
+    if (!parts.fleet().stop(name)) {
+      return Answer.notFound("no such worker: " + name);
+    }
+    return owner.isEmpty() || parts.system().awaitExit(owner.get(), WAIT_MAX).isPresent()
+        ? Map.of("stopped", name.value())
+        : Answer.conflict(
+            "worker %s was told to stop, but is still running after %d s"
+                .formatted(name, WAIT_MAX.toSeconds()));
+  }
+
   private Object drain() throws Exception {
-    parts.membership().updateMetadata(NodeMetadata::asLeaving);
-    DrainReport report = parts.fleet().drain().get(DRAIN_MAX.toSeconds(), TimeUnit.SECONDS);
-    return Map.of("moved", report.moved(), "ended", report.ended());
+    try {
+      DrainReport report = parts.fleet().drain().get(DRAIN_MAX.toSeconds(), TimeUnit.SECONDS);
+      return Map.of("moved", report.moved(), "ended", report.ended());
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof CancellationException) {
+        return Answer.conflict("the drain was cancelled by an undrain");
+      }
+      throw e;
+    }
+  }
+
+  private Object undrain() {
+    try {
+      return Map.of("wasDrained", parts.fleet().undrain());
+    } catch (IllegalStateException e) {
+      return Answer.conflict(String.valueOf(e.getMessage()));
+    }
   }
 }

@@ -38,11 +38,6 @@ final class AdminCommands {
         });
   }
 
-  @Command(description = "Shows the workers that should run and where they run.")
-  static int workers(@Mixin AdminConsole admin) {
-    return admin.list("/workers", "name", "type", "home", "node:runs on", "pid", "status");
-  }
-
   @Command(description = "Shows recent moves of workers between nodes.")
   static int moves(@Mixin AdminConsole admin) {
     return admin.list("/moves", "name", "from", "to", "phase", "tookMs:took ms");
@@ -131,13 +126,28 @@ final class AdminCommands {
   @Command(
       description = {
         "Moves all workers of a node to other nodes.",
-        "The node stays a member, but accepts no workers until it restarts.",
+        "The node stays a member, but accepts no workers until 'undrain' or a restart.",
         "Workers that do not move in time are stopped and restarted elsewhere."
       })
   static int drain(@Mixin AdminConsole admin) {
     return admin.print(
         admin.client().request("POST", "/drain", "", Duration.ofMinutes(3)),
         report -> report.get("moved") + " workers moved, " + report.get("ended") + " ended");
+  }
+
+  @Command(
+      description = {
+        "Lets a drained node run workers again. Its share then moves back.",
+        "Exits with 1 if the node is shutting down."
+      })
+  static int undrain(@Mixin AdminConsole admin) {
+    return admin.post(
+        "/undrain",
+        "",
+        result ->
+            result.get("wasDrained").getAsBoolean()
+                ? "the node accepts workers again"
+                : "the node was not drained");
   }
 
   @Command(

@@ -92,7 +92,8 @@ public final class Main implements Runnable {
         new MembersCommand(),
         new NodesCommand(),
         new RpcCommand(),
-        new TopicsCommand());
+        new TopicsCommand(),
+        new WorkersCommand());
     ServiceLoader.load(RosterCommand.class).forEach(commands::add);
     return commands;
   }

@@ -31,6 +31,9 @@ public interface Fleet extends Workers, AutoCloseable {
   /** Aliases of the types that this node can run. */
   Set<String> types();
 
+  /** The type that is registered on this node under an alias. */
+  Optional<WorkerType<?, ?, ?>> type(String alias);
+
   /**
    * Declares a worker and waits until it runs on some node.
    *
@@ -89,6 +92,18 @@ public interface Fleet extends Workers, AutoCloseable {
    * time stop and restart elsewhere. Completes when no worker is left.
    */
   CompletableFuture<DrainReport> drain();
+
+  /** Like {@link #drain}, but {@link #undrain} cannot reverse it. For a node that shuts down. */
+  CompletableFuture<DrainReport> drainToLeave();
+
+  /**
+   * Accepts workers again after a {@link #drain}, so that this node's share moves back. Cancels a
+   * drain that has not completed. Does not wait for the moves.
+   *
+   * @return false if the node was not drained
+   * @throws IllegalStateException if the node is shutting down
+   */
+  boolean undrain();
 
   /** Makes the drain stop the remaining workers now. Does not wait. */
   void endDrain();

@@ -1,7 +1,6 @@
 package io.roster.node.internal;
 
 import io.roster.core.machine.Part;
-import io.roster.net.membership.NodeMetadata;
 import io.roster.node.config.NodeOptions;
 import java.time.Duration;
 import java.util.HashSet;
@@ -37,10 +36,8 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   }
 
   private void drain() {
-    // Announce the drain first, so that other nodes stop moving workers here.
-    parts.membership().updateMetadata(NodeMetadata::asLeaving);
+    var drained = parts.fleet().drainToLeave();
     var clientsGone = parts.clients().leave();
-    var drained = parts.fleet().drain();
     // Replies to the clients of this node pass through it, also from workers on other nodes.
     if (!await(CompletableFuture.allOf(drained, clientsGone), options.drainTimeout())) {
       // The remaining workers still need time to store their states.

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal;
 
 import io.roster.core.signal.ExitReason;
+import io.roster.core.time.Timers;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.internal.protocol.Situation.Local;
@@ -8,12 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the workers of a leaving node, and stops those that cannot move in time. Confined to the
- * fleet's part, except for {@link #start} and {@link #progress}.
+ * fleet's part, except for {@link #start}, {@link #startFinal}, {@link #cancel} and {@link
+ * #progress}.
  */
 final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
@@ -25,11 +28,18 @@ final class Drain {
 
   private final FleetContext fleet;
   private final LocalWorkers workers;
-  private final CompletableFuture<DrainReport> done = new CompletableFuture<>();
-  private boolean isStarted;
-  private boolean isRunning;
+
+  /** The result of the latest drain; null if the node is not drained. Guarded by this. */
+  private @Nullable CompletableFuture<DrainReport> requested;
+
+  /** Guarded by this. */
+  private boolean isFinal;
+
+  private @Nullable CompletableFuture<DrainReport> running;
+  private Timers.Scheduled timeout = () -> false;
   private boolean isTimedOut;
   private long movedBefore;
+  private int notMovedBefore;
   private volatile DrainReport progress = new DrainReport(0, 0);
 
   Drain(FleetContext fleet, LocalWorkers workers) {
@@ -38,19 +48,51 @@ final class Drain {
   }
 
   /** Idempotent. Notifies the other nodes first, so that they stop moving workers here. */
-  CompletableFuture<DrainReport> start() {
-    fleet.ports.membership().updateMetadata(NodeMetadata::asLeaving);
+  synchronized CompletableFuture<DrainReport> start() {
+    if (requested == null) {
+      var result = new CompletableFuture<DrainReport>();
+      requested = result;
+      fleet.ports.membership().updateMetadata(NodeMetadata::asLeaving);
+      fleet.execute(() -> begin(result));
+    }
+    return requested.copy();
+  }
+
+  synchronized CompletableFuture<DrainReport> startFinal() {
+    isFinal = true;
+    return start();
+  }
+
+  private void begin(CompletableFuture<DrainReport> result) {
+    running = result;
+    isTimedOut = false;
+    movedBefore = workers.moves.movedOut();
+    notMovedBefore = workers.notMoved();
+    fleet.view.leave(fleet.now());
+    timeout = fleet.part.after(TIMEOUT, this::timeOut);
+  }
+
+  /** Returns false if the node is not drained. */
+  synchronized boolean cancel() {
+    if (isFinal) {
+      throw new IllegalStateException(
+          "expected a drained node, got: " + fleet.self + ", which is shutting down");
+    }
+    var result = requested;
+    if (result == null) {
+      return false;
+    }
+    requested = null;
     fleet.execute(
         () -> {
-          if (!isStarted) {
-            isStarted = true;
-            isRunning = true;
-            movedBefore = workers.moves.movedOut();
-            fleet.view.leave(fleet.now());
-            fleet.after(TIMEOUT, this::timeOut);
-          }
+          running = null;
+          var _ = timeout.cancel();
+          progress = new DrainReport(0, 0);
+          fleet.view.stay(fleet.now());
+          result.cancel(false);
         });
-    return done.copy();
+    fleet.ports.membership().updateMetadata(metadata -> metadata.withLeaving(false));
+    return true;
   }
 
   void timeOut() {
@@ -59,7 +101,7 @@ final class Drain {
   }
 
   boolean isRunning() {
-    return isRunning;
+    return running != null;
   }
 
   DrainReport progress() {
@@ -67,7 +109,8 @@ final class Drain {
   }
 
   void tick() {
-    if (!isRunning) {
+    var result = running;
+    if (result == null) {
       return;
     }
     List<LocalWorker> stuck = workers.all().stream().filter(this::cannotMove).toList();
@@ -76,10 +119,10 @@ final class Drain {
       stuck.forEach(worker -> worker.stop(new ExitReason.NodeLeaving(fleet.self), false));
     }
     int moved = (int) (workers.moves.movedOut() - movedBefore);
-    progress = new DrainReport(moved, workers.notMoved());
+    progress = new DrainReport(moved, workers.notMoved() - notMovedBefore);
     if (workers.all().isEmpty()) {
-      isRunning = false;
-      fleet.after(LINGER, () -> done.complete(progress));
+      running = null;
+      fleet.after(LINGER, () -> result.complete(progress));
     }
   }
 

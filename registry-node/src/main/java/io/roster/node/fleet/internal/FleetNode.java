@@ -126,6 +126,11 @@ public final class FleetNode implements Fleet {
   }
 
   @Override
+  public Optional<WorkerType<?, ?, ?>> type(String alias) {
+    return Optional.ofNullable(fleet.types.get(alias));
+  }
+
+  @Override
   public WorkerStart start(ProcessName name, String workerType, Object args) {
     var noReply = new WorkerStart.Pending("interrupted, or the fleet of this node did not reply");
     return await(startAsync(name, workerType, args), startTimeout.multipliedBy(2), noReply);
@@ -286,6 +291,16 @@ public final class FleetNode implements Fleet {
   @Override
   public CompletableFuture<DrainReport> drain() {
     return drain.start();
+  }
+
+  @Override
+  public CompletableFuture<DrainReport> drainToLeave() {
+    return drain.startFinal();
+  }
+
+  @Override
+  public boolean undrain() {
+    return drain.cancel();
   }
 
   @Override

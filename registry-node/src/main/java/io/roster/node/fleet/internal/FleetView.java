@@ -121,6 +121,13 @@ final class FleetView {
     }
   }
 
+  void stay(long nowNanos) {
+    isLeaving = false;
+    if (updateRings()) {
+      changed(true, nowNanos);
+    }
+  }
+
   boolean isLeaving() {
     return isLeaving;
   }

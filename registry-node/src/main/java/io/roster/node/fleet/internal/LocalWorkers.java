@@ -264,9 +264,12 @@ final class LocalWorkers {
             && worker.desired.status() == Status.NEW
             && !reason.isRelinquished();
     boolean isFinal = hasNeverRun || worker.process.isFinal(reason);
-    if (reason instanceof ExitReason.NodeLeaving) {
+    if (reason instanceof ExitReason.NodeLeaving(var node)) {
       worker.isResident = true; // the drain also counts a worker that it stopped during its start
-      fleet.view.leave(fleet.now());
+      // A drain that stopped the worker may have been cancelled since.
+      if (worker.state != State.STOPPING && node.equals(fleet.self)) {
+        fleet.view.leave(fleet.now());
+      }
     }
     boolean isPassivated = reason.equals(WorkerMachine.PASSIVATED);
     worker.isResident &= !isPassivated;

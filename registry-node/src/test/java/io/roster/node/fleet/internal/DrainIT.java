@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.net.transport.Feature;
@@ -8,10 +9,11 @@ import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.internal.FleetCluster.Node;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Workers that a leaving node cannot hand over. */
+/** Drains that time out or are reversed. */
 @Timeout(120)
 final class DrainIT {
 
@@ -54,6 +56,68 @@ final class DrainIT {
       b.fleet.endDrain();
 
       assertThat(drain).succeedsWithin(TIMEOUT).isEqualTo(new DrainReport(0, here));
+    }
+  }
+
+  @Test
+  void an_undrained_node_gets_its_share_back_and_can_be_drained_again() {
+    try (var tallies = new TallyFleet()) {
+      tallies.cluster.start("a");
+      Node b = tallies.cluster.start("b");
+      tallies.startAll(b, WORKERS);
+      int share = settledWorkers(b);
+      assertThat(b.fleet.undrain()).isFalse();
+
+      for (int round = 0; round < 2; round++) {
+        assertThat(b.fleet.drain()).succeedsWithin(TIMEOUT).isEqualTo(new DrainReport(share, 0));
+        assertThat(b.fleet.undrain()).isTrue();
+        await()
+            .atMost(TIMEOUT)
+            .until(b.fleet::stats, now -> now.running() == share && now.movesRunning() == 0);
+      }
+    }
+  }
+
+  @Test
+  void an_undrain_cancels_a_drain_that_has_not_completed() {
+    try (var tallies = new TallyFleet()) {
+      tallies.cluster.start("a");
+      Node b = tallies.cluster.start("b");
+      tallies.startAll(b, WORKERS);
+      tallies.cluster.loses = (_, frame) -> frame.feature() == Feature.FLEET;
+      var drain = b.fleet.drain();
+
+      assertThat(b.fleet.undrain()).isTrue();
+
+      assertThat(drain)
+          .failsWithin(TIMEOUT)
+          .withThrowableThat()
+          .withCauseInstanceOf(CancellationException.class);
+    }
+  }
+
+  @Test
+  void the_workers_of_a_drained_last_node_start_again_after_an_undrain() {
+    try (var tallies = new TallyFleet()) {
+      Node a = tallies.cluster.start("a");
+      var names = tallies.startAll(a, WORKERS);
+      assertThat(a.fleet.drain()).succeedsWithin(TIMEOUT).isEqualTo(new DrainReport(0, WORKERS));
+
+      assertThat(a.fleet.undrain()).isTrue();
+
+      tallies.awaitPlaced(a, names);
+    }
+  }
+
+  @Test
+  void a_node_that_shuts_down_cannot_be_undrained() {
+    try (var tallies = new TallyFleet()) {
+      Node a = tallies.cluster.start("a");
+      var _ = a.fleet.drainToLeave();
+
+      assertThatIllegalStateException()
+          .isThrownBy(a.fleet::undrain)
+          .withMessage("expected a drained node, got: a, which is shutting down");
     }
   }
 
