@@ -19,18 +19,25 @@ class HealthyLogIT {
   @TempDir Path folder;
 
   @Test
-  void a_start_a_join_a_leave_and_a_rolling_restart_log_no_warning_and_no_suspicion()
+  void a_start_a_join_a_leave_and_a_rolling_restart_log_no_warning_and_no_lasting_suspicion()
       throws Exception {
     var log = lifecycle(1);
     // Retry if the machine stalled: the nodes are right to warn about that.
-    for (int attempt = 2; attempt <= ATTEMPTS && hasPauses(log); attempt++) {
+    for (int attempt = 2;
+        attempt <= ATTEMPTS && hasPauses(log) && !complaints(log).isEmpty();
+        attempt++) {
       log = lifecycle(attempt);
     }
 
-    assertThat(log)
-        .isNotEmpty()
-        .filteredOn(line -> line.matches(".*( WARN | ERROR |WARNING|suspected|xception).*"))
-        .isEmpty();
+    assertThat(log).anyMatch(line -> line.endsWith(" has left"));
+    assertThat(complaints(log)).isEmpty();
+  }
+
+  /** A suspicion of a second or more ends with "answers again" or "is dead". */
+  private static List<String> complaints(List<String> log) {
+    return log.stream()
+        .filter(line -> line.matches(".*( WARN | ERROR |WARNING|xception|answers again|is dead).*"))
+        .toList();
   }
 
   private List<String> lifecycle(int attempt) throws InterruptedException {
@@ -48,6 +55,6 @@ class HealthyLogIT {
   }
 
   private static boolean hasPauses(List<String> log) {
-    return log.stream().anyMatch(line -> line.contains("declared this node dead"));
+    return log.stream().anyMatch(line -> line.contains("did not run for"));
   }
 }

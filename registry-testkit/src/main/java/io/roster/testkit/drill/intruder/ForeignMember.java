@@ -17,6 +17,9 @@ final class ForeignMember {
   private static final Duration JOINED_WITHIN = Duration.ofSeconds(30);
   private static final Pattern MEMBERS = Pattern.compile("Members \\{size:(\\d+)");
 
+  /** What Hazelcast logs when a node replies with its own handshake. */
+  private static final String REFUSED = "Unknown protocol";
+
   private ForeignMember() {}
 
   /** Starts the member and checks that it cannot join. */
@@ -54,13 +57,20 @@ final class ForeignMember {
           .until(
               JOINED_WITHIN,
               () -> !foreign.isAlive() || MEMBERS.matcher(Files.readString(foreign.log())).find());
-      var found = MEMBERS.matcher(Files.readString(foreign.log()));
-      if (found.find() && Integer.parseInt(found.group(1)) > 1) {
-        throw new NotRefusedException("it joined a cluster of " + found.group(1) + " members");
-      }
-      return foreign.isAlive() ? "it did not join" : "it exited without joining";
+      return refusalIn(Files.readString(foreign.log()));
     } finally {
       foreign.kill();
     }
+  }
+
+  /** A member that never got a reply, for example because it could not start, proves nothing. */
+  static String refusalIn(String log) throws NotRefusedException {
+    if (MEMBERS.matcher(log).results().anyMatch(found -> Integer.parseInt(found.group(1)) > 1)) {
+      throw new NotRefusedException("it joined the cluster");
+    }
+    if (!log.contains(REFUSED)) {
+      throw new NotRefusedException("expected the node's refusal in its log, got: none");
+    }
+    return "it was asked to authenticate and did not join";
   }
 }
