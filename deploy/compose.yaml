@@ -1,11 +1,18 @@
-# Three nodes and a client on one machine.
+# The example shop on three nodes, with shoppers that keep it busy. docs/OPERATIONS.md lists the steps.
 #
-#   ./mvnw -DskipTests package
 #   docker compose -f deploy/compose.yaml up --build --wait
-#   docker compose -f deploy/compose.yaml run --rm client members
-#   docker compose -f deploy/compose.yaml down -v
+#   docker compose -f deploy/compose.yaml run --rm page
 #
 # The first start creates the secret, the admin token and certificates in a volume. `down -v` deletes them and the nodes' data.
+
+x-shop: &shop
+  type: bind
+  source: ../example/target/shop.jar
+  target: /modules/shop.jar
+  read_only: true
+  # Fails if the example has not been built, instead of creating an empty folder.
+  bind:
+    create_host_path: false
 
 x-node: &node
   image: roster
@@ -19,6 +26,9 @@ x-node: &node
     ROSTER_CLUSTER_SECRET_FILE: /etc/roster/secret
     ROSTER_ADMIN_BIND: 0.0.0.0
     ROSTER_ADMIN_TOKEN_FILE: /etc/roster/token
+    # A browser does not trust the cluster's authority. The admin ports are published on loopback only.
+    ROSTER_ADMIN_ALLOW_HTTP: "true"
+    ROSTER_MODULES: /modules/shop.jar
   depends_on:
     secret:
       condition: service_completed_successfully
@@ -42,7 +52,7 @@ services:
         set -e
         umask 077
         cd /etc/roster
-        for f in secret token; do [ -s $$f ] || head -c 32 /dev/urandom | base64 >$$f; done
+        for f in secret token; do [ -s $$f ] || head -c 32 /dev/urandom | base64 | tr -d +/= >$$f; done
         # The authority's key is deleted: nodes must not have it.
         [ -s certs/client/ca.crt ] || { rm -rf certs; roster certs a b c --client client; rm -rf certs/authority; }
         cp -r token certs/client /etc/roster-client/
@@ -58,12 +68,14 @@ services:
     volumes:
       - secret:/etc/roster
       - data-a:/var/lib/roster
+      - *shop
     environment:
       <<: *environment
       ROSTER_NAME: a
       ROSTER_CLUSTER_CERTS: /etc/roster/certs/a
     ports:
       - "127.0.0.1:7101:7101"
+      - "127.0.0.1:7201:7201"
 
   b:
     <<: *node
@@ -71,10 +83,13 @@ services:
     volumes:
       - secret:/etc/roster
       - data-b:/var/lib/roster
+      - *shop
     environment:
       <<: *environment
       ROSTER_NAME: b
       ROSTER_CLUSTER_CERTS: /etc/roster/certs/b
+    ports:
+      - "127.0.0.1:7202:7201"
 
   c:
     <<: *node
@@ -82,14 +97,56 @@ services:
     volumes:
       - secret:/etc/roster
       - data-c:/var/lib/roster
+      - *shop
     environment:
       <<: *environment
       ROSTER_NAME: c
       ROSTER_CLUSTER_CERTS: /etc/roster/certs/c
+    ports:
+      - "127.0.0.1:7203:7201"
 
-  # Runs any command against node a: `run --rm client names`, `run --rm client whereis orders`.
+  # Adds about ten books a second to 30 carts, through the admin port of a random node.
+  shoppers:
+    image: roster
+    pull_policy: never
+    init: true
+    entrypoint:
+      - /bin/bash
+      - -c
+      - |
+        token=$$(</etc/roster-client/token) nodes=(a b c) body='{"item":"book","count":1}'
+        while sleep 0.1; do
+          (
+            exec 3<>"/dev/tcp/$${nodes[RANDOM % 3]}/7201"
+            printf 'POST /names/cart%%2F%d/call?type=cart.Add HTTP/1.0\r\n' $$((RANDOM % 30)) >&3
+            printf 'Authorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s' "$$token" $${#body} "$$body" >&3
+            read -r -t 5 <&3
+          ) 2>/dev/null &
+        done
+    healthcheck:
+      test: [CMD, "true"]
+      interval: 5s
+    volumes:
+      - client:/etc/roster-client:ro
+    depends_on:
+      a:
+        condition: service_healthy
+
+  # Prints the address of each node's page, with the token.
+  page:
+    image: roster
+    pull_policy: never
+    profiles: [client]
+    entrypoint: [/bin/bash, -c, 'printf "http://localhost:%s/#token=$$(</etc/roster-client/token)\n" 7201 7202 7203']
+    healthcheck:
+      disable: true
+    volumes:
+      - client:/etc/roster-client:ro
+
+  # Runs any command against node a: `run --rm client workers`, `run --rm client call cart/7 cart.Items`.
   client:
     image: roster
+    pull_policy: never
     profiles: [client]
     entrypoint: [/bin/bash, -c, 'ROSTER_ADMIN_TOKEN=$$(</etc/roster-client/token) exec roster "$$@"', roster]
     command: [members]

@@ -58,7 +58,7 @@ public final class AdminServer implements AutoCloseable {
     var tokens =
         Stream.concat(
             Stream.of(options.adminToken()).filter(token -> !token.isEmpty()), generated.stream());
-    var guard = new RequestGuard(tokens.toList(), tls.isPresent());
+    var guard = new RequestGuard(tokens.toList(), tls.isPresent() && !options.adminAllowsHttp());
     var javalin =
         Javalin.create(
             config -> {

@@ -44,6 +44,7 @@ public final class NodeOptions {
     int arbiterPort;
     InetSocketAddress admin = new InetSocketAddress(bind, 0);
     String adminToken = "";
+    boolean adminAllowsHttp;
     Optional<Path> dataDirectory = Optional.empty();
     List<Path> modules = List.of();
     int weight = 1;
@@ -179,6 +180,11 @@ public final class NodeOptions {
     return with(next -> next.adminToken = token);
   }
 
+  /** Lets other machines use the admin port without TLS, although the node has certificates. */
+  public NodeOptions withAdminHttpAllowed(boolean isAllowed) {
+    return with(next -> next.adminAllowsHttp = isAllowed);
+  }
+
   /** Stores the incarnation, known addresses, gossip keys and the list of workers on disk. */
   public NodeOptions withDataDirectory(Path directory) {
     return with(next -> next.dataDirectory = Optional.of(directory));
@@ -301,6 +307,10 @@ public final class NodeOptions {
 
   public String adminToken() {
     return values.adminToken;
+  }
+
+  public boolean adminAllowsHttp() {
+    return values.adminAllowsHttp;
   }
 
   public Optional<Path> dataDirectory() {

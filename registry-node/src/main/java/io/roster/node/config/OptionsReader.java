@@ -103,6 +103,7 @@ public final class OptionsReader {
             port("roster.listen.link-port"),
             port("roster.listen.arbiter-port"))
         .withAdminToken(textOrFile("roster.admin.token"))
+        .withAdminHttpAllowed(read("roster.admin.allow-http", "true or false", config::getBoolean))
         .withPreset(parse("roster.cluster.preset", value -> preset(value, bind)));
   }
 
