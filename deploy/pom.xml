@@ -12,7 +12,11 @@
 
   <artifactId>deploy</artifactId>
   <name>Roster deploy</name>
-  <description>Image, compose file and the test that runs them</description>
+  <description>Image, files for Compose, Kubernetes, systemd and monitoring, and their tests</description>
+
+  <properties>
+    <fabric8.version>7.9.0</fabric8.version>
+  </properties>
 
   <dependencies>
     <!-- Libraries leave the choice of a logging backend to the application. The image is an application. -->
@@ -32,6 +36,18 @@
     <dependency>
       <groupId>io.roster</groupId>
       <artifactId>registry-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>certmanager-model</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-client-api</artifactId>
+      <version>${fabric8.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -180,7 +196,7 @@
 LEFT OUT of this build, because something that it needs is missing here:
 
 ${left.out}
-ROSTER_REQUIRE=netns,docker makes leaving out a failure.
+ROSTER_REQUIRE=netns,docker,promtool,systemd makes leaving out a failure.
 ****************************************************************************************************</echo>
               </target>
             </configuration>

@@ -1,6 +1,9 @@
 package io.roster.testkit.requirement;
 
 import io.roster.testkit.network.NetnsSupport;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
@@ -15,7 +18,11 @@ public enum Requirement {
   /** Permission to create network namespaces, and the tools {@code ip} and {@code nft}. */
   NETNS("run as root, with iproute2 and nftables installed"),
 
-  DOCKER("start a Docker engine, or: export DOCKER_HOST=$(deploy/engine start)");
+  DOCKER("start a Docker engine, or: export DOCKER_HOST=$(deploy/engine start)"),
+
+  PROMTOOL("install promtool, which is part of Prometheus"),
+
+  SYSTEMD("install systemd 250 or newer");
 
   /** The environment variable that lists the mandatory requirements, separated by commas. */
   public static final String VARIABLE = "ROSTER_REQUIRE";
@@ -31,7 +38,16 @@ public enum Requirement {
     return switch (this) {
       case NETNS -> NetnsSupport.missing();
       case DOCKER -> DockerProbe.dockerEngine(System.getenv());
+      case PROMTOOL -> missingProgram("promtool");
+      case SYSTEMD -> missingProgram("systemd-analyze");
     };
+  }
+
+  private static Optional<String> missingProgram(String name) {
+    boolean isFound =
+        Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
+    return isFound ? Optional.empty() : Optional.of(name + " is not on the PATH");
   }
 
   String explain(String problem) {

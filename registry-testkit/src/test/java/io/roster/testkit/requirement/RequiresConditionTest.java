@@ -49,7 +49,8 @@ class RequiresConditionTest {
   @Test
   void a_misspelt_label_is_refused() {
     assertThatThrownBy(() -> Requirement.parse("netns,dokcer"))
-        .hasMessage("expected ROSTER_REQUIRE to list some of netns, docker, got: dokcer");
+        .hasMessage(
+            "expected ROSTER_REQUIRE to list some of netns, docker, promtool, systemd, got: dokcer");
   }
 
   private static Optional<String> noDocker(Requirement requirement) {

@@ -1,0 +1,116 @@
+# Prometheus alert rules for Roster. docs/guides/troubleshooting.md lists causes and remedies.
+# A rolling restart triggers none of them.
+groups:
+  - name: roster
+    rules:
+      - alert: RosterNodeDown
+        expr: up{job=~"roster.*"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}"
+          description: "Check that the node runs, and the scheme and token of the scrape job."
+
+      - alert: RosterNoNodes
+        expr: absent(roster_ready)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No Roster node reports metrics"
+          description: "Check that the nodes run, and the targets of the scrape job."
+
+      - alert: RosterNodeNotReady
+        expr: roster_ready == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} is not ready"
+          description: "GET /health/ready on the node lists the failed checks."
+
+      - alert: RosterClusterSplit
+        expr: min by (job) (roster_members_up) < count by (job) (roster_members_up)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The nodes of {{ $labels.job }} do not all see each other"
+          description: "Both sides may run the same workers. Compare roster members on each node."
+
+      - alert: RosterLinkRelayed
+        expr: roster_links{state="relayed"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} reaches another node only through a relay"
+          description: "roster nodes shows the link. Check the link port between the two."
+
+      - alert: RosterStoreDisagrees
+        expr: roster_views_disagree_seconds > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Gossip and Hazelcast list different members on {{ $labels.node }}"
+          description: "Check the Hazelcast port between the nodes."
+
+      - alert: RosterNodePauses
+        expr: rate(roster_gossip_paused_seconds_total[5m]) > 0.01
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} is paused for more than 1% of the time"
+          description: "Check garbage collection, the CPU limit and the load of the machine."
+
+      - alert: RosterWorkersMissing
+        expr: max by (job) (roster_workers{state="missing"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} workers of {{ $labels.job }} run nowhere"
+          description: "roster workers shows the reason for each."
+
+      - alert: RosterWorkerStateUnreachable
+        expr: max by (job) (roster_workers{state="unreachable"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} workers of {{ $labels.job }} cannot reach their state"
+          description: "The network is split, or all nodes with a copy have failed."
+
+      - alert: RosterWorkersCrashing
+        expr: rate(roster_worker_restarts_total[5m]) > 0.02
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Workers on {{ $labels.node }} keep restarting"
+          description: "The log of the node has the exception."
+
+      - alert: RosterCallsSlow
+        expr: histogram_quantile(0.99, sum by (job, type, le) (rate(roster_worker_call_duration_seconds_bucket[5m]))) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 1% of the calls to {{ $labels.type }} take longer than a second"
+          description: "roster ps shows the mailboxes."
+
+      - alert: RosterMailboxLong
+        expr: roster_mailbox_messages_max > 10000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A mailbox on {{ $labels.node }} holds {{ $value }} messages"
+          description: "roster ps shows the process. By default, a mailbox refuses messages above 100,000."
+
+      - alert: RosterMessagesRefused
+        expr: rate(roster_messages_refused_total[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Full mailboxes on {{ $labels.node }} refuse messages"
+          description: "Callers get Overloaded. roster ps shows the process."
+
+      - alert: RosterCallsExpiring
+        expr: rate(roster_calls_expired_total[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Calls on {{ $labels.node }} time out before they are handled"
+          description: "A worker is too slow for its callers. roster ps shows the mailboxes."

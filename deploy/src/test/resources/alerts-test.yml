@@ -1,0 +1,51 @@
+# Input for `promtool test rules`. One sample a minute.
+rule_files:
+  - ../../../monitoring/alerts.yml
+
+tests:
+  - name: a rolling restart triggers no alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="roster", instance="a"}', values: 1 1 0 1 1 1 1 1}
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1 1 stale 0 1 1 1 1}
+      - {series: 'roster_ready{job="roster", node="b"}', values: 1 1 1 1 stale 0 1 1}
+      - {series: 'roster_members_up{job="roster", node="a"}', values: 3 3 stale 1 2 3 3 3}
+      - {series: 'roster_members_up{job="roster", node="b"}', values: 3 3 2 3 stale 3 3 3}
+      - {series: 'roster_members_up{job="roster", node="c"}', values: 3 3 2 3 2 3 3 3}
+      - {series: 'roster_workers{job="roster", node="c", state="missing"}', values: 0 0 4 0 2 0 0 0}
+      - {series: 'roster_workers{job="roster", node="c", state="idle"}', values: 9x7}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[10m])
+        eval_time: 7m
+        exp_samples: []
+
+  - name: a split is reported once for its cluster
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x5}
+      - {series: 'roster_members_up{job="roster", node="a"}', values: 3 2x4}
+      - {series: 'roster_members_up{job="roster", node="b"}', values: 3 2x4}
+      - {series: 'roster_members_up{job="roster", node="c"}', values: 3 1x4}
+      - {series: 'roster_members_up{job="roster-other", node="a"}', values: 1x5}
+      - {series: 'roster_workers{job="roster", node="c", state="unreachable"}', values: 0 7x4}
+    promql_expr_test:
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="RosterClusterSplit", job="roster"}', value: 1}
+          - {labels: '{alertname="RosterWorkerStateUnreachable", job="roster"}', value: 1}
+
+  - name: slow calls are reported by worker type
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x20}
+      - {series: 'roster_worker_call_duration_seconds_bucket{job="roster", type="cart", le="1"}', values: 0+90x20}
+      - {series: 'roster_worker_call_duration_seconds_bucket{job="roster", type="cart", le="5"}', values: 0+100x20}
+      - {series: 'roster_worker_call_duration_seconds_bucket{job="roster", type="cart", le="+Inf"}', values: 0+100x20}
+      - {series: 'roster_worker_call_duration_seconds_bucket{job="roster", type="stock", le="1"}', values: 0+100x20}
+      - {series: 'roster_worker_call_duration_seconds_bucket{job="roster", type="stock", le="+Inf"}', values: 0+100x20}
+    promql_expr_test:
+      - expr: sum by (alertname, type) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RosterCallsSlow", type="cart"}', value: 1}
