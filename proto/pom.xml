@@ -28,7 +28,8 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <protoc kind="binary-maven">
-            <version>${protobuf.version}</version>
+            <!-- Generated code refuses an older runtime, and an application may select one. The class Library has this version too. -->
+            <version>4.33.2</version>
           </protoc>
         </configuration>
         <executions>

@@ -15,6 +15,7 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.Library;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.options.Cookie;
@@ -103,6 +104,7 @@ public final class RosterClient implements Workers, AutoCloseable {
 
   /** Starts building a client with custom limits or timeouts. */
   public static Builder builder(LinkOptions options) {
+    Library.require(Library.NETWORK);
     return new Builder(options);
   }
 

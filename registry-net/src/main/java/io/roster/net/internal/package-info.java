@@ -1,4 +1,4 @@
-/** Internal: adapters that links and gossip share. */
+/** Internal: code that links, gossip and the client share. */
 @NullMarked
 package io.roster.net.internal;
 
