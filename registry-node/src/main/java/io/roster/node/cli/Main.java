@@ -35,17 +35,15 @@ public final class Main implements Runnable {
   /** If this environment variable is set, unexpected errors print a stack trace. */
   private static final String TRACE = "ROSTER_TRACE";
 
-  private static final String LOGGING = "logback.configurationFile";
-
   @Spec private CommandSpec spec;
 
   @SuppressWarnings("NullAway.Init") // picocli injects spec before run
   private Main() {}
 
   public static void main(String[] args) {
-    if (System.getProperty(LOGGING) == null) {
-      System.setProperty(LOGGING, "io/roster/node/cli/logback.xml");
-    }
+    var properties = System.getProperties();
+    properties.putIfAbsent("logback.configurationFile", "io/roster/node/cli/logback.xml");
+    properties.putIfAbsent("hazelcast.logging.type", "slf4j");
     var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     System.exit(run(out, err, args));

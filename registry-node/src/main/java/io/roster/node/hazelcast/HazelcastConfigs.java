@@ -23,6 +23,8 @@ final class HazelcastConfigs {
   /** Members without it run an older version that cannot wait for backups of names. */
   static final String REPLICATES_ATTRIBUTE = "roster.replicates";
 
+  private static final String LOGGING = "hazelcast.logging.type";
+
   /**
    * Timeouts are much shorter than the defaults. The merge timer is off because gossip triggers
    * merges, and two searches would merge twice. Its interval still limits how long a cluster may
@@ -32,7 +34,6 @@ final class HazelcastConfigs {
       Map.ofEntries(
           Map.entry("hazelcast.discovery.enabled", "true"),
           Map.entry("hazelcast.phone.home.enabled", "false"),
-          Map.entry("hazelcast.logging.type", "slf4j"),
           Map.entry("hazelcast.shutdownhook.enabled", "false"),
           Map.entry("hazelcast.socket.bind.any", "false"),
           Map.entry("hazelcast.wait.seconds.before.join", "0"),
@@ -81,6 +82,8 @@ final class HazelcastConfigs {
         "roster-" + options.clusterName() + "-" + self + "-" + System.nanoTime());
     config.setClassLoader(HazelcastConfigs.class.getClassLoader());
     PROPERTIES.forEach(config::setProperty);
+    // Off by default: Hazelcast logs dozens of harmless warnings whenever a node leaves.
+    config.setProperty(LOGGING, System.getProperty(LOGGING, "none"));
     config.setProperty("hazelcast.partition.count", "61");
     config.getMetricsConfig().setEnabled(false);
     config.getJetConfig().setEnabled(false);
