@@ -12,11 +12,14 @@
   <description>Supervised processes with cluster-wide names, on the JVM</description>
 
   <modules>
+    <module>registry-bom</module>
     <module>proto</module>
     <module>registry-core</module>
     <module>registry-fuzz</module>
     <module>registry-net</module>
+    <module>registry-client</module>
     <module>registry-node</module>
+    <module>registry-app</module>
     <module>registry-junit</module>
     <module>registry-testkit</module>
     <module>registry-demo</module>
@@ -53,6 +56,7 @@
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <pekko.version>1.2.1</pekko.version>
     <picocli.version>4.7.7</picocli.version>
+    <prometheus.version>1.7.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -133,11 +137,36 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
+        <!-- Annotations and an empty jar. -->
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>listenablefuture</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.j2objc</groupId>
+            <artifactId>j2objc-annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jspecify</groupId>
+            <artifactId>jspecify</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
@@ -187,6 +216,16 @@
       <dependency>
         <groupId>io.roster</groupId>
         <artifactId>proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
+        <artifactId>registry-app</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
+        <artifactId>registry-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -245,9 +284,11 @@
         <version>${jctools.version}</version>
       </dependency>
       <dependency>
+        <!-- Only the compiler needs annotations. -->
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+        <scope>provided</scope>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
@@ -385,11 +426,39 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <configuration>
+            <archive>
+              <manifest>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
+          <configuration>
+            <!-- One site for the API: ./mvnw -DskipTests package javadoc:aggregate-no-fork -->
+            <doctitle>Roster ${project.version}</doctitle>
+            <windowtitle>Roster</windowtitle>
+            <skippedModules>proto,registry-fuzz,registry-testkit,registry-demo,registry-bench,deploy</skippedModules>
+            <sourceFileExcludes>
+              <sourceFileExclude>**/internal/**</sourceFileExclude>
+              <sourceFileExclude>**/wire/**</sourceFileExclude>
+              <sourceFileExclude>**/hazelcast/**</sourceFileExclude>
+              <sourceFileExclude>**/cli/**</sourceFileExclude>
+            </sourceFileExcludes>
+            <groups>
+              <group>
+                <title>Start here</title>
+                <packages>io.roster.worker:io.roster.node:io.roster.node.config:io.roster.net.client:io.roster.core.server:io.roster.junit:io.roster.spring</packages>
+              </group>
+            </groups>
+            <doclint>all,-missing</doclint>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <quiet>true</quiet>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -513,6 +582,20 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <!-- An editor then shows the Javadoc of installed artifacts. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.4.0</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -16,14 +16,14 @@
 
   <properties>
     <fabric8.version>7.9.0</fabric8.version>
+    <!-- This module has no jar. -->
+    <maven.install.skip>true</maven.install.skip>
   </properties>
 
   <dependencies>
-    <!-- Libraries leave the choice of a logging backend to the application. The image is an application. -->
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>runtime</scope>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-app</artifactId>
     </dependency>
     <dependency>
       <groupId>io.roster</groupId>

@@ -16,20 +16,14 @@
   <description>The class path of ./roster: every module that provides a command</description>
 
   <dependencies>
-    <!-- Libraries leave the choice of a logging backend to the application. The launcher is an application. -->
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>runtime</scope>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-app</artifactId>
     </dependency>
     <dependency>
       <groupId>io.roster</groupId>
       <artifactId>registry-demo</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.roster</groupId>
-      <artifactId>registry-node</artifactId>
     </dependency>
     <dependency>
       <groupId>io.roster</groupId>
