@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that every Java example in the docs equals a region of a test. {@code -Ddocs.update}
- * copies the regions into the docs.
+ * Checks that every Java example in the docs equals a region of a test or an example project.
+ * {@code -Ddocs.update} copies the regions into the docs.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DocsTest {
@@ -135,7 +135,7 @@ class DocsTest {
         _ -> {
           try {
             for (Path file : files(type + ".java")) {
-              if (file.endsWith(type + ".java") && file.toString().contains("src/test/java")) {
+              if (file.endsWith(type + ".java") && isExecuted(root.relativize(file).toString())) {
                 return Files.readString(file);
               }
             }
@@ -144,6 +144,11 @@ class DocsTest {
           }
           throw new AssertionError("expected a test class " + type + ", got none");
         });
+  }
+
+  /** The script .ci/examples runs the example projects. */
+  private static boolean isExecuted(String file) {
+    return file.contains("src/test/java") || file.startsWith("example");
   }
 
   /** Skips build output and hidden directories, which may change during the test. */
