@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports failures that gossip detects to Hazelcast, to shorten its timeouts. Confined to the
- * arbiter thread, except for {@link #later}, {@link #migrated}, {@link #connectionLost} and {@link
- * #merging}.
+ * arbiter thread, except for {@link #later}, {@link #migrated}, {@link #migrationFailed}, {@link
+ * #membersChanged}, {@link #connectionLost} and {@link #merging}.
  */
 final class Failover {
 
@@ -49,6 +49,12 @@ final class Failover {
   /** When to check a partition after its migration. */
   private static final List<Long> MIGRATED_MILLIS = List.of(300L, 600L);
 
+  /** When to end the pause after a failed migration. The report can precede the pause. */
+  private static final List<Long> RESUME_MILLIS = List.of(100L, 300L);
+
+  /** A new member completes its startup within this time. */
+  private static final Duration STARTUP = Duration.ofSeconds(5);
+
   private static final long BACK_MILLIS = 200;
 
   private static final long JOIN_ASK_MILLIS = 200;
@@ -68,6 +74,7 @@ final class Failover {
   private final List<BatchedMap<?, ?, ?>> maps;
 
   private final Map<NodeName, Long> silentNanos = new HashMap<>();
+  private volatile long changedNanos;
 
   Failover(
       Membership membership,
@@ -81,6 +88,7 @@ final class Failover {
     this.thread = thread;
     this.instance = instance;
     this.maps = maps;
+    this.changedNanos = ticker.nowNanos();
   }
 
   void silent(NodeId node) {
@@ -209,6 +217,22 @@ final class Failover {
   /** Hazelcast silently drops a backup that arrives while its partition migrates. */
   void migrated(int partition) {
     MIGRATED_MILLIS.forEach(millis -> later(millis, () -> failStalled(one -> one == partition)));
+  }
+
+  void membersChanged() {
+    changedNanos = ticker.nowNanos();
+  }
+
+  /**
+   * The master may migrate a partition to a new member before that member has started or the source
+   * knows it. It then pauses for three seconds, while the partition may take no writes. Later
+   * failures keep the pause, because their cause is likely to last.
+   */
+  void migrationFailed() {
+    if (ticker.nowNanos() - changedNanos < STARTUP.toNanos()) {
+      RESUME_MILLIS.forEach(
+          millis -> later(millis, () -> withMember(HazelcastInternals::resumeMigration)));
+    }
   }
 
   void connectionLost() {

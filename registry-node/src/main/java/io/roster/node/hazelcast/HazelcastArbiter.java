@@ -113,7 +113,8 @@ public final class HazelcastArbiter implements AutoCloseable {
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("arbiter@" + self.name()).factory());
     this.failover = new Failover(membership, ticker, thread, () -> instance, maps);
-    records.onMigrated(failover::migrated);
+    records.migrations().onCompleted(failover::migrated);
+    records.migrations().onFailed(failover::migrationFailed);
   }
 
   /**
@@ -347,9 +348,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     started
         .getPartitionService()
         .addPartitionLostListener(event -> partitionLost(event.getPartitionId()));
-    started
-        .getCluster()
-        .addMembershipListener(new OnMembershipChange(() -> failover.later(0, this::check)));
+    started.getCluster().addMembershipListener(new OnMembershipChange(this::membersChanged));
     var internals = new HazelcastInternals(started);
     internals.cancelPolling();
     internals.onConnectionLost(failover::connectionLost);
@@ -357,6 +356,11 @@ public final class HazelcastArbiter implements AutoCloseable {
     instance = started;
     use(started);
     membership.updateMetadata(current -> announced(current, true));
+  }
+
+  private void membersChanged() {
+    failover.membersChanged();
+    failover.later(0, this::check);
   }
 
   private HazelcastInstance member() {

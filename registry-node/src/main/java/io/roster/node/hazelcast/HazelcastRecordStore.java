@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -86,9 +85,8 @@ final class HazelcastRecordStore implements RecordStore {
     return map;
   }
 
-  /** Sets the listener for partitions that have a new replica. */
-  void onMigrated(IntConsumer listener) {
-    migrations.onCompleted(listener);
+  Migrations migrations() {
+    return migrations;
   }
 
   /** Retries storing the saved records. */

@@ -16,6 +16,7 @@ final class Migrations implements MigrationListener {
   private final Ticker ticker;
   private volatile long untilNanos;
   private volatile IntConsumer completed = _ -> {};
+  private volatile Runnable failed = () -> {};
 
   Migrations(Ticker ticker) {
     this.ticker = ticker;
@@ -24,6 +25,10 @@ final class Migrations implements MigrationListener {
 
   void onCompleted(IntConsumer listener) {
     completed = listener;
+  }
+
+  void onFailed(Runnable listener) {
+    failed = listener;
   }
 
   boolean areRunning() {
@@ -44,6 +49,7 @@ final class Migrations implements MigrationListener {
   @Override
   public void replicaMigrationFailed(ReplicaMigrationEvent event) {
     // A failure does not count as progress, or repeated failures would delay workers.
+    failed.run();
   }
 
   @Override

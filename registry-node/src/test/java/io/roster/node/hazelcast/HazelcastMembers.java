@@ -5,9 +5,15 @@ import static java.util.Objects.requireNonNull;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.internal.partition.MigrationInfo;
+import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
+import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import com.hazelcast.spi.impl.operationservice.impl.OperationServiceImpl;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Access to the Hazelcast members of this JVM. */
 final class HazelcastMembers {
@@ -34,6 +40,38 @@ final class HazelcastMembers {
                 });
       }
     }
+  }
+
+  /**
+   * Makes the next migration fail at its source. The result is the time until the master starts to
+   * migrate again.
+   */
+  static CompletableFuture<Duration> failNextMigration() {
+    var isPending = new AtomicBoolean(true);
+    var failedNanos = new CompletableFuture<Long>();
+    var pause = new CompletableFuture<Duration>();
+    var interceptor =
+        new MigrationInterceptor() {
+          private volatile int failedPartition = -1;
+
+          @Override
+          public void onMigrationStart(MigrationParticipant by, MigrationInfo migration) {
+            if (by == MigrationParticipant.SOURCE && isPending.getAndSet(false)) {
+              failedPartition = migration.getPartitionId();
+              failedNanos.complete(System.nanoTime());
+              throw new IllegalStateException("the new member has not completed its startup");
+            }
+            if (by == MigrationParticipant.MASTER
+                && migration.getPartitionId() == failedPartition) {
+              pause.complete(Duration.ofNanos(System.nanoTime() - failedNanos.join()));
+            }
+          }
+        };
+    for (var instance : Hazelcast.getAllHazelcastInstances()) {
+      var partitions = ((HazelcastInstanceProxy) instance).getOriginal().node.getPartitionService();
+      ((InternalPartitionServiceImpl) partitions).setMigrationInterceptor(interceptor);
+    }
+    return pause;
   }
 
   static HazelcastInstance memberOf(String node) {

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -197,6 +198,21 @@ class HazelcastRecordStoreIT {
     }
     assertThat(retry(arbiters.get(0), write(opened, "a")))
         .isEqualTo(new RecordAnswer.Stored(1, List.of()));
+  }
+
+  @Test
+  void a_migration_that_fails_after_a_join_is_retried_before_hazelcast_ends_its_pause()
+      throws IOException {
+    awaitPartitions(3);
+    var pause = HazelcastMembers.failNextMigration();
+
+    arbiters.add(
+        HazelcastNameStoreIT.arbiter(cluster.start("d", 1), Protection.SECRET_ONLY, TIMEOUT));
+
+    // Hazelcast's own pause never ends earlier.
+    assertThat(pause)
+        .succeedsWithin(TIMEOUT, InstanceOfAssertFactories.DURATION)
+        .isLessThan(Duration.ofSeconds(3));
   }
 
   @Test
