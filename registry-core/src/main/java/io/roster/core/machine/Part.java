@@ -12,8 +12,10 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.supervisor.RestartLimit;
 import io.roster.core.supervisor.Supervisor;
 import io.roster.core.supervisor.SupervisorRef;
+import io.roster.core.time.Timers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -35,10 +37,11 @@ public final class Part implements Scheduler, AutoCloseable {
 
   private final ProcessSystem system;
   private final String name;
-  private final ScheduledThreadPoolExecutor thread;
+  private final Scheduler scheduler;
   private final BlockingQueue<Pid> restarts = new LinkedBlockingQueue<>();
   private volatile Runnable recovery = () -> {};
   private volatile boolean isStarted;
+  private volatile boolean isClosed;
 
   /** The process that tasks run for; null from a crash until the restart. */
   private volatile @Nullable Pid process;
@@ -56,12 +59,56 @@ public final class Part implements Scheduler, AutoCloseable {
     }
   }
 
+  /** The scheduler that replaces the threads of a node's parts, if any. */
+  private record Shared(Optional<Scheduler> scheduler) {}
+
+  private record OwnThread(ScheduledThreadPoolExecutor executor) implements Scheduler {
+
+    static OwnThread named(String name) {
+      var threads = Thread.ofPlatform().daemon().name(name).factory();
+      var executor =
+          new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
+      executor.setRemoveOnCancelPolicy(true);
+      return new OwnThread(executor);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      executor.execute(task);
+    }
+
+    @Override
+    public Scheduled after(Duration delay, Runnable task) {
+      var timer =
+          executor.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+      return () -> timer.cancel(false);
+    }
+
+    @Override
+    public long nowNanos() {
+      return System.nanoTime();
+    }
+  }
+
   private Part(ProcessSystem system, String name) {
     this.system = system;
     this.name = "roster." + name;
-    var threads = Thread.ofPlatform().daemon().name(name + "@" + system.node().name()).factory();
-    thread = new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
-    thread.setRemoveOnCancelPolicy(true);
+    scheduler =
+        system
+            .extension(Shared.class, () -> new Shared(Optional.empty()))
+            .scheduler()
+            .orElseGet(() -> OwnThread.named(name + "@" + system.node().name()));
+  }
+
+  /**
+   * Makes all parts of a node use the thread and the clock of {@code scheduler}. For tests. Call it
+   * before the first part starts.
+   */
+  public static void runAllOn(ProcessSystem system, Scheduler scheduler) {
+    var shared = new Shared(Optional.of(scheduler));
+    if (!system.extension(Shared.class, () -> shared).equals(shared)) {
+      throw new IllegalStateException("expected a node without parts, got: " + system.node());
+    }
   }
 
   /** Starts a part under the node's supervisor, with the local name {@code roster.<name>}. */
@@ -90,12 +137,17 @@ public final class Part implements Scheduler, AutoCloseable {
 
   /** The number of waiting tasks and timers. */
   public int queued() {
-    return thread.getQueue().size();
+    return scheduler instanceof OwnThread(var executor) ? executor.getQueue().size() : 0;
+  }
+
+  /** Timers on the clock of {@link #nowNanos} that do not wait for this part's tasks. */
+  public Timers timers() {
+    return scheduler instanceof OwnThread ? system.timers() : scheduler;
   }
 
   @Override
   public void execute(Runnable task) {
-    thread.execute(() -> run(task));
+    scheduler.execute(() -> run(task));
   }
 
   @Override
@@ -108,22 +160,21 @@ public final class Part implements Scheduler, AutoCloseable {
             task.run();
           }
         };
-    var timer =
-        thread.schedule(() -> run(once), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+    var timer = scheduler.after(delay, () -> run(once));
     return () -> {
-      timer.cancel(false);
+      var _ = timer.cancel();
       return isPending.getAndSet(false);
     };
   }
 
   @Override
   public long nowNanos() {
-    return system.ticker().nowNanos();
+    return scheduler.nowNanos();
   }
 
   private void run(Runnable task) {
     try {
-      while (!thread.isShutdown()) {
+      while (!isClosed) {
         Pid pid = process;
         if (pid != null && system.isAlive(pid)) {
           runFor(pid, task);
@@ -131,7 +182,9 @@ public final class Part implements Scheduler, AutoCloseable {
         }
         pid = restarts.take();
         process = pid;
-        runFor(pid, recovery);
+        if (!isClosed) {
+          runFor(pid, recovery);
+        }
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
@@ -143,7 +196,7 @@ public final class Part implements Scheduler, AutoCloseable {
       task.run();
     } catch (Throwable thrown) { // an Error too: the executor would swallow it
       process = null;
-      if (!thread.isShutdown()) {
+      if (!isClosed) {
         // Report here, because the process may have been killed during the task.
         var reason = new ExitReason.Crashed(String.valueOf(thrown));
         var ancestors = List.of(supervisor(system));
@@ -158,7 +211,11 @@ public final class Part implements Scheduler, AutoCloseable {
    */
   @Override
   public void close() {
-    thread.shutdownNow();
+    isClosed = true;
+    restarts.add(Pid.outside(system.node())); // a shared thread may be waiting for a restart
+    if (scheduler instanceof OwnThread(var executor)) {
+      executor.shutdownNow();
+    }
   }
 
   private final class NodePart implements GenServer<Part, ExitReason.Crashed> {

@@ -5,10 +5,14 @@ import io.roster.core.identity.Ref;
 import io.roster.core.internal.collection.CompactMap;
 import io.roster.core.internal.process.Relations.MonitorTarget;
 import io.roster.core.internal.process.Relations.Watcher;
+import io.roster.core.internal.scheduler.Activity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Finds dangling links, monitors, names, aliases and timers. Locks one process at a time. */
 final class Audit {
@@ -86,5 +90,30 @@ final class Audit {
 
   private void report(ProcessCell cell, String problem) {
     findings.add(cell.pid() + " " + cell.label() + " " + problem);
+  }
+
+  Activity activity() {
+    long progress = system.processes.size();
+    var busy = new ArrayList<Activity.Busy>();
+    for (ProcessCell cell : system.processes.all()) {
+      Optional<Thread> thread = cell.thread();
+      Object blocker = thread.map(LockSupport::getBlocker).orElse(null);
+      if (cell.isActive() && !awaitsProcess(blocker)) {
+        boolean isParked = !cell.equals(blocker) && thread.filter(Audit::isParked).isPresent();
+        busy.add(new Activity.Busy(cell.pid(), cell.runner().handled(), isParked));
+      }
+      progress += 1_000_003 * cell.pid().serial() + cell.runner().handled();
+    }
+    return new Activity(progress, system.exits.isFinishing(), busy);
+  }
+
+  private static boolean awaitsProcess(@Nullable Object blocker) {
+    return (blocker instanceof Request request && !request.isDone())
+        || (blocker instanceof StartPromise<?> start && start.outcome().isEmpty());
+  }
+
+  private static boolean isParked(Thread thread) {
+    Thread.State state = thread.getState();
+    return state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
   }
 }

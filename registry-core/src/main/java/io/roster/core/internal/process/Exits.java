@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ final class Exits {
 
   /** Dead processes whose code still runs. */
   private final Set<ProcessCell> zombies = ConcurrentHashMap.newKeySet();
+
+  /** Counts the exits in progress: a process leaves the table before its monitors fire. */
+  private final LongAdder finishing = new LongAdder();
 
   private record PendingExit(ProcessCell cell, ExitReason reason) {}
 
@@ -73,9 +77,18 @@ final class Exits {
 
   /** Terminates {@code cell}, unless it is dead, and propagates the exit over its links. */
   void terminate(ProcessCell cell, ExitReason reason) {
-    var pending = new Cascade();
-    finish(cell, reason, pending);
-    drain(pending);
+    finishing.increment();
+    try {
+      var pending = new Cascade();
+      finish(cell, reason, pending);
+      drain(pending);
+    } finally {
+      finishing.decrement();
+    }
+  }
+
+  boolean isFinishing() {
+    return finishing.sum() != 0;
   }
 
   private void drain(Cascade pending) {

@@ -290,6 +290,11 @@ final class ProcessCell implements Schedulable {
     return !(hasMessages && PHASE.compareAndSet(this, IDLE, ACTIVE));
   }
 
+  /** Whether it runs or is scheduled to run. */
+  boolean isActive() {
+    return phase == ACTIVE;
+  }
+
   void stayActive() {
     phase = ACTIVE;
   }

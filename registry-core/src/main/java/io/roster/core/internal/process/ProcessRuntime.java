@@ -13,6 +13,7 @@ import io.roster.core.identity.Ref;
 import io.roster.core.internal.collection.ForwardingTable;
 import io.roster.core.internal.collection.PidChain;
 import io.roster.core.internal.collection.ProcessTable;
+import io.roster.core.internal.scheduler.Activity;
 import io.roster.core.internal.scheduler.Dispatcher;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.naming.NameRegistry;
@@ -360,6 +361,11 @@ public final class ProcessRuntime implements ProcessSystem {
   @Override
   public List<String> audit() {
     return new Audit(this).run();
+  }
+
+  /** Visits every process. For tests that wait until a node is idle. */
+  public Activity activity() {
+    return new Audit(this).activity();
   }
 
   @Override
