@@ -6,35 +6,24 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Ticker;
 import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.internal.module.ModuleSetup;
-import io.roster.net.internal.remote.RemoteSignals;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.membership.internal.udp.GossipMembership;
-import io.roster.net.nodes.Nodes;
 import io.roster.net.options.Cookie;
-import io.roster.net.rpc.Rpc;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.internal.FleetNode;
-import io.roster.node.fleet.internal.FleetOptions;
-import io.roster.node.fleet.internal.FleetPorts;
-import io.roster.node.fleet.internal.MessageCodec;
-import io.roster.node.fleet.internal.StoredKeptStates;
-import io.roster.node.groups.Groups;
-import io.roster.node.groups.Topics;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.port.MemberSecurity;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.NodePorts;
+import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
 import io.roster.node.internal.clients.WorkerResolver;
 import io.roster.node.internal.gossip.GossipSetup;
 import io.roster.node.internal.links.MemberLinks;
-import io.roster.node.locks.Locks;
 import io.roster.node.names.ForwardingNameStore;
-import io.roster.node.names.GlobalNames;
-import io.roster.node.toolbox.Toolbox;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -45,11 +34,9 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
   RosterNode start() throws IOException {
     // With an unusable certificate, the node would become a member that no other can link to.
     options.security().certificates().ifPresent(Certificates::requireNode);
-    var types = modules.messageTypes();
     var gossipSetup = stops.push("seeds", new GossipSetup(options));
     var system = stops.push("processes", processes(gossipSetup.chooseId()));
     var transport = stops.push("link port", MemberLinks.bind(system.node(), options));
-    var messages = MessageCodec.of(types, system);
     var replacedBy = new CompletableFuture<NodeId>();
 
     // gossip
@@ -59,47 +46,37 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
     // links
     var links = stops.push("links", MemberLinks.start(system, transport, gossip));
-    RemoteSignals.connect(system, transport, types);
 
-    // names
+    // names, groups and workers
     var arbiter = stops.push("arbiter", arbiter(gossip));
     arbiter.relayed(peer -> transport.relays().containsKey(peer));
     var store = ForwardingNameStore.start(arbiter.store(), transport);
-    // A failed node's names must be free by the time its failure fires monitors.
-    var members = links.beforeMonitors();
-    var names =
-        stops.push("names", GlobalNames.start(system, transport, members, store, options.names()));
-
-    // groups, and the rest of the toolbox
-    var toolbox =
-        new Toolbox(
-            Nodes.start(system, transport, links),
-            Rpc.serve(system, types, modules.exports()),
-            Groups.start(system, transport),
-            Topics.start(system, transport, types),
-            new Locks(system, names));
-    var _ = system.extension(Toolbox.class, () -> toolbox);
-
-    // workers
     var ports =
-        new FleetPorts(
-            system, transport, gossip, names, arbiter.records(), messages, modules.provided());
-    var fleet = stops.push("workers", FleetNode.start(ports, fleetOptions()));
-    modules.workerTypes().forEach(fleet::register);
-    var kept =
-        new StoredKeptStates(arbiter.records(), messages, fleet::workers, modules.workerTypes());
+        new NodePorts(
+            system,
+            transport,
+            links,
+            gossip,
+            links.beforeMonitors(),
+            store,
+            arbiter.records(),
+            modules.provided());
+    var services = NodeServices.start(ports, modules, options, stops);
 
     // clients
-    var clients = ClientAcceptor.start(system, transport, types, new WorkerResolver(names, fleet));
+    var clients =
+        ClientAcceptor.start(
+            system,
+            transport,
+            services.types(),
+            new WorkerResolver(services.names(), services.fleet()));
     links.open(clients::members);
 
     // admin
-    var parts =
-        new NodeParts(
-            system, gossip, replacedBy, transport, arbiter, names, toolbox, fleet, kept, clients);
+    var parts = new NodeParts(system, gossip, replacedBy, transport, arbiter, services, clients);
     var admin = stops.push("admin", new Admin(options, parts, routes));
     admin.start(modules.messageClasses());
-    return new RosterNode(options, parts, admin, stops);
+    return RosterNode.withPorts(options, parts, admin, stops);
   }
 
   private ProcessSystem processes(NodeId id) {
@@ -116,12 +93,5 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             .withRebuildAfter(options.rebuildAfter()),
         gossip,
         Ticker.SYSTEM);
-  }
-
-  private FleetOptions fleetOptions() {
-    return options
-        .dataDirectory()
-        .map(FleetOptions.DEFAULT::withDataDirectory)
-        .orElse(FleetOptions.DEFAULT);
   }
 }

@@ -20,6 +20,7 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.NodeStopper;
 import io.roster.node.internal.StopStack;
 import io.roster.node.internal.links.Admission;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,20 +58,49 @@ public final class RosterNode implements Workers, AutoCloseable {
   private static final Duration READY_POLL = Duration.ofMillis(10);
 
   private final NodeOptions options;
-  private final NodeParts parts;
-  private final Admin admin;
-  private final NodeStopper stopper;
+  private final NodeServices services;
+  private final Runnable leave;
+  private final Runnable crash;
+
+  /** Null in a test cluster. */
+  private final @Nullable Network network;
+
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final CompletableFuture<LeaveReport> stopped = new CompletableFuture<>();
   private final CompletableFuture<NodeId> replaced = new CompletableFuture<>();
   private final CompletableFuture<String> refused = new CompletableFuture<>();
   private final CompletableFuture<ExitReason> failed = new CompletableFuture<>();
 
-  RosterNode(NodeOptions options, NodeParts parts, Admin admin, StopStack stops) {
+  /** The parts of a node that need ports. */
+  private record Network(NodeParts parts, Admin admin, NodeStopper stopper) {}
+
+  private RosterNode(
+      NodeOptions options,
+      NodeServices services,
+      Runnable leave,
+      Runnable crash,
+      @Nullable Network network) {
     this.options = options;
-    this.parts = parts;
-    this.admin = admin;
-    this.stopper = new NodeStopper(options, parts, stops);
+    this.services = services;
+    this.leave = leave;
+    this.crash = crash;
+    this.network = network;
+  }
+
+  static RosterNode withPorts(NodeOptions options, NodeParts parts, Admin admin, StopStack stops) {
+    var stopper = new NodeStopper(options, parts, stops);
+    return new RosterNode(
+        options,
+        parts.services(),
+        stopper::drainAndLeave,
+        stops::stopAll,
+        new Network(parts, admin, stopper));
+  }
+
+  /** Internal: creates a node of the {@code TestCluster} in {@code registry-junit}. */
+  public static RosterNode withoutPorts(
+      NodeOptions options, NodeServices services, Runnable leave, Runnable crash) {
+    return new RosterNode(options, services, leave, crash, null);
   }
 
   /**
@@ -185,7 +216,7 @@ public final class RosterNode implements Workers, AutoCloseable {
   }
 
   public NodeId id() {
-    return parts.system().node();
+    return services.ports().system().node();
   }
 
   public NodeOptions options() {
@@ -194,12 +225,12 @@ public final class RosterNode implements Workers, AutoCloseable {
 
   /** The processes of this node. */
   public ProcessSystem system() {
-    return parts.system();
+    return services.ports().system();
   }
 
   /** The cluster-wide names. */
   public GlobalNames names() {
-    return parts.names();
+    return services.names();
   }
 
   @Override
@@ -209,79 +240,83 @@ public final class RosterNode implements Workers, AutoCloseable {
 
   /** The workers of the cluster. */
   public Fleet fleet() {
-    return parts.fleet();
+    return services.fleet();
   }
 
   /** The connected nodes. */
   public Nodes nodes() {
-    return parts.toolbox().nodes();
+    return services.toolbox().nodes();
   }
 
   /** Runs functions and starts processes on other nodes. */
   public Rpc rpc() {
-    return parts.toolbox().rpc();
+    return services.toolbox().rpc();
   }
 
   public Groups groups() {
-    return parts.toolbox().groups();
+    return services.toolbox().groups();
   }
 
   public Topics topics() {
-    return parts.toolbox().topics();
+    return services.toolbox().topics();
   }
 
   public Locks locks() {
-    return parts.toolbox().locks();
+    return services.toolbox().locks();
   }
 
   /** Worker states that could not be merged after a split. */
   public KeptStates keptStates() {
-    return parts.keptStates();
+    return services.keptStates();
   }
 
   public Membership membership() {
-    return parts.membership();
+    return services.ports().membership();
   }
 
   public Transport transport() {
-    return parts.transport();
+    return services.ports().transport();
   }
 
   /** The state that the admin port shows. */
   public NodeView view() {
-    return admin.view();
+    return network().admin.view();
   }
 
   /** The address that other nodes use as a seed. */
   public InetSocketAddress gossipAddress() {
-    return parts.membership().self().gossipAddress();
+    return network().parts.membership().self().gossipAddress();
   }
 
   /** The address that nodes and clients connect to. */
   public InetSocketAddress linkAddress() {
-    return new InetSocketAddress(options.advertise(), parts.transport().localAddress().getPort());
+    return new InetSocketAddress(
+        options.advertise(), network().parts.transport().localAddress().getPort());
   }
 
   /** The address of the embedded Hazelcast member. */
   public InetSocketAddress arbiterAddress() {
-    return parts.arbiter().address();
+    return network().parts.arbiter().address();
   }
 
   public InetSocketAddress adminAddress() {
-    return admin.address();
+    return network().admin.address();
   }
 
   /**
    * Whether all stored data is replicated, so that any one node may crash. Waits for other nodes.
    */
   public boolean hasAllCopies() {
-    return parts.arbiter().hasAllCopies();
+    return network == null || network.parts.arbiter().hasAllCopies();
   }
 
   /**
    * Waits until all readiness checks pass. Returns false on timeout, or if the node has stopped.
    */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
+    if (network == null) {
+      return !stopped.isDone();
+    }
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!view().readiness().ready()) {
       if (stopped.isDone() || System.nanoTime() - deadline > 0) {
@@ -298,7 +333,7 @@ public final class RosterNode implements Workers, AutoCloseable {
    * report.
    */
   public LeaveReport leave() {
-    stopOnce(stopper::drainAndLeave);
+    stopOnce(leave);
     return stopped.join();
   }
 
@@ -310,7 +345,7 @@ public final class RosterNode implements Workers, AutoCloseable {
 
   /** Stops at once without notifying other nodes. For tests. */
   public void crash() {
-    stopOnce(stopper.stops()::stopAll);
+    stopOnce(crash);
   }
 
   /** Completes only if this node has stopped because a newer node has its name. */
@@ -331,13 +366,21 @@ public final class RosterNode implements Workers, AutoCloseable {
     return failed.copy();
   }
 
+  private Network network() {
+    if (network == null) {
+      throw new UnsupportedOperationException(
+          "expected a node with ports, got: node " + options.name() + " of a test cluster");
+    }
+    return network;
+  }
+
   private void addShutdownHook() {
-    Runnable leave =
+    Runnable onShutdown =
         () -> {
           LOG.info("{}: leaving because the JVM is shutting down", id());
           leave();
         };
-    var hook = new Thread(leave, "leave@" + options.name());
+    var hook = new Thread(onShutdown, "leave@" + options.name());
     Runtime.getRuntime().addShutdownHook(hook);
     // The removal fails harmlessly if the JVM is already shutting down.
     var _ = stopped.thenRun(() -> Runtime.getRuntime().removeShutdownHook(hook));
@@ -347,7 +390,7 @@ public final class RosterNode implements Workers, AutoCloseable {
   private void publishLinkAddress() {
     var literal = InetAddress.ofLiteral(options.advertise().getHostAddress());
     var address = new InetSocketAddress(literal, linkAddress().getPort());
-    parts.membership().updateMetadata(metadata -> metadata.withLink(address));
+    network().parts.membership().updateMetadata(metadata -> metadata.withLink(address));
   }
 
   /**
@@ -356,20 +399,22 @@ public final class RosterNode implements Workers, AutoCloseable {
   private void stopOnFatalEvents() {
     Executor thread =
         task -> Thread.ofPlatform().daemon().name("watch@" + options.name()).start(task);
-    var _ = parts.replacedBy().thenAcceptAsync(this::onReplaced, thread);
+    var _ = network().parts.replacedBy().thenAcceptAsync(this::onReplaced, thread);
     system().whenExited(Part.supervisor(system()), why -> thread.execute(() -> onFailed(why)));
     thread.execute(this::stopIfRefused);
   }
 
   /** The other nodes now ignore this one, so it can neither move workers nor leave. */
   private void onReplaced(NodeId by) {
-    if (stopBecause(by + " has replaced this node; rename one of them", stopper::stopSilently)) {
+    if (stopBecause(
+        by + " has replaced this node; rename one of them", network().stopper::stopSilently)) {
       replaced.complete(by);
     }
   }
 
   private void onFailed(ExitReason reason) {
-    if (stopBecause("the supervisor of its parts exited: " + reason, stopper::stopSilently)) {
+    if (stopBecause(
+        "the supervisor of its parts exited: " + reason, network().stopper::stopSilently)) {
       failed.complete(reason);
     }
   }
@@ -378,9 +423,12 @@ public final class RosterNode implements Workers, AutoCloseable {
     try {
       var refusal =
           Admission.awaitRefusal(
-              parts.transport(), membership(), () -> stopping.get() || view().readiness().ready());
+              network().parts.transport(),
+              membership(),
+              () -> stopping.get() || view().readiness().ready());
       if (refusal.isPresent()
-          && stopBecause("the other nodes refuse this one: " + refusal.get(), stopper::leave)) {
+          && stopBecause(
+              "the other nodes refuse this one: " + refusal.get(), network().stopper::leave)) {
         refused.complete(refusal.get());
       }
     } catch (InterruptedException e) {
@@ -406,7 +454,7 @@ public final class RosterNode implements Workers, AutoCloseable {
       steps.run();
     } finally {
       var took = Duration.ofNanos(System.nanoTime() - started);
-      var drained = parts.fleet().drainProgress();
+      var drained = services.fleet().drainProgress();
       stopped.complete(new LeaveReport(drained.moved(), drained.ended(), took));
     }
     return true;

@@ -23,8 +23,22 @@ public record NodeParts(
     CompletableFuture<NodeId> replacedBy,
     NettyTransport transport,
     HazelcastArbiter arbiter,
-    GlobalNames names,
-    Toolbox toolbox,
-    Fleet fleet,
-    KeptStates keptStates,
-    ClientAcceptor clients) {}
+    NodeServices services,
+    ClientAcceptor clients) {
+
+  public GlobalNames names() {
+    return services.names();
+  }
+
+  public Toolbox toolbox() {
+    return services.toolbox();
+  }
+
+  public Fleet fleet() {
+    return services.fleet();
+  }
+
+  public KeptStates keptStates() {
+    return services.keptStates();
+  }
+}

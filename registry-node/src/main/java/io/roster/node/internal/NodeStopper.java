@@ -1,9 +1,7 @@
 package io.roster.node.internal;
 
-import io.roster.core.machine.Part;
 import io.roster.node.config.NodeOptions;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -64,9 +62,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
     var timeout = options.stopTimeout();
     long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      var spared = new HashSet<>(parts.toolbox().locks().holders());
-      spared.add(Part.supervisor(parts.system()));
-      OrderlyStop.stopRoots(parts.system(), timeout.dividedBy(2), spared);
+      parts.services().stopProcesses(timeout.dividedBy(2));
       afterProcesses.run();
     } finally {
       stopParts(Duration.ofNanos(deadline - System.nanoTime()));

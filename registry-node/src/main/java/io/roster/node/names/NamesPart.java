@@ -175,7 +175,7 @@ final class NamesPart {
    */
   private void processExited(Pid pid, ExitReason reason) {
     if (reason instanceof ExitReason.Moved && !closed) {
-      var _ = system.timers().after(MOVE_DELAY, () -> release(pid));
+      var _ = part.timers().after(MOVE_DELAY, () -> release(pid));
     } else {
       release(pid);
     }

@@ -75,6 +75,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   private final WorkerType<S, M, A> type;
   private final Function<Pid, WorkerSetup> setup;
   private final BiConsumer<Pid, Event> listener;
+  private final WorkerClock clock;
   private final HeldMessages held;
   private final HeldOutput output = new HeldOutput();
 
@@ -115,6 +116,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     system = fleet.system;
     codec = fleet.ports.messages();
     name = desired.name();
+    clock = new WorkerClock(system, fleet.part);
     held = new HeldMessages(system, codec);
   }
 
@@ -174,7 +176,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     try (var _ = MDC.putCloseable(MDC_KEY, name.value())) {
       if (item == Wake.TICK) {
         tickNanos = Machine.NEVER;
-        performAll(machine.tick(fleet.now()));
+        performAll(machine.tick(clock.now()));
       } else if (item instanceof WorkerInput input) {
         feed(input);
       } else if (item != Wake.RESULT) {
@@ -220,16 +222,17 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     return idleTimeoutNanos == Machine.NEVER
         ? Next.proceed(visibleState)
         : Next.proceed(visibleState)
-            .withIdleTimeout(Duration.ofNanos(Math.max(0, idleTimeoutNanos - fleet.now())));
+            .withIdleTimeout(
+                Duration.ofNanos(Math.max(0, idleTimeoutNanos - system.ticker().nowNanos())));
   }
 
   private void scheduleTick() {
     long wakeNanos = machine.wakeNanos();
     if (wakeNanos < tickNanos) {
-      long now = fleet.now();
+      long now = clock.now();
       tickNanos = Math.max(wakeNanos, now + TIMER_MIN_NANOS);
       Pid pid = self.pid();
-      var _ = system.timers().after(Duration.ofNanos(tickNanos - now), () -> send(pid, Wake.TICK));
+      var _ = clock.timers().after(Duration.ofNanos(tickNanos - now), () -> send(pid, Wake.TICK));
     }
   }
 
@@ -288,7 +291,8 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
 
   private void follow(Follow follow) {
     switch (follow) {
-      case Follow.IdleAfter(Duration timeout) -> idleTimeoutNanos = fleet.now() + timeout.toNanos();
+      case Follow.IdleAfter(Duration timeout) ->
+          idleTimeoutNanos = system.ticker().nowNanos() + timeout.toNanos();
       case Follow.Nothing _ -> idleTimeoutNanos = Machine.NEVER;
       case Follow.Continue(Object message) -> held.addFirst(message);
     }
@@ -321,10 +325,14 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   }
 
   private void feed(WorkerInput input) {
-    performAll(machine.handle(input, fleet.now()));
+    clock.onInput(input);
+    performAll(machine.handle(input, clock.now()));
   }
 
   private void performAll(List<WorkerEffect> effects) {
+    if (clock.follow(machine.phase())) {
+      tickNanos = Machine.NEVER;
+    }
     effects.forEach(this::perform);
     if (!results.isEmpty()) {
       feed(results.remove());

@@ -1,0 +1,26 @@
+package io.roster.node.internal;
+
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.membership.Membership;
+import io.roster.net.nodes.Nodes;
+import io.roster.net.transport.Transport;
+import io.roster.node.fleet.internal.record.RecordStore;
+import io.roster.node.names.internal.NameStore;
+import java.util.Map;
+
+/**
+ * What the {@link NodeServices} run on: sockets and Hazelcast in production, memory in a test.
+ *
+ * @param beforeMonitors reports a node's failure before monitors of its processes fire, so that its
+ *     names are free by then
+ * @param provided the objects that modules provide for workers
+ */
+public record NodePorts(
+    ProcessSystem system,
+    Transport transport,
+    Nodes.Network network,
+    Membership membership,
+    Membership beforeMonitors,
+    NameStore names,
+    RecordStore records,
+    Map<Class<?>, Object> provided) {}

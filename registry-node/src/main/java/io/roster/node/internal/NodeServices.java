@@ -1,0 +1,89 @@
+package io.roster.node.internal;
+
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.module.ModuleSetup;
+import io.roster.net.internal.remote.RemoteSignals;
+import io.roster.net.nodes.Nodes;
+import io.roster.net.rpc.Rpc;
+import io.roster.net.transport.Transport;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.KeptStates;
+import io.roster.node.fleet.internal.FleetNode;
+import io.roster.node.fleet.internal.FleetOptions;
+import io.roster.node.fleet.internal.FleetPorts;
+import io.roster.node.fleet.internal.MessageCodec;
+import io.roster.node.fleet.internal.StoredKeptStates;
+import io.roster.node.groups.Groups;
+import io.roster.node.groups.Topics;
+import io.roster.node.locks.Locks;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.toolbox.Toolbox;
+import java.time.Duration;
+import java.util.HashSet;
+
+/** What applications use of a node. It is the same in production and in a test cluster. */
+public record NodeServices(
+    NodePorts ports,
+    MessageTypes types,
+    GlobalNames names,
+    Toolbox toolbox,
+    Fleet fleet,
+    KeptStates keptStates) {
+
+  /** Starts remote signals, names, the toolbox and workers, on a transport without links. */
+  public static NodeServices start(
+      NodePorts ports, ModuleSetup modules, NodeOptions options, StopStack stops) {
+    ProcessSystem system = ports.system();
+    Transport transport = ports.transport();
+    MessageTypes types = modules.messageTypes();
+    RemoteSignals.connect(system, transport, types);
+
+    var names =
+        stops.push(
+            "names",
+            GlobalNames.start(
+                system, transport, ports.beforeMonitors(), ports.names(), options.names()));
+
+    var toolbox =
+        new Toolbox(
+            Nodes.start(system, transport, ports.network()),
+            Rpc.serve(system, types, modules.exports()),
+            Groups.start(system, transport),
+            Topics.start(system, transport, types),
+            new Locks(system, names));
+    var _ = system.extension(Toolbox.class, () -> toolbox);
+
+    var messages = MessageCodec.of(types, system);
+    var fleetPorts =
+        new FleetPorts(
+            system,
+            transport,
+            ports.membership(),
+            names,
+            ports.records(),
+            messages,
+            ports.provided());
+    var fleet = stops.push("workers", FleetNode.start(fleetPorts, fleetOptions(options)));
+    modules.workerTypes().forEach(fleet::register);
+    var kept =
+        new StoredKeptStates(ports.records(), messages, fleet::workers, modules.workerTypes());
+    return new NodeServices(ports, types, names, toolbox, fleet, kept);
+  }
+
+  private static FleetOptions fleetOptions(NodeOptions options) {
+    return options
+        .dataDirectory()
+        .map(FleetOptions.DEFAULT::withDataDirectory)
+        .orElse(FleetOptions.DEFAULT);
+  }
+
+  /** Stops the application's processes. Blocks for at most {@code timeout}. */
+  public void stopProcesses(Duration timeout) {
+    var spared = new HashSet<>(toolbox.locks().holders());
+    spared.add(Part.supervisor(ports.system()));
+    OrderlyStop.stopRoots(ports.system(), timeout, spared);
+  }
+}
