@@ -12,16 +12,12 @@
 
   <artifactId>registry-junit</artifactId>
   <name>Roster JUnit</name>
-  <description>A JUnit extension for testing workers in a real cluster</description>
+  <description>A JUnit extension that runs a cluster in memory, with splits, crashes and a test clock</description>
 
   <dependencies>
     <dependency>
       <groupId>io.roster</groupId>
       <artifactId>registry-node</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

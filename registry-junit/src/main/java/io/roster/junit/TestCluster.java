@@ -1,132 +1,438 @@
 package io.roster.junit;
 
-import static org.awaitility.Awaitility.await;
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+import static java.util.Objects.requireNonNull;
 
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.server.ServerRef;
-import io.roster.net.membership.Member;
-import io.roster.node.NodeStartException;
+import io.roster.junit.TestNode.State;
+import io.roster.net.internal.module.ModuleSetup;
+import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
+import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.internal.NodeServices;
 import io.roster.worker.RosterModule;
-import java.net.InetSocketAddress;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
+import io.roster.worker.Workers;
+import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Starts a cluster on loopback before each test and stops it afterwards. Register it with
- * {@code @RegisterExtension}. Not thread-safe.
+ * A cluster in memory, with faults and a clock that the test controls. Get one from {@link
+ * RosterCluster}, or from {@link #start} in a try-with-resources statement. Thread-safe.
  *
- * <p>Methods that change the cluster return when every worker runs on a live node. They fail the
- * test if that takes more than a minute.
+ * <p>Its nodes run the production code for processes, encoding, names, groups, locks and workers.
+ * They have no ports, so methods of {@link RosterNode} that need one throw {@link
+ * UnsupportedOperationException}.
+ *
+ * <p>Every method that changes the cluster first waits until earlier messages are handled, and
+ * returns when the cluster has {@linkplain #settle settled}.
  */
-public final class TestCluster implements BeforeEachCallback, AfterEachCallback {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+public final class TestCluster implements AutoCloseable {
 
-  private final int size;
+  private static final Duration SHORT_STEP = Duration.ofMillis(100);
+  private static final Duration LONG_STEP = Duration.ofSeconds(1);
+
+  /** Covers the delays before starts and moves, and their retries. */
+  private static final Duration SHORT_STEPS_MIN = Duration.ofSeconds(2);
+
+  /** Covers the longest delay: the search for unsaved states after a node has reconnected. */
+  private static final Duration SETTLE_MIN = Duration.ofSeconds(12);
+
+  /** Covers the longest delay between two restarts of a worker. */
+  private static final Duration SETTLE_MAX = Duration.ofSeconds(45);
+
   private final List<RosterModule> modules;
-  private final List<RosterNode> nodes = new ArrayList<>();
-  private int started;
+  private final ClusterLoop loop = new ClusterLoop();
+  private final Topology topology = new Topology(loop);
+  private final TestClock clock = new TestClock(Instant.now(), loop.testTime);
+  private final IdleWait idle =
+      new IdleWait(loop, () -> topology.nodes().stream().map(node -> node.system).toList());
+  private final Map<TestNode, RosterNode> handles = new ConcurrentHashMap<>();
+  private final Set<NodeName> usedNames = new HashSet<>();
+  private long incarnations;
+  private volatile boolean isClosed;
 
-  /** A cluster of {@code size} nodes, each with the given modules. */
-  public TestCluster(int size, RosterModule... modules) {
-    if (size < 1) {
-      throw new IllegalArgumentException("expected one node or more, got: " + size);
+  private TestCluster(List<RosterModule> modules) {
+    this.modules = modules;
+  }
+
+  /** Starts nodes named a, b, c and so on, each with these modules. */
+  public static TestCluster start(int nodes, RosterModule... modules) {
+    checkArgument(nodes >= 1, "expected one node or more, got: %s", nodes);
+    return start(
+        IntStream.range(0, nodes).mapToObj(i -> NodeOptions.loopback(nameAt(i))).toList(), modules);
+  }
+
+  /** Starts one node for each of the options. See {@link #addNode(NodeOptions)}. */
+  public static TestCluster start(List<NodeOptions> nodes, RosterModule... modules) {
+    checkArgument(!nodes.isEmpty(), "expected one node or more, got: none");
+    var cluster = new TestCluster(List.of(modules));
+    try {
+      nodes.forEach(cluster::startNode);
+      cluster.settle();
+      return cluster;
+    } catch (RuntimeException | Error e) {
+      cluster.close();
+      throw e;
     }
-    this.size = size;
-    this.modules = List.of(modules);
   }
 
-  @Override
-  public void beforeEach(ExtensionContext context) throws NodeStartException {
-    for (int i = 0; i < size; i++) {
-      addNode();
-    }
+  private static String nameAt(int index) {
+    return Character.toString('a' + index % 26) + (index < 26 ? "" : index / 26);
   }
 
-  @Override
-  public void afterEach(ExtensionContext context) {
-    nodes.forEach(RosterNode::crash);
-    nodes.clear();
-  }
-
-  /** The running nodes, oldest first. */
+  /** The nodes that run, oldest first. Leaves out paused nodes. */
   public List<RosterNode> nodes() {
-    return List.copyOf(nodes);
+    return running().map(this::handle).toList();
   }
 
-  public RosterNode addNode() throws NodeStartException {
-    var seeds = nodes.stream().map(RosterNode::gossipAddress).toArray(InetSocketAddress[]::new);
-    var builder = RosterNode.loopback("n" + ++started, seeds).withoutShutdownHook();
-    modules.forEach(builder::module);
-    var node = builder.start();
-    nodes.add(node);
-    awaitStable();
-    return node;
+  /** The oldest node that runs, for calls that may start on any node. */
+  public RosterNode node() {
+    return running()
+        .findFirst()
+        .map(this::handle)
+        .orElseThrow(() -> new IllegalStateException("expected a running node, got: " + this));
   }
 
-  /** Starts a worker of a type that one of the modules registers. */
-  public void startWorker(String name, String type, Object args) {
-    nodes.getFirst().fleet().start(new ProcessName(name), type, args).orElseThrow();
-    awaitStable();
-  }
-
-  /** A reference that sends through the oldest node. Get a new one after that node has stopped. */
-  public <M> ServerRef<M> ref(String name) {
-    return nodes.getFirst().names().ref(name);
-  }
-
-  /** The node that runs the owner of a global name. */
-  public RosterNode nodeOf(String name) {
-    var owner = nodes.getFirst().names().whereis(new ProcessName(name)).map(Pid::node);
-    return nodes.stream()
-        .filter(node -> owner.equals(Optional.of(node.id())))
-        .findAny()
-        .orElseThrow(
-            () -> new IllegalArgumentException("expected a registered name, got: " + name));
+  /** The running or paused node with this name. */
+  public RosterNode node(String name) {
+    return handle(find(name));
   }
 
   /**
-   * Waits until all stored states are replicated, then stops a node without notifying the others.
+   * A reference that sends each message through {@link #node()}, so it stays usable when nodes are
+   * killed. During a split, use {@link Workers#worker} of a node on the side that you mean.
    */
-  public void crash(RosterNode node) {
-    await("replication of all states")
-        .atMost(TIMEOUT)
-        .until(() -> nodes.stream().allMatch(RosterNode::hasAllCopies));
-    node.crash();
-    nodes.remove(node);
-    awaitStable();
+  public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    var _ = node().worker(type, id); // checks the arguments
+    return new AnyNodeWorkerRef<>(type.nameOf(id).value(), () -> node().worker(type, id));
   }
 
-  /** Stops a node gracefully, so that its workers move. */
-  public void leave(RosterNode node) {
-    node.leave();
-    nodes.remove(node);
-    awaitStable();
+  /** The name of the node that runs this worker, as {@link #node()} sees it. */
+  public String nodeOf(WorkerType<?, ?, ?> type, String id) {
+    return nodeOf(type.nameOf(id).value());
   }
 
-  private void awaitStable() {
-    await("all nodes ready and all workers running")
-        .atMost(TIMEOUT)
-        .until(() -> nodes.stream().allMatch(this::isStable));
+  /** The name of the node that runs the owner of a global name, as {@link #node()} sees it. */
+  public String nodeOf(String globalName) {
+    awaitIdle();
+    var names = node().names();
+    return names
+        .whereis(new ProcessName(globalName))
+        .map(owner -> owner.nodeName().value())
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "expected the name of a running process, one of %s, got: %s"
+                        .formatted(names.names().keySet(), globalName)));
   }
 
-  private boolean isStable(RosterNode node) {
-    var workers = node.fleet().workers();
-    return node.view().readiness().ready()
-        && node.membership().members().stream().filter(Member::isUp).count() == nodes.size()
-        && workers.equals(nodes.getFirst().fleet().workers())
-        && workers.stream().allMatch(this::isRunning);
+  /** Adds a node with the first unused name of a, b, c and so on. */
+  public synchronized RosterNode addNode() {
+    int index = 0;
+    while (usedNames.contains(new NodeName(nameAt(index)))) {
+      index++;
+    }
+    return addNode(nameAt(index));
   }
 
-  private boolean isRunning(WorkerView worker) {
-    return nodes.stream()
-        .anyMatch(node -> worker.pid().filter(pid -> pid.node().equals(node.id())).isPresent());
+  /** Adds a node, or restarts one that was killed or has left. */
+  public RosterNode addNode(String name) {
+    return addNode(NodeOptions.loopback(name));
+  }
+
+  /**
+   * Adds a node with the name, roles, weight, limits and name options of {@code options}. During a
+   * split, it joins the side of the oldest node.
+   */
+  public synchronized RosterNode addNode(NodeOptions options) {
+    awaitIdle();
+    RosterNode node = startNode(options);
+    runProtocols();
+    return node;
+  }
+
+  private RosterNode startNode(NodeOptions options) {
+    checkArgument(
+        topology.nodes().stream().noneMatch(node -> node.name().equals(options.name())),
+        "expected a name that none of %s has, got: %s",
+        this,
+        options.name());
+    usedNames.add(options.name());
+    var setup = ModuleSetup.of(modules);
+    var node = new TestNode(options, ++incarnations, loop, topology);
+    try {
+      NodeServices services = node.start(setup, topology, clock);
+      var handle =
+          RosterNode.withoutPorts(
+              options, services, () -> drainAndLeave(node, services), () -> crash(node));
+      handles.put(node, handle);
+      topology.add(node);
+      for (RosterModule module : modules) {
+        if (module instanceof NodeModule started) {
+          idle.await();
+          started.start(handle);
+        }
+      }
+      return handle;
+    } catch (Exception e) {
+      remove(node, State.KILLED);
+      throw new IllegalStateException(
+          "node " + options.name() + " cannot start: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Stops a node like {@code kill -9}: it stores and sends nothing more, and no {@code terminate}
+   * runs. Same as {@link RosterNode#crash}.
+   */
+  public void kill(String name) {
+    node(name).crash();
+  }
+
+  private synchronized void crash(TestNode node) {
+    if (!isClosed) {
+      idle.awaitFirst();
+      remove(node, State.KILLED);
+      runProtocols();
+    }
+  }
+
+  /** Stops a node like SIGTERM: its workers move first. Same as {@link RosterNode#leave}. */
+  public void leave(String name) {
+    var _ = handle(find(name, State.RUNNING)).leave();
+  }
+
+  private synchronized void drainAndLeave(TestNode node, NodeServices services) {
+    if (isClosed || !node.isRunning()) {
+      crash(node);
+      return;
+    }
+    idle.awaitFirst();
+    var drained = services.fleet().drainToLeave();
+    runProtocols(
+        () ->
+            drained.isDone()
+                ? Optional.empty()
+                : Optional.of(
+                    "node %s to move its workers, got: %s"
+                        .formatted(node.name(), services.fleet().moves())));
+    services.stopProcesses(node.options.stopTimeout());
+    idle.await();
+    remove(node, State.LEFT);
+    runProtocols();
+  }
+
+  private void remove(TestNode node, State state) {
+    topology.remove(node, state);
+    node.stop();
+  }
+
+  /**
+   * Freezes a node until {@link #resume}, like a long garbage collection. Its processes and timers
+   * do not run. The other nodes declare it dead and take over its workers.
+   */
+  public synchronized void pause(String name) {
+    TestNode node = find(name, State.RUNNING);
+    change(() -> topology.pause(node));
+  }
+
+  /** Lets a paused node continue. It does not know at first that it was declared dead. */
+  public synchronized void resume(String name) {
+    TestNode node = find(name, State.PAUSED);
+    change(() -> topology.resume(node));
+  }
+
+  /**
+   * Separates these nodes from all others until {@link #heal}. Both sides continue, and each has
+   * the states of all workers. Call it again to split a side further.
+   */
+  public synchronized void split(String... names) {
+    List<TestNode> separated = Stream.of(names).map(this::find).distinct().toList();
+    var sides = separated.stream().map(node -> node.stores.side).distinct().toList();
+    checkArgument(
+        sides.size() == 1
+            && topology.nodes().stream()
+                .anyMatch(node -> sides.contains(node.stores.side) && !separated.contains(node)),
+        "expected some but not all nodes of one side of %s, got: %s",
+        this,
+        List.of(names));
+    change(() -> topology.split(separated));
+  }
+
+  /**
+   * Ends all splits. On return, each name has one owner, and each running worker has merged or kept
+   * its other states. Paused nodes stay paused.
+   */
+  public synchronized void heal() {
+    change(topology::heal);
+  }
+
+  /**
+   * Moves the clock. Timers fire in order, and the cluster handles the effects of each before the
+   * next, so a periodic timer fires once for each period.
+   *
+   * <p>The clock drives {@code sendAfter}, {@code timers()}, idle timeouts, passivation, {@code
+   * Durability.Interval} and the restart limits of supervisors. Blocking waits, such as the timeout
+   * of a call, use real time.
+   */
+  public synchronized void advance(Duration duration) {
+    checkArgument(
+        !duration.isNegative()
+            && duration.compareTo(MovableTimers.SPAN_MAX.minusNanos(loop.testTime.nowNanos())) <= 0,
+        "expected a duration from zero to 100 years in total, got: %s",
+        duration);
+    awaitIdle();
+    for (long remaining = duration.toNanos(); remaining > 0; ) {
+      long step = loop.testTime.untilNext(remaining);
+      // The protocols go first, because their timers were due before the end of the step.
+      loop.protocolTime.advance(step);
+      idle.await();
+      loop.testTime.advance(step);
+      idle.await();
+      remaining -= step;
+    }
+    runProtocols();
+  }
+
+  /**
+   * The time that only {@link #advance} moves, in UTC. It starts at the real time. Workers get it
+   * in place of a system clock that a module provides.
+   */
+  public Clock clock() {
+    return clock.utc();
+  }
+
+  /**
+   * Waits until all messages are handled, no worker moves and every worker that should run does.
+   * Use it after a cast, or to read a name or group on another node. It does not move the clock.
+   *
+   * @throws AssertionError if a worker cannot start, or a handler runs for 30 seconds
+   */
+  public synchronized void settle() {
+    change(() -> {});
+  }
+
+  private void change(Runnable change) {
+    awaitIdle();
+    change.run();
+    runProtocols();
+  }
+
+  private synchronized void awaitIdle() {
+    checkState(!isClosed, "expected a running cluster, got: one that is closed");
+    idle.awaitFirst();
+  }
+
+  private void runProtocols() {
+    runProtocols(() -> running().map(this::unsettled).flatMap(Optional::stream).findFirst());
+  }
+
+  /** Skips the delays of the protocols until they are over and no {@code problem} is left. */
+  private void runProtocols(Supplier<Optional<String>> problem) {
+    long startNanos = System.nanoTime();
+    Duration skipped = Duration.ZERO;
+    while (true) {
+      idle.await();
+      Optional<String> found =
+          skipped.compareTo(SHORT_STEPS_MIN) < 0 ? Optional.of("") : problem.get();
+      if (found.isEmpty() && skipped.compareTo(SETTLE_MIN) >= 0) {
+        return;
+      }
+      // Under traffic, the skipped time may run ahead of the work.
+      boolean mayWait =
+          idle.hasTraffic() && System.nanoTime() - startNanos < ClusterLoop.TIMEOUT.toNanos();
+      if (found.isPresent() && skipped.compareTo(SETTLE_MAX) >= 0 && !mayWait) {
+        throw new AssertionError("the cluster did not settle: expected " + found.get());
+      }
+      Duration step = found.isPresent() ? SHORT_STEP : LONG_STEP;
+      loop.protocolTime.advance(step.toNanos());
+      skipped = skipped.plus(step);
+    }
+  }
+
+  private Optional<String> unsettled(TestNode node) {
+    var fleet = handle(node).fleet();
+    if (fleet.stats().movesRunning() > 0) {
+      return Optional.of("no moves on node %s, got: %s".formatted(node.name(), fleet.moves()));
+    }
+    return fleet.workers().stream()
+        .filter(worker -> !isSettled(worker, node))
+        .findFirst()
+        .map(
+            worker ->
+                "worker %s to run on node %s, got: no process. The log has the reason"
+                    .formatted(worker.name(), worker.belongsOn().orElseThrow()));
+  }
+
+  private boolean isSettled(WorkerView worker, TestNode observer) {
+    var runsOn = worker.pid().map(Pid::node);
+    return worker.isIdle()
+        || worker.isStateLost()
+        || worker.belongsOn().isEmpty()
+        || running()
+            .anyMatch(node -> observer.reaches(node) && runsOn.equals(Optional.of(node.id)));
+  }
+
+  private Stream<TestNode> running() {
+    return topology.nodes().stream().filter(TestNode::isRunning);
+  }
+
+  private RosterNode handle(TestNode node) {
+    return requireNonNull(handles.get(node));
+  }
+
+  private TestNode find(String name) {
+    return topology.nodes().stream()
+        .filter(node -> node.name().value().equals(name))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "expected a node of %s, got: %s".formatted(this, name)));
+  }
+
+  private TestNode find(String name, State state) {
+    TestNode node = find(name);
+    String expected = state == State.PAUSED ? "paused" : "running";
+    checkState(node.state == state, "expected a %s node of %s, got: %s", expected, this, name);
+    return node;
+  }
+
+  /** Kills all nodes. */
+  @Override
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    topology.nodes().forEach(node -> node.inbox.close());
+    try (loop;
+        topology) {
+      loop.executeAndWait(() -> {});
+    } finally {
+      topology.nodes().forEach(TestNode::stop);
+    }
+  }
+
+  /** The nodes by side, such as {@code [a, b (paused) | c]}. */
+  @Override
+  public String toString() {
+    return topology.toString();
   }
 }

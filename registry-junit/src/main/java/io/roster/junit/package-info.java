@@ -1,4 +1,4 @@
-/** Test support for applications: a real cluster inside a JUnit test. */
+/** Test support for applications: a cluster in memory, started by {@link RosterCluster}. */
 @NullMarked
 package io.roster.junit;
 

@@ -1,0 +1,117 @@
+package io.roster.junit;
+
+import com.google.common.collect.Maps;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessInfo;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.internal.module.ModuleSetup;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberState;
+import io.roster.net.membership.NodeMetadata;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.NodePorts;
+import io.roster.node.internal.NodeServices;
+import io.roster.node.internal.StopStack;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+
+/** One incarnation of a node, with its in-memory ports. */
+final class TestNode {
+
+  enum State {
+    RUNNING,
+    PAUSED,
+    KILLED,
+    LEFT
+  }
+
+  final NodeId id;
+  final NodeOptions options;
+  final ClusterLoop.Inbox inbox;
+  final ProcessSystem system;
+  final MemberView view;
+  final StoreAccess stores;
+
+  /** Changed on the loop. */
+  volatile State state = State.RUNNING;
+
+  private final StopStack stops = new StopStack();
+  private List<Pid> suspended = List.of();
+
+  TestNode(NodeOptions options, long incarnation, ClusterLoop loop, Topology topology) {
+    this.options = options;
+    id = new NodeId(options.name(), incarnation);
+    inbox = loop.new Inbox();
+    system =
+        ProcessSystem.builder(id)
+            .limits(options.limits())
+            .ticker(loop.testTime)
+            .timers((delay, action) -> loop.testTime.after(delay, () -> inbox.execute(action)))
+            .build();
+    Part.runAllOn(system, inbox);
+    var metadata =
+        NodeMetadata.PLAIN
+            .withArbiterReady(true)
+            .withWeight(options.weight())
+            .withRoles(options.roles());
+    var noPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    var self = new Member(id, noPort, MemberState.ALIVE, 0, metadata);
+    view = new MemberView(self, inbox, topology::update);
+    stores = new StoreAccess(inbox, topology.firstSide());
+  }
+
+  NodeName name() {
+    return id.name();
+  }
+
+  boolean isRunning() {
+    return state == State.RUNNING;
+  }
+
+  boolean reaches(TestNode other) {
+    return isRunning() && other.isRunning() && stores.side.equals(other.stores.side);
+  }
+
+  NodeServices start(ModuleSetup modules, Topology topology, TestClock clock) {
+    Map<Class<?>, Object> provided =
+        Map.copyOf(Maps.transformValues(modules.provided(), clock::replaceSystemClock));
+    var ports =
+        new NodePorts(
+            system,
+            topology.transportOf(this),
+            topology.networkOf(this),
+            view,
+            view,
+            stores,
+            stores,
+            provided);
+    return NodeServices.start(ports, modules, options, stops);
+  }
+
+  /** Leaves out processes that the test has suspended, so that they stay so. */
+  void suspendProcesses() {
+    suspended =
+        system.processes().stream()
+            .flatMap(pid -> system.info(pid).stream())
+            .filter(info -> info.status() != ProcessInfo.Status.SUSPENDED)
+            .map(ProcessInfo::pid)
+            .toList();
+    suspended.forEach(system::suspend);
+  }
+
+  void resumeProcesses() {
+    suspended.forEach(system::resume);
+  }
+
+  /** Kills the processes first, so that none of them runs {@code terminate}. */
+  void stop() {
+    inbox.close();
+    system.close();
+    stops.stopAll();
+  }
+}
