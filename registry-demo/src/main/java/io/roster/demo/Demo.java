@@ -1,142 +1,155 @@
 package io.roster.demo;
 
-import io.roster.core.identity.NodeName;
-import io.roster.core.server.CallResult;
-import io.roster.demo.chat.Lobby;
+import io.roster.demo.cluster.DemoCluster;
 import io.roster.demo.input.ChatInput;
-import io.roster.demo.replay.ClientRooms;
-import io.roster.demo.replay.Pace;
-import io.roster.demo.replay.Replay;
-import io.roster.demo.replay.ReplayResult;
-import io.roster.demo.replay.RoomVerifier;
-import io.roster.net.client.ClientTarget;
-import io.roster.net.client.RosterClient;
+import io.roster.demo.load.Rooms;
+import io.roster.demo.load.Sender;
+import io.roster.demo.load.Traffic;
+import io.roster.testkit.drill.Poll;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * One run of the demo: starts three nodes, replays the input, adds a node, kills another, and
- * verifies every room.
+ * The faults of the demo, one after the other under load. The replies to the senders tell where
+ * each room runs, and so when a fault is over.
  */
 final class Demo {
-  static final int NODES_AT_START = 3;
-  static final int NODES_STARTED = 4;
-  static final int NODES_AT_END = 3;
 
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(70);
-  private static final Duration SPREAD = Duration.ofSeconds(3);
-  private static final Duration REDRAW = Duration.ofMillis(200);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
-  private static final String OBSERVER = "a";
-  private static final String VICTIM = "b";
-  private static final String JOINER = "d";
+  /** Longer than a split can last, because some posts wait for its end. */
+  private static final Duration PATIENCE = RECOVERY_TIMEOUT.plusSeconds(30);
 
-  private final ChatInput input;
+  /** The time to look at each state on the page. The load continues meanwhile. */
+  private static final Duration SHOW = Duration.ofSeconds(3);
+
   private final DemoCluster cluster;
   private final Progress progress;
+  private final Traffic traffic;
 
-  Demo(ChatInput input, DemoCluster cluster, Progress progress) {
-    this.input = input;
+  private Demo(DemoCluster cluster, Progress progress, Traffic traffic) {
     this.cluster = cluster;
     this.progress = progress;
+    this.traffic = traffic;
   }
 
-  record Outcome(DemoResult result, ReplayResult replay, RoomVerifier.Findings findings) {}
+  /** All nodes must be running. */
+  static DemoResult run(ChatInput input, DemoCluster cluster, Progress progress)
+      throws InterruptedException {
+    int faults = cluster.canSplit() ? 3 : 1;
+    try (var left = cluster.client("a");
+        var right = cluster.client("c");
+        var traffic =
+            new Traffic(List.of(Rooms.of(left), Rooms.of(right)), input, faults, PATIENCE)) {
+      progress.follow(traffic::acknowledged);
+      return new Demo(cluster, progress, traffic).run(input);
+    }
+  }
 
-  Outcome run() throws InterruptedException {
-    progress.step(
-        """
-        Chat rooms run on three nodes, each a separate JVM on this machine. A client posts to
-        all of them at once. Meanwhile a fourth node joins and another one is killed. At the end every
-        room must hold every post that it has acknowledged, once and in order.
-        """);
-    progress.step("starting nodes a, b and c");
-    cluster.start(List.of(OBSERVER, VICTIM, "c"));
-    try (var client = cluster.client()) {
-      if (!client.awaitConnected(CONNECT_TIMEOUT)) {
-        throw new IllegalStateException("cannot connect to any node");
+  private DemoResult run(ChatInput input) throws InterruptedException {
+    double began = progress.seconds();
+    Optional<String> failure = Optional.empty();
+    try {
+      load();
+      kill();
+      if (cluster.canSplit()) {
+        split();
       }
-      open(client);
-      var rooms = new ClientRooms(client, CALL_TIMEOUT);
-      var replay =
-          new Replay(input, rooms, new Pace(SPREAD), () -> join(client), () -> kill(client));
-      var replayed = replay(replay);
-      progress.step("verifying every room");
-      var findings = new RoomVerifier(rooms).run(input, replayed.acknowledged());
-      return new Outcome(result(client, replayed, findings), replayed, findings);
+    } catch (IllegalStateException e) {
+      // The posts so far are still accounted for.
+      failure = Optional.of(String.valueOf(e.getMessage()));
     }
-  }
-
-  private void open(RosterClient client) throws InterruptedException {
-    progress.step("opening %d rooms".formatted(input.rooms().size()));
-    CallResult<Lobby.Opened> opened =
-        client.call(
-            ClientTarget.onNode(Lobby.NAME, new NodeName(OBSERVER)),
-            replyTo -> new Lobby.Open(new ArrayList<>(input.rooms().keySet()), replyTo),
-            OPEN_TIMEOUT);
-    var problems = opened.orElseThrow().problems();
-    if (!problems.isEmpty()) {
-      throw new IllegalStateException(
-          "%d rooms failed to open; first error: %s"
-              .formatted(problems.size(), problems.getFirst()));
-    }
-    var placed = cluster.awaitInPlace(client, OBSERVER, Demo.NODES_AT_START);
-    progress.step("rooms on each node: " + format(placed));
-  }
-
-  private static String format(Map<String, Long> roomsByNode) {
-    return new TreeMap<>(roomsByNode)
-        .entrySet().stream()
-            .map(node -> node.getKey() + " " + node.getValue())
-            .collect(Collectors.joining(", "));
-  }
-
-  private ReplayResult replay(Replay replay) throws InterruptedException {
-    progress.step("replaying %d posts".formatted(input.posts()));
-    Runnable draw = () -> progress.bar(replay.acknowledged(), input.posts());
-    try (var timer = Executors.newSingleThreadScheduledExecutor()) {
-      var _ = timer.scheduleWithFixedDelay(draw, 0, REDRAW.toMillis(), TimeUnit.MILLISECONDS);
-      return replay.run();
-    } finally {
-      draw.run();
-    }
-  }
-
-  private void join(RosterClient client) throws InterruptedException {
-    progress.step("node d joins");
-    cluster.start(List.of(JOINER));
-    var placed = cluster.awaitInPlace(client, OBSERVER, Demo.NODES_STARTED);
-    progress.step("some rooms have moved to node d with their posts: " + format(placed));
-  }
-
-  private void kill(RosterClient client) throws InterruptedException {
-    progress.step("kill -9 of node b: no graceful shutdown");
-    long killedNanos = System.nanoTime();
-    cluster.kill(VICTIM);
-    var placed = cluster.awaitInPlace(client, OBSERVER, Demo.NODES_AT_END);
-    progress.step(
-        "%d ms later its rooms run on the other nodes: %s"
-            .formatted(
-                Duration.ofNanos(System.nanoTime() - killedNanos).toMillis(), format(placed)));
-  }
-
-  private DemoResult result(
-      RosterClient client, ReplayResult replayed, RoomVerifier.Findings findings) {
-    int members =
-        cluster.status(client, OBSERVER).map(status -> status.roomsByNode().size()).orElse(0);
+    progress.step("the load stops; every room is read and compared with what was sent");
+    traffic.finish();
+    double seconds = progress.seconds() - began;
     return new DemoResult(
-        new DemoResult.Nodes(cluster.started(), Math.min(members, cluster.running())),
-        new DemoResult.Posts(input.rooms().size(), input.posts(), replayed.acknowledgedTotal()),
-        findings.comparison(),
-        findings.moves(),
-        replayed.timing().total());
+        input,
+        new DemoResult.Run(
+            cluster.started(), cluster.running(), cluster.canSplit(), seconds, failure),
+        traffic.accountOfInput(),
+        traffic.accountOfLoad());
+  }
+
+  private void load() throws InterruptedException {
+    progress.step(
+        "%d senders post to %d rooms as fast as they can, through nodes a and c"
+            .formatted(traffic.load().size(), Traffic.LOAD_ROOMS));
+    await("a reply from every room", () -> roomsOn("") == 0);
+    Thread.sleep(SHOW);
+    progress.detail("rooms on each node: " + placement());
+  }
+
+  private void kill() throws InterruptedException {
+    long rooms = roomsOn("b");
+    progress.step("kill -9 %d: node b dies with %d rooms".formatted(cluster.kill("b"), rooms));
+    traffic.releaseInput();
+    var took = await("the rooms of b on other nodes", () -> roomsOn("b") == 0);
+    progress.detail("after %s they answer from other nodes: %s".formatted(took, placement()));
+    Thread.sleep(SHOW);
+  }
+
+  private void split() throws InterruptedException {
+    progress.step("the network splits: a and d on one side, c on the other");
+    cluster.isolate("c");
+    traffic.releaseInput();
+    List<Sender> left = traffic.load(0).stream().filter(it -> it.node().equals("c")).toList();
+    List<Sender> right = traffic.load(1).stream().filter(it -> !it.node().equals("c")).toList();
+    try {
+      var took =
+          await(
+              "each side to take over rooms of the other",
+              () ->
+                  left.stream().anyMatch(it -> !it.node().equals("c"))
+                      && right.stream().anyMatch(it -> it.node().equals("c")));
+      progress.detail("after %s each side runs its own copy of the rooms".formatted(took));
+      long leftBefore = Traffic.sum(traffic.load(0));
+      long rightBefore = Traffic.sum(traffic.load(1));
+      Thread.sleep(SHOW);
+      progress.detail(
+          String.format(
+              Locale.ROOT,
+              "both sides keep working: %,d posts on a and d, %,d on c",
+              Traffic.sum(traffic.load(0)) - leftBefore,
+              Traffic.sum(traffic.load(1)) - rightBefore));
+    } finally {
+      cluster.heal();
+    }
+    progress.step("the network heals");
+    traffic.releaseInput();
+    var took = await("one process for each room", () -> roomsByNode().size() == Traffic.LOAD_ROOMS);
+    progress.detail("after %s each room runs once again: %s".formatted(took, placement()));
+    Thread.sleep(SHOW);
+  }
+
+  /** Returns how long it took. */
+  private String await(String what, BooleanSupplier condition) throws InterruptedException {
+    double began = progress.seconds();
+    if (!Poll.everyMillis(50).until(RECOVERY_TIMEOUT, condition::getAsBoolean)) {
+      throw new IllegalStateException(
+          "expected %s within %d s, got: %s"
+              .formatted(what, RECOVERY_TIMEOUT.toSeconds(), placement()));
+    }
+    return String.format(Locale.ROOT, "%.1f s", progress.seconds() - began);
+  }
+
+  /** Each room with each node from which a sender got its latest reply. */
+  private List<Map.Entry<String, String>> roomsByNode() {
+    return traffic.load().stream().map(it -> Map.entry(it.node(), it.room())).distinct().toList();
+  }
+
+  private long roomsOn(String node) {
+    return roomsByNode().stream().filter(room -> room.getKey().equals(node)).count();
+  }
+
+  private String placement() {
+    return DemoCluster.NODES.stream()
+        .filter(node -> roomsOn(node) > 0)
+        .map(node -> node + " " + roomsOn(node))
+        .collect(Collectors.joining(", "));
   }
 }

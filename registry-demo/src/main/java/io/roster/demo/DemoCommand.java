@@ -1,26 +1,27 @@
 package io.roster.demo;
 
+import io.roster.demo.cluster.DemoCluster;
 import io.roster.demo.input.ChatInput;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
-import io.roster.node.cli.Table;
 import io.roster.testkit.command.DrillLogs;
+import io.roster.testkit.network.NetnsNetwork;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code roster demo}: chat rooms that survive the loss of their node. */
+/** {@code roster demo}: chat rooms that survive the loss of a node and a network split. */
 @Command(
     name = "demo",
     description =
-        "Replays a chat into rooms on three nodes, while a fourth node joins and another is killed."
+        "Puts load on a chat while a node is killed and the network splits."
             + " Exits with 0 if no post was lost, duplicated or reordered.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class DemoCommand implements RosterCommand {
@@ -37,6 +38,12 @@ public final class DemoCommand implements RosterCommand {
 
   @Option(names = "--json", description = "Print the result as one line of JSON.")
   private boolean json;
+
+  @Option(names = "--keep", description = "Keep the cluster and its page running at the end.")
+  private boolean keep;
+
+  @Option(names = "--no-split", description = "Run on loopback, without network namespaces.")
+  private boolean noSplit;
 
   @Option(
       names = "--heap",
@@ -59,74 +66,85 @@ public final class DemoCommand implements RosterCommand {
     }
     var chat = input == null ? ChatInput.sample() : ChatInput.read(input);
     var folder = DrillLogs.open(logs);
-    var outcome = run(chat, folder.path());
-    print(outcome);
-    folder.close(outcome.result().isOk(), spec);
-    return outcome.result().isOk() ? OK : FAILED;
-  }
-
-  private Demo.Outcome run(ChatInput chat, Path folder) throws InterruptedException {
-    var out = json ? spec.commandLine().getErr() : spec.commandLine().getOut();
-    var progress = json ? new Progress(out, false) : Progress.to(out);
-    try (var cluster = new DemoCluster(folder, heapMegabytes)) {
-      return new Demo(chat, cluster, progress).run();
+    boolean isOk = false;
+    try {
+      isOk = run(chat, folder.path());
     } catch (IllegalStateException e) {
-      throw CommandFailure.failed("demo: %s%nlogs: %s".formatted(e.getMessage(), folder));
+      throw CommandFailure.failed("demo: " + e.getMessage());
+    } finally {
+      folder.close(isOk, spec);
     }
+    return isOk ? OK : FAILED;
   }
 
-  private void print(Demo.Outcome outcome) {
+  private boolean run(ChatInput chat, Path folder) throws InterruptedException, IOException {
     var out = spec.commandLine().getOut();
-    if (json) {
-      out.println(outcome.result().toJson());
-    } else {
-      printTables(out, outcome);
+    var steps = json ? spec.commandLine().getErr() : out;
+    steps.printf(
+        "A chat with one worker for each room. Each node is a JVM on this machine.%n"
+            + "The input has %d posts in %d rooms; a part of it is sent during each fault.%n%n",
+        chat.posts(), chat.rooms().size());
+    try (var cluster = new DemoCluster(network(steps), folder, heapMegabytes)) {
+      DemoResult result;
+      String admin;
+      try (var progress = new Progress(steps, !json && isTerminal())) {
+        progress.step("nodes a, b, c and d start");
+        cluster.start("a");
+        admin = cluster.admin("a");
+        progress.detail("watch the cluster in a browser:");
+        progress.detail(page(admin, cluster));
+        cluster.start("b", "c", "d");
+        result = Demo.run(chat, cluster, progress);
+      }
+      if (json) {
+        out.println(result.toJson());
+      } else {
+        result.print(out);
+      }
+      out.flush();
+      result.problems().forEach(it -> spec.commandLine().getErr().println("roster: demo: " + it));
+      offerCluster(steps, admin, cluster);
+      return result.problems().isEmpty();
     }
-    out.flush();
-    var err = spec.commandLine().getErr();
-    outcome.replay().changeFailure().ifPresent(why -> err.println("roster: demo: " + why));
-    outcome.replay().abandoned().entrySet().stream()
-        .limit(10)
-        .forEach(room -> err.println("room " + room.getKey() + ": " + room.getValue()));
-    err.flush();
   }
 
-  private static void printTables(PrintWriter out, Demo.Outcome outcome) {
-    var result = outcome.result();
-    var timing = outcome.replay().timing();
-    out.println();
-    var rooms = new Table("node", "rooms");
-    outcome.findings().roomsByNode().forEach(rooms::row);
-    rooms.print(out);
-    out.println();
-    var numbers = new Table("metric", "value");
-    numbers.row("nodes started", result.nodes().started());
-    numbers.row("nodes at the end", result.nodes().atEnd());
-    numbers.row("rooms", result.posts().rooms());
-    numbers.row("moves of rooms", result.moves());
-    numbers.row("posts", result.posts().inInput());
-    numbers.row("acknowledged", result.posts().acknowledged());
-    numbers.row("attempts repeated", timing.retries());
-    numbers.row("lost", result.comparison().lost());
-    numbers.row("duplicated", result.comparison().duplicated());
-    numbers.row("out of order", result.comparison().outOfOrder());
-    numbers.row(
-        "posts per second",
-        String.format(
-            Locale.ROOT, "%.0f", result.posts().acknowledged() * 1e9 / timing.total().toNanos()));
-    numbers.row("p50 of a post", millis(timing.p50()));
-    numbers.row("p99 of a post", millis(timing.p99()));
-    numbers.row("longest post", millis(timing.max()));
-    numbers.print(out);
-    out.println();
-    out.println(
-        result.isOk()
-            ? "Node b was killed in the middle of the traffic, and every post is in its room, once and"
-                + " in order."
-            : "Verification failed: see the table above.");
+  private Optional<NetnsNetwork> network(PrintWriter steps) {
+    var reason = "--no-split is given";
+    try {
+      if (!noSplit) {
+        return Optional.of(NetnsNetwork.open(DemoCluster.NODES.size()));
+      }
+    } catch (IllegalStateException | UncheckedIOException e) {
+      reason = String.valueOf(e.getMessage());
+    }
+    steps.printf("The network split is skipped: %s%n%n", reason);
+    return Optional.empty();
   }
 
-  private static String millis(Duration duration) {
-    return String.format(Locale.ROOT, "%.1f ms", duration.toNanos() / 1e6);
+  private void offerCluster(PrintWriter steps, String admin, DemoCluster cluster)
+      throws IOException, InterruptedException {
+    if (!keep) {
+      steps.println("To look at the page afterwards: ./roster demo --keep");
+      return;
+    }
+    steps.printf(
+        "%nThe cluster keeps running. Press Enter or Ctrl-C to stop it.%n  %s%n"
+            + "  ROSTER_ADMIN=%s ROSTER_ADMIN_TOKEN=%s ./roster workers%n",
+        page(admin, cluster), admin, cluster.token());
+    steps.flush();
+    if (System.in.read() < 0) {
+      // Without standard input, only a signal ends the demo.
+      Thread.currentThread().join();
+    }
+  }
+
+  private static String page(String admin, DemoCluster cluster) {
+    return "http://%s/#token=%s".formatted(admin, cluster.token());
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // null if the JDK has no console module
+  private static boolean isTerminal() {
+    var console = System.console();
+    return console != null && console.isTerminal();
   }
 }

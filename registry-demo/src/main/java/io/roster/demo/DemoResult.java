@@ -1,37 +1,100 @@
 package io.roster.demo;
 
-import io.roster.demo.replay.RoomComparison;
+import com.google.common.base.CaseFormat;
+import io.roster.demo.cluster.DemoCluster;
+import io.roster.demo.input.ChatInput;
+import io.roster.demo.load.Account;
+import io.roster.demo.load.Account.Count;
+import io.roster.node.cli.Table;
 import io.roster.testkit.report.JsonLine;
-import java.time.Duration;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 
-/** The verdict of the demo and its JSON form. */
-record DemoResult(Nodes nodes, Posts posts, RoomComparison comparison, long moves, Duration took) {
+/** The verdict of the demo, as a table and as JSON. */
+record DemoResult(ChatInput chat, Run run, Account input, Account load) {
 
-  record Nodes(int started, int atEnd) {}
+  /**
+   * The course of the run.
+   *
+   * @param seconds the duration of the traffic
+   * @param failure the fault from which the cluster did not recover in time
+   */
+  record Run(
+      int nodesStarted, int nodesAtEnd, boolean split, double seconds, Optional<String> failure) {}
 
-  record Posts(int rooms, int inInput, int acknowledged) {}
-
-  /** Whether every post was acknowledged and stored exactly once, in order. */
-  boolean isOk() {
-    return posts.acknowledged() == posts.inInput()
-        && comparison.matches()
-        && nodes.started() == Demo.NODES_STARTED
-        && nodes.atEnd() == Demo.NODES_AT_END;
+  /** Empty if the demo has passed. */
+  List<String> problems() {
+    var problems = new ArrayList<>(run.failure().stream().toList());
+    int survivors = DemoCluster.NODES.size() - 1;
+    if (run.nodesAtEnd() != survivors) {
+      problems.add("expected %d nodes at the end, got: %d".formatted(survivors, run.nodesAtEnd()));
+    }
+    if (input.get(Count.SENT) != chat.posts()) {
+      problems.add(
+          "expected to send %d posts of the input, got: %d"
+              .formatted(chat.posts(), input.get(Count.SENT)));
+    }
+    problems.addAll(input.plus(load).problems());
+    return problems;
   }
 
+  private long postsPerSecond() {
+    return Math.round(input.plus(load).get(Count.ACKNOWLEDGED) / run.seconds());
+  }
+
+  void print(PrintWriter out) {
+    var table = new Table("posts", "input", "load", "total", "");
+    for (var count : Count.values()) {
+      table.row(
+          count.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+          number(input.get(count)),
+          number(load.get(count)),
+          number(input.plus(load).get(count)),
+          count.meaning());
+    }
+    out.println();
+    table.print(out);
+    out.println();
+    if (problems().isEmpty()) {
+      out.printf(
+          "Every post is stored once and in order, after a kill -9%s.%n",
+          run.split() ? " and a network split" : " (the split was skipped)");
+      out.printf("%s posts a second on average, including the faults.%n", number(postsPerSecond()));
+    } else {
+      out.println("The demo has FAILED.");
+    }
+  }
+
+  /** The counts of the input are at the top level, and those of the load under {@code load}. */
   String toJson() {
-    return new JsonLine()
-        .put("nodesStarted", nodes.started())
-        .put("nodesAtEnd", nodes.atEnd())
-        .put("rooms", posts.rooms())
-        .put("posts", posts.inInput())
-        .put("acknowledged", posts.acknowledged())
-        .put("lost", comparison.lost())
-        .put("duplicated", comparison.duplicated())
-        .put("outOfOrder", comparison.outOfOrder())
-        .put("moves", moves)
-        .put("seconds", took.toNanos() / 1e9)
-        .put("ok", isOk())
+    var json =
+        new JsonLine()
+            .put("nodesStarted", run.nodesStarted())
+            .put("nodesAtEnd", run.nodesAtEnd())
+            .put("split", run.split())
+            .put("rooms", chat.rooms().size())
+            .put("posts", chat.posts());
+    return put(json, input)
+        .put("load", put(new JsonLine(), load))
+        .put("postsPerSecond", postsPerSecond())
+        .put("seconds", run.seconds())
+        .put("problems", problems())
+        .put("ok", problems().isEmpty())
         .toString();
+  }
+
+  private static JsonLine put(JsonLine json, Account account) {
+    for (var count : Count.values()) {
+      var key = CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, count.name());
+      json.put(key, account.get(count));
+    }
+    return json;
+  }
+
+  private static String number(long value) {
+    return String.format(Locale.ROOT, "%,d", value);
   }
 }

@@ -1,4 +1,4 @@
-/** The {@code roster demo} command: replays a chat while nodes join and fail. */
+/** The {@code roster demo} command: a chat under load while nodes and the network fail. */
 @NullMarked
 package io.roster.demo;
 

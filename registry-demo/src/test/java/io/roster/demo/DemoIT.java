@@ -1,34 +1,92 @@
 package io.roster.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.roster.node.cli.Main;
+import io.roster.testkit.requirement.Requirement;
+import io.roster.testkit.requirement.Requires;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the whole demo on the sample input. */
+/** Runs the whole demo. */
 @Tag("slow")
+@Timeout(600)
 class DemoIT {
 
+  private static final Pattern PAGE = Pattern.compile("(http://127.0.0.1:\\d+/)#token=(\\w+)\\s");
+
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
   @Test
-  @Timeout(600)
-  void nothing_is_lost_doubled_or_out_of_order_though_a_node_is_killed() {
-    var out = new StringWriter();
-    var err = new StringWriter();
+  @Requires(Requirement.NETNS)
+  void nothing_is_lost_in_a_kill_and_a_split_and_the_host_reaches_the_page() throws IOException {
+    var exit = start("demo", "--json");
+    await()
+        .atMost(Duration.ofMinutes(5))
+        .until(() -> exit.isDone() || err.toString().contains("the network splits"));
+    var members = get("members");
 
-    int code = Main.run(new PrintWriter(out), new PrintWriter(err), "demo", "--json");
+    var result = passed(exit);
 
-    assertThat(err.toString())
-        .contains("moved to node d", "kill -9 of node b", "run on the other nodes")
-        .doesNotContain("logs:", "failed");
-    assertThat(out.toString().strip())
-        .startsWith(
-            "{\"nodesStarted\":4,\"nodesAtEnd\":3,\"rooms\":16,\"posts\":304,"
-                + "\"acknowledged\":304,\"lost\":0,\"duplicated\":0,\"outOfOrder\":0,\"moves\":")
-        .endsWith("\"ok\":true}");
-    assertThat(code).isZero();
+    assertThat(members).contains("\"node\":\"a\"");
+    assertThat(result.get("split").getAsBoolean()).isTrue();
+    assertThat(result.get("stored").getAsInt()).isEqualTo(304);
+    assertThat(result.getAsJsonObject("load").get("merged").getAsLong()).isPositive();
+  }
+
+  @Test
+  void an_unusual_input_is_accounted_for_without_namespaces(@TempDir Path folder)
+      throws IOException {
+    var lines =
+        "r".repeat(255)
+            + "\tann\tthe longest name\n"
+            + "channel-1\tann\ta room of the load\n"
+            + "a/b ü\tbob\t\n".repeat(2)
+            + ("big\tcat\t" + "€".repeat(65_000) + "\n").repeat(6);
+    var file = Files.writeString(folder.resolve("chat.tsv"), lines);
+
+    var result = passed(start("demo", "--json", "--no-split", "--input", file.toString()));
+
+    assertThat(err.toString()).contains("The network split is skipped: --no-split");
+    assertThat(result.get("split").getAsBoolean()).isFalse();
+    assertThat(result.get("stored").getAsInt()).isEqualTo(10);
+  }
+
+  private CompletableFuture<Integer> start(String... arguments) {
+    return CompletableFuture.supplyAsync(
+        () -> Main.run(new PrintWriter(out), new PrintWriter(err), arguments),
+        Thread.ofPlatform()::start);
+  }
+
+  private JsonObject passed(CompletableFuture<Integer> exit) {
+    assertThat(exit.join()).as("%s%s", err, out).isZero();
+    assertThat(err.toString()).contains("kill -9", "answer from other nodes");
+    return JsonParser.parseString(out.toString()).getAsJsonObject();
+  }
+
+  private String get(String path) throws IOException {
+    var page = PAGE.matcher(err.toString());
+    assertThat(page.find()).as("the address of the page in: %s", err).isTrue();
+    var request = URI.create(page.group(1) + path).toURL().openConnection();
+    request.setRequestProperty("Authorization", "Bearer " + page.group(2));
+    try (var body = request.getInputStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 }

@@ -2,44 +2,58 @@ package io.roster.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.demo.replay.RoomComparison;
-import java.time.Duration;
+import io.roster.demo.input.ChatInput;
+import io.roster.demo.load.Account;
+import io.roster.demo.load.Account.Count;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DemoResultTest {
 
-  private static final DemoResult.Nodes NODES = new DemoResult.Nodes(4, 3);
-  private static final DemoResult.Posts POSTS = new DemoResult.Posts(2, 10, 10);
+  private static final ChatInput CHAT = ChatInput.sample();
+  private static final Account ALL = account(CHAT.posts());
+  private static final DemoResult.Run RUN = new DemoResult.Run(4, 3, false, 1, Optional.empty());
 
   @Test
-  void a_successful_run_prints_ok_in_one_line() {
-    var result = new DemoResult(NODES, POSTS, RoomComparison.MATCH, 5, Duration.ofMillis(1234));
+  void a_skipped_split_is_not_claimed() {
+    var result = new DemoResult(CHAT, RUN, ALL, account(12_000));
 
-    assertThat(result.toJson())
-        .isEqualTo(
-            "{\"nodesStarted\":4,\"nodesAtEnd\":3,\"rooms\":2,\"posts\":10,\"acknowledged\":10,"
-                + "\"lost\":0,\"duplicated\":0,\"outOfOrder\":0,\"moves\":5,\"seconds\":1.234,"
-                + "\"ok\":true}");
+    assertThat(text(result))
+        .containsPattern("sent +304 +12,000 +12,304")
+        .contains("Every post is stored", "the split was skipped");
+    assertThat(result.toJson()).contains("\"split\":false", "\"ok\":true");
   }
 
   @Test
-  void anything_lost_duplicated_out_of_order_or_not_acknowledged_is_not_ok() {
-    assertThat(with(POSTS, new RoomComparison(1, 0, 0)).isOk()).isFalse();
-    assertThat(with(POSTS, new RoomComparison(0, 1, 0)).isOk()).isFalse();
-    assertThat(with(POSTS, new RoomComparison(0, 0, 1)).isOk()).isFalse();
-    assertThat(with(new DemoResult.Posts(2, 10, 9), RoomComparison.MATCH).isOk()).isFalse();
+  void every_problem_fails_the_demo() {
+    var stuck = new DemoResult.Run(4, 3, true, 1, Optional.of("no recovery"));
+    var crashed = new DemoResult.Run(4, 2, true, 1, Optional.empty());
+
+    assertThat(
+            List.of(
+                new DemoResult(CHAT, stuck, ALL, ALL),
+                new DemoResult(CHAT, crashed, ALL, ALL),
+                new DemoResult(CHAT, RUN, account(CHAT.posts() - 1), ALL),
+                new DemoResult(CHAT, RUN, ALL, new Account(Map.of(), List.of("lost")))))
+        .allSatisfy(
+            result -> {
+              assertThat(result.problems()).hasSize(1);
+              assertThat(result.toJson()).contains("\"ok\":false");
+              assertThat(text(result)).contains("FAILED").doesNotContain("Every post");
+            });
   }
 
-  @Test
-  void a_node_that_did_not_join_or_was_not_killed_is_not_ok() {
-    var result =
-        new DemoResult(
-            new DemoResult.Nodes(4, 4), POSTS, RoomComparison.MATCH, 5, Duration.ofSeconds(1));
-
-    assertThat(result.isOk()).isFalse();
+  private static Account account(long sent) {
+    return new Account(Map.of(Count.SENT, sent), List.of());
   }
 
-  private static DemoResult with(DemoResult.Posts posts, RoomComparison comparison) {
-    return new DemoResult(NODES, posts, comparison, 5, Duration.ofSeconds(1));
+  private static String text(DemoResult result) {
+    var text = new StringWriter();
+    result.print(new PrintWriter(text));
+    return text.toString();
   }
 }

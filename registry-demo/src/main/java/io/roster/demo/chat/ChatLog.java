@@ -1,72 +1,69 @@
 package io.roster.demo.chat;
 
-import java.util.ArrayList;
+import com.google.common.hash.Hashing;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * The state of a room. Applies each post once, in sequence order. It is mutable, because copying
- * the entries for each post would take quadratic time.
+ * The state of a room: its latest lines, and a count and checksum of all posts of each sender. The
+ * state stays small, because it is stored before every reply.
  */
-public final class ChatLog {
+public record ChatLog(List<String> latest, Map<String, Tally> senders) {
 
-  private final long moves;
-  private final List<ChatEntry> entries;
-  private ChatDigest digest;
+  static final ChatLog EMPTY = new ChatLog(List.of(), Map.of());
 
-  private ChatLog(List<ChatEntry> entries, long moves) {
-    this.moves = moves;
-    this.entries = new ArrayList<>(entries.size());
-    this.digest = ChatDigest.EMPTY;
-    entries.forEach(this::append);
-  }
+  private static final int LATEST_MAX = 5;
 
-  static ChatLog empty() {
-    return new ChatLog(List.of(), 0);
-  }
+  /**
+   * The posts of one sender.
+   *
+   * @param checksum depends on the content and the order of all posts
+   * @param merged how many of the posts came from the other side of a split
+   */
+  public record Tally(long posts, long checksum, long merged) {
 
-  static ChatLog of(List<ChatEntry> entries, long moves) {
-    return new ChatLog(entries, moves);
-  }
+    public static final Tally NONE = new Tally(0, 0, 0);
 
-  PostOutcome post(ChatEntry entry) {
-    long next = entries.size() + 1L;
-    if (entry.sequence() == next) {
-      append(entry);
-      return new PostOutcome.Applied(next);
+    /** The tally after one more post. */
+    public Tally with(String line) {
+      var hash = Hashing.farmHashFingerprint64().newHasher().putLong(checksum);
+      return new Tally(posts + 1, hash.putUnencodedChars(line).hash().asLong(), merged);
     }
-    if (entry.sequence() < 1 || entry.sequence() > next) {
-      return new PostOutcome.OutOfSequence(next, entry.sequence());
+
+    /** A sender's posts have no gaps, so the longer tally includes the shorter one. */
+    private Tally merge(Tally theirs) {
+      return theirs.posts > posts
+          ? new Tally(theirs.posts, theirs.checksum, merged + theirs.posts - posts)
+          : this;
     }
-    return entries.get((int) entry.sequence() - 1).equals(entry)
-        ? new PostOutcome.Repeated(entry.sequence())
-        : new PostOutcome.Conflicting(entry.sequence());
   }
 
-  /** Up to {@code max} entries, starting at sequence number {@code first}. */
-  List<ChatEntry> read(long first, int max) {
-    int from = Math.clamp(first - 1, 0, entries.size());
-    int to = Math.min(entries.size(), from + Math.max(0, max));
-    return List.copyOf(entries.subList(from, to));
+  public Tally of(String sender) {
+    return senders.getOrDefault(sender, Tally.NONE);
   }
 
-  List<ChatEntry> entries() {
-    return List.copyOf(entries);
+  /** Adds only a sender's next post. A repeated post, or one after a gap, changes nothing. */
+  ChatLog with(String sender, long number, String line) {
+    if (number != of(sender).posts() + 1) {
+      return this;
+    }
+    var tallies = new HashMap<>(senders);
+    tallies.put(sender, of(sender).with(line));
+    return new ChatLog(last(Stream.concat(latest.stream(), Stream.of(line))), tallies);
   }
 
-  long moves() {
-    return moves;
+  /** Joins the states of both sides of a split. */
+  ChatLog merge(ChatLog theirs) {
+    var tallies = new HashMap<>(senders);
+    theirs.senders.forEach((sender, tally) -> tallies.put(sender, of(sender).merge(tally)));
+    var lines = Stream.concat(theirs.latest.stream(), latest.stream()).distinct();
+    return new ChatLog(last(lines), tallies);
   }
 
-  int count() {
-    return entries.size();
-  }
-
-  ChatDigest digest() {
-    return digest;
-  }
-
-  private void append(ChatEntry entry) {
-    entries.add(entry);
-    digest = digest.then(entry.user(), entry.text());
+  private static List<String> last(Stream<String> lines) {
+    var all = lines.toList();
+    return List.copyOf(all.subList(Math.max(0, all.size() - LATEST_MAX), all.size()));
   }
 }

@@ -1,50 +1,51 @@
 package io.roster.demo.chat;
 
-import io.roster.core.process.ProcessContext;
-import io.roster.core.server.GenServer;
-import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
-import java.util.List;
+import io.roster.worker.Worker;
+import io.roster.worker.WorkerType;
 
-/**
- * A worker that stores posts. The sender numbers its posts, so that a retry is applied only once.
- */
-public final class ChatRoom implements GenServer<ChatLog, ChatRoom.Message> {
+/** One worker for each room, started by its first post. */
+public final class ChatRoom implements Worker<ChatLog, ChatRoom.Message> {
+
+  public static final WorkerType<ChatLog, Message, String> TYPE =
+      WorkerType.perId("room", ChatRoom.class, worker -> new ChatRoom(worker.node().value()))
+          .withMerge(ChatLog::merge);
 
   public sealed interface Message {}
 
-  public record Post(long sequence, String user, String text, ReplyTo<PostOutcome> replyTo)
+  /** A sender numbers its posts from one, so that a retry is stored only once. */
+  public record Post(String sender, long number, String line, ReplyTo<Receipt> replyTo)
       implements Message {}
 
-  public record Summarize(ReplyTo<RoomSummary> replyTo) implements Message {}
+  public record Read(ReplyTo<ChatLog> replyTo) implements Message {}
 
-  /** Reads up to {@code max} entries, starting at sequence number {@code first}. */
-  public record Read(long first, int max, ReplyTo<RoomPage> replyTo) implements Message {}
+  /** The room runs on {@code node} and has the sender's posts up to number {@code stored}. */
+  public record Receipt(long stored, String node) {}
 
-  public record RoomSummary(long posts, ChatDigest digest, String node, long moves) {}
+  private final String node;
 
-  public record RoomPage(List<ChatEntry> entries) {}
-
-  private String node = "";
+  private ChatRoom(String node) {
+    this.node = node;
+  }
 
   @Override
-  public Init<ChatLog> init(ProcessContext self) {
-    node = self.pid().nodeName().value();
-    return Init.ok(ChatLog.empty());
+  public ChatLog initialState() {
+    return ChatLog.EMPTY;
   }
 
   @Override
   public Next<ChatLog> handle(Message message, ChatLog log) {
-    var _ =
-        switch (message) {
-          case Post(long sequence, String user, String text, ReplyTo<PostOutcome> replyTo) ->
-              replyTo.reply(log.post(new ChatEntry(sequence, user, text)));
-          case Summarize(ReplyTo<RoomSummary> replyTo) ->
-              replyTo.reply(new RoomSummary(log.count(), log.digest(), node, log.moves()));
-          case Read(long first, int max, ReplyTo<RoomPage> replyTo) ->
-              replyTo.reply(new RoomPage(log.read(first, max)));
-        };
-    return Next.proceed(log);
+    return switch (message) {
+      case Post(String sender, long number, String line, ReplyTo<Receipt> replyTo) -> {
+        var next = log.with(sender, number, line);
+        replyTo.reply(new Receipt(next.of(sender).posts(), node));
+        yield Next.proceed(next);
+      }
+      case Read(ReplyTo<ChatLog> replyTo) -> {
+        replyTo.reply(log);
+        yield Next.proceed(log);
+      }
+    };
   }
 }

@@ -2,68 +2,47 @@ package io.roster.demo.chat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
+import io.roster.demo.chat.ChatLog.Tally;
 import org.junit.jupiter.api.Test;
 
 class ChatLogTest {
 
-  private static final ChatEntry ONE = new ChatEntry(1, "ann", "hi");
-  private static final ChatEntry TWO = new ChatEntry(2, "bob", "ho");
+  private final ChatLog first = ChatLog.EMPTY.with("ann", 1, "one");
 
   @Test
-  void posts_are_applied_in_the_order_of_their_numbers() {
-    var log = ChatLog.empty();
-
-    assertThat(log.post(ONE)).isEqualTo(new PostOutcome.Applied(1));
-    assertThat(log.post(TWO)).isEqualTo(new PostOutcome.Applied(2));
-    assertThat(log.entries()).containsExactly(ONE, TWO);
+  void a_repeated_post_and_a_post_after_a_gap_change_nothing() {
+    assertThat(first.with("ann", 1, "one")).isEqualTo(first);
+    assertThat(first.with("ann", 3, "three")).isEqualTo(first);
+    assertThat(first.with("ann", 2, "two").latest()).containsExactly("one", "two");
   }
 
   @Test
-  void a_duplicate_post_is_acknowledged_but_not_applied() {
-    var log = ChatLog.of(List.of(ONE, TWO), 0);
-
-    assertThat(log.post(TWO)).isEqualTo(new PostOutcome.Repeated(2));
-    assertThat(log.post(ONE)).isEqualTo(new PostOutcome.Repeated(1));
-    assertThat(log.entries()).containsExactly(ONE, TWO);
+  void the_checksum_depends_on_content_and_order() {
+    assertThat(Tally.NONE.with("a").with("b"))
+        .isNotEqualTo(Tally.NONE.with("b").with("a"))
+        .isNotEqualTo(Tally.NONE.with("x").with("b"));
   }
 
   @Test
-  void a_gap_is_refused_with_the_number_that_is_expected() {
-    var log = ChatLog.empty();
+  void only_the_latest_lines_are_kept() {
+    var log = ChatLog.EMPTY;
+    for (int number = 1; number <= 7; number++) {
+      log = log.with("ann", number, "m" + number);
+    }
 
-    assertThat(log.post(TWO)).isEqualTo(new PostOutcome.OutOfSequence(1, 2));
-    assertThat(log.post(new ChatEntry(0, "ann", "hi")))
-        .isEqualTo(new PostOutcome.OutOfSequence(1, 0));
-    assertThat(log.count()).isZero();
+    assertThat(log.latest()).containsExactly("m3", "m4", "m5", "m6", "m7");
+    assertThat(log.of("ann").posts()).isEqualTo(7);
   }
 
   @Test
-  void another_post_under_a_number_that_is_taken_is_refused() {
-    var log = ChatLog.of(List.of(ONE), 0);
+  void a_merge_keeps_the_posts_of_both_sides_and_counts_those_that_it_adds_once() {
+    var ours = first.with("ann", 2, "two");
+    var theirs = first.with("bob", 1, "hi").with("bob", 2, "bye");
 
-    assertThat(log.post(new ChatEntry(1, "eve", "hi"))).isEqualTo(new PostOutcome.Conflicting(1));
-    assertThat(log.entries()).containsExactly(ONE);
-  }
+    var merged = ours.merge(theirs).merge(theirs);
 
-  @Test
-  void entries_are_read_in_pages() {
-    var log = ChatLog.of(List.of(ONE, TWO), 0);
-
-    assertThat(log.read(1, 1)).containsExactly(ONE);
-    assertThat(log.read(2, 5)).containsExactly(TWO);
-    assertThat(log.read(3, 5)).isEmpty();
-    assertThat(log.read(-7, Integer.MAX_VALUE)).containsExactly(ONE, TWO);
-  }
-
-  @Test
-  void the_digest_covers_order_and_content_and_survives_a_move() {
-    var log = ChatLog.empty();
-    log.post(ONE);
-    log.post(TWO);
-
-    assertThat(ChatLog.of(log.entries(), 0).digest()).isEqualTo(log.digest());
-    assertThat(ChatDigest.EMPTY.then("bob", "ho").then("ann", "hi")).isNotEqualTo(log.digest());
-    assertThat(ChatDigest.EMPTY.then("an", "nhi")).isNotEqualTo(ChatDigest.EMPTY.then("ann", "hi"));
+    assertThat(merged.of("ann")).isEqualTo(ours.of("ann"));
+    assertThat(merged.of("bob")).isEqualTo(new Tally(2, theirs.of("bob").checksum(), 2));
+    assertThat(merged.latest()).containsExactlyInAnyOrder("one", "two", "hi", "bye");
   }
 }

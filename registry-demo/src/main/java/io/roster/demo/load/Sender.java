@@ -1,0 +1,106 @@
+package io.roster.demo.load;
+
+import io.roster.core.server.CallResult;
+import io.roster.demo.chat.ChatLog;
+import io.roster.demo.chat.ChatLog.Tally;
+import io.roster.demo.chat.ChatRoom;
+import io.roster.demo.chat.ChatRoom.Receipt;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Posts to one room, each post as soon as the previous one is acknowledged. One thread at a time
+ * posts; any thread may read the progress.
+ */
+public final class Sender {
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  private final Rooms rooms;
+  private final String room;
+  private final String name;
+  private final Duration patience;
+
+  private long sent;
+  private long retried;
+  private String lastFailure = "";
+  private volatile Tally acknowledged = Tally.NONE;
+  private volatile String node = "";
+
+  /** The sender gives up if one post is not acknowledged within {@code patience}. */
+  Sender(Rooms rooms, String room, String name, Duration patience) {
+    this.rooms = rooms;
+    this.room = room;
+    this.name = name;
+    this.patience = patience;
+  }
+
+  /** Returns false, now and for all later posts, if the sender has given up. */
+  boolean post(String line) {
+    if (sent > acknowledged.posts()) {
+      return false;
+    }
+    long number = ++sent;
+    lastFailure = "";
+    // After a split, a room may lack earlier posts until it has merged the other side's state.
+    Optional<Receipt> receipt =
+        retry(
+            () -> rooms.call(room, reply -> new ChatRoom.Post(name, number, line, reply)),
+            it -> it.stored() >= number);
+    retried += lastFailure.isEmpty() ? 0 : 1;
+    if (receipt.isEmpty() || receipt.get().stored() < number) {
+      return false;
+    }
+    node = receipt.get().node();
+    acknowledged = acknowledged.with(line);
+    return true;
+  }
+
+  /** Compares the room with what it has acknowledged. A room that does not reply has lost all. */
+  Account account() {
+    var problem = "room %s, post %d of %s: %s".formatted(room, sent, name, lastFailure);
+    var stored =
+        this.<ChatLog>retry(
+                () -> rooms.call(room, ChatRoom.Read::new),
+                log -> log.of(name).posts() >= acknowledged.posts())
+            .map(log -> log.of(name))
+            .orElse(Tally.NONE);
+    return Account.of(sent, retried, acknowledged, stored, problem);
+  }
+
+  /** Returns the first reply that is complete, or else the last one. */
+  private <R> Optional<R> retry(Supplier<CallResult<R>> call, Predicate<R> isComplete) {
+    long deadline = System.nanoTime() + patience.toNanos();
+    Optional<R> last = Optional.empty();
+    while (true) {
+      var result = call.get();
+      if (result instanceof CallResult.Replied<R>(R reply)) {
+        last = Optional.of(reply);
+        if (isComplete.test(reply)) {
+          return last;
+        }
+      }
+      lastFailure = result.toString();
+      if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+        return last;
+      }
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+    }
+  }
+
+  public String room() {
+    return room;
+  }
+
+  public long acknowledged() {
+    return acknowledged.posts();
+  }
+
+  /** The node that acknowledged the latest post; empty before the first. */
+  public String node() {
+    return node;
+  }
+}
