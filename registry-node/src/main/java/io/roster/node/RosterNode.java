@@ -1,5 +1,6 @@
 package io.roster.node;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
@@ -25,6 +26,7 @@ import io.roster.node.internal.NodeStopper;
 import io.roster.node.internal.StopStack;
 import io.roster.node.internal.links.Admission;
 import io.roster.node.locks.Locks;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.GlobalNames;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerRef;
@@ -281,6 +283,14 @@ public final class RosterNode implements Workers, AutoCloseable {
   /** The state that the admin port shows. */
   public NodeView view() {
     return network().admin.view();
+  }
+
+  /**
+   * Adds this node's {@code roster.*} meters to another registry. Each has the tag {@code node}.
+   * They are removed when the node stops.
+   */
+  public MeterBinder metrics() {
+    return NodeMeters.of(system()).outputs::add;
   }
 
   /** The address that other nodes use as a seed. */

@@ -82,7 +82,7 @@ class ClusterIT {
     try (var text = metrics.openStream()) {
       assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8))
           .contains("roster_gossip_pings_total{node=\"observed\"} 0.0")
-          .contains("roster_views_disagree_ms{node=\"observed\"} 0.0");
+          .contains("roster_views_disagree_seconds{node=\"observed\"} 0.0");
     }
     assertThat(node.view().readiness().checks())
         .extracting(NodeView.Check::name)

@@ -156,6 +156,9 @@ public interface ProcessSystem extends AutoCloseable {
 
   SystemStats stats();
 
+  /** Scans all processes, so that sending a message does not have to count it. */
+  SystemStats.Mailboxes mailboxes();
+
   /** Scans for leaks, such as dangling links. Starting or exiting processes cause false reports. */
   List<String> audit();
 

@@ -16,4 +16,8 @@ public record SystemStats(
     int remoteRelations,
     int zombies,
     long refusedMessages,
-    long expiredCalls) {}
+    long expiredCalls) {
+
+  /** The waiting {@code messages} of all processes, and those of the process that has the most. */
+  public record Mailboxes(long messages, int longest) {}
+}

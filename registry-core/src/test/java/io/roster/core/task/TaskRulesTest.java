@@ -43,7 +43,7 @@ class TaskRulesTest {
           Task<Object> task = Task.async(system(), its -> its.receive());
 
           assertThat(info(self.pid()).links()).containsExactly(task.pid());
-          assertThat(info(task.pid()).label()).startsWith("TaskRulesTest$$Lambda");
+          assertThat(info(task.pid()).label()).startsWith("lambda in TaskRulesTest");
           self.send(task.pid(), "go");
 
           assertThat(task.await(LONG)).isEqualTo(new TaskResult.Done<>("go"));
@@ -60,7 +60,7 @@ class TaskRulesTest {
           Pid linked = self.spawnLink(its -> seen.put(its.receive()));
 
           assertThat(info(self.pid()).links()).containsExactly(linked);
-          assertThat(info(free).label()).startsWith("TaskRulesTest$$Lambda");
+          assertThat(info(free).label()).startsWith("lambda in TaskRulesTest");
           self.send(free, "go");
           self.send(linked, "go");
 
@@ -174,7 +174,7 @@ class TaskRulesTest {
                   crash -> {
                     assertThat(crash.pid()).isEqualTo(task.pid());
                     assertThat(crash.label())
-                        .startsWith("TaskRulesTest$$Lambda")
+                        .startsWith("lambda in TaskRulesTest")
                         .endsWith("(tax of 2026)");
                     assertThat(crash.ancestors()).containsExactly(self.pid());
                     assertThat(crash.callers()).containsExactly(self.pid());

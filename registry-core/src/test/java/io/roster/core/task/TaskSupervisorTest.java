@@ -65,7 +65,7 @@ class TaskSupervisorTest {
 
           assertThat(tasks.children()).containsExactly(linked.pid(), free.pid());
           assertThat(info(self.pid()).links()).containsExactly(linked.pid());
-          assertThat(info(free.pid()).label()).startsWith("TaskSupervisorTest$$Lambda");
+          assertThat(info(free.pid()).label()).startsWith("lambda in TaskSupervisorTest");
           for (Task<Object> task : List.of(linked, free)) {
             self.send(task.pid(), "go");
             assertThat(task.await(LONG)).isEqualTo(new TaskResult.Done<>("go"));

@@ -4,6 +4,8 @@ import io.roster.core.machine.Part;
 import io.roster.core.time.Ticker;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.node.internal.metrics.NodeScans;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -27,6 +29,7 @@ public final class Admin implements AutoCloseable {
   private final CertificateExpiry expiry;
   private final NodeView view;
   private final NodeMetrics metrics;
+  private final NodeScans scans;
   private final Part part;
   private volatile int port;
   private @Nullable AdminServer server;
@@ -39,9 +42,10 @@ public final class Admin implements AutoCloseable {
     expiry =
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
     boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
+    scans = new NodeScans(parts.system(), parts.fleet());
     view = new LiveView(parts, new NodeReadiness(parts, hasSeeds), expiry);
     part = Part.start(parts.system(), "admin");
-    metrics = new NodeMetrics(options.name().value());
+    metrics = new NodeMetrics(NodeMeters.of(parts.system()), options.name().value());
   }
 
   /** Opens the port. Operators can send the {@code messageTypes}, which are keyed by alias. */
@@ -50,6 +54,7 @@ public final class Admin implements AutoCloseable {
     StandardRoutes.install(routes, view);
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);
+    metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
     new OperatorRoutes(parts, messages).install(routes, view);
     new ToolboxRoutes(parts, messages).install(routes);

@@ -16,6 +16,7 @@ import io.roster.node.fleet.KeptStates.KeptState;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.text.Words;
 import io.roster.node.names.Conflict;
 import io.roster.node.names.claim.Claim;
 import java.net.InetSocketAddress;
@@ -190,7 +191,7 @@ record LiveView(NodeParts parts, NodeReadiness checks, CertificateExpiry expiry)
         conflict.name().value(),
         conflict.winner().owner().toString(),
         List.of(conflict.loser().owner().toString()),
-        parts.names().options().resolver().toString(),
+        Words.of(parts.names().options().resolver()),
         conflict.winner().epoch(),
         conflict.atMillis());
   }

@@ -7,31 +7,53 @@ import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.roster.core.identity.NodeId;
 import io.roster.core.process.SystemStats;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.internal.metrics.WorkerState;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The Prometheus metrics at {@code /metrics}. Values are read at each scrape. Thread-safe. */
+/**
+ * The meters of a node, and their Prometheus text at {@code /metrics}. Gauges are read at each
+ * scrape. Thread-safe.
+ */
 final class NodeMetrics implements AutoCloseable {
 
   private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-  private final PrometheusMeterRegistry registry =
+  private final MeterRegistry registry;
+  private final CompositeMeterRegistry outputs;
+  private final PrometheusMeterRegistry prometheus =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics garbage = new JvmGcMetrics();
 
-  NodeMetrics(String nodeName) {
-    registry.config().commonTags("node", nodeName);
-    new JvmMemoryMetrics().bindTo(registry);
-    new JvmThreadMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
-    garbage.bindTo(registry);
+  NodeMetrics(NodeMeters meters, String nodeName) {
+    registry = meters.registry;
+    outputs = meters.outputs;
+    prometheus.config().commonTags("node", nodeName);
+    outputs.add(prometheus);
+    // Not for other registries: an application has its own JVM meters.
+    new JvmMemoryMetrics().bindTo(prometheus);
+    new JvmThreadMetrics().bindTo(prometheus);
+    new ProcessorMetrics().bindTo(prometheus);
+    garbage.bindTo(prometheus);
   }
 
   MeterRegistry registry() {
     return registry;
+  }
+
+  /** Its counters and histogram buckets only grow, whereas other registries may reset theirs. */
+  MeterRegistry totals() {
+    return prometheus;
   }
 
   void install(AdminRoutes routes, NodeView view) {
@@ -45,10 +67,10 @@ final class NodeMetrics implements AutoCloseable {
         "Linked members, including this node",
         () -> view.members().members().stream().filter(NodeView.MemberRow::linked).count());
     gauge(
-        "roster.views.disagree.ms",
+        "roster.views.disagree.seconds",
         "How long gossip and Hazelcast have listed different members",
-        () -> view.members().viewsDisagreeMs());
-    gauge(
+        () -> view.members().viewsDisagreeMs() / 1e3);
+    counter(
         "roster.arbiter.rebuilds",
         "Restarts of Hazelcast after a disagreement with gossip",
         () -> view.members().arbiterRebuilds());
@@ -57,13 +79,8 @@ final class NodeMetrics implements AutoCloseable {
         "Local health score of gossip; 0 is healthy",
         () -> view.members().localHealth());
     gauge("roster.names", "Global names in this node's replica", () -> view.names().size());
-    gauge("roster.workers", "Workers that should run", () -> view.workers().size());
-    gauge(
-        "roster.workers.missing",
-        "Workers that should run but do not",
-        () -> view.workers().stream().filter(worker -> worker.node().isEmpty()).count());
     gauge("roster.conflicts.kept", "Recent name conflicts", () -> view.conflicts().size());
-    routes.get("/metrics", _ -> new AdminRoutes.Text(CONTENT_TYPE, registry.scrape()));
+    routes.get("/metrics", _ -> new AdminRoutes.Text(CONTENT_TYPE, prometheus.scrape()));
   }
 
   void install(Supplier<SystemStats> processes) {
@@ -77,6 +94,41 @@ final class NodeMetrics implements AutoCloseable {
         () -> processes.get().expiredCalls());
   }
 
+  void install(NodeParts parts, NodeScans scans) {
+    gauge(
+        "roster.mailbox.messages", "Messages in all mailboxes", () -> scans.mailboxes().messages());
+    gauge(
+        "roster.mailbox.messages.max",
+        "Messages in the longest mailbox",
+        () -> scans.mailboxes().longest());
+    gauge("roster.processes", "Processes of this node", () -> parts.system().stats().processes());
+    var workers = "Running workers of this node; workers of the cluster in the other states";
+    for (var state : WorkerState.values()) {
+      gauge(
+          "roster.workers",
+          workers,
+          () -> count(scans.workers(), state, parts.system().node()),
+          "state",
+          state.label());
+    }
+    var links = "Links to other nodes";
+    var transport = parts.transport();
+    gauge("roster.links", links, () -> transport.relays().size(), "state", "relayed");
+    gauge(
+        "roster.links",
+        links,
+        () -> Math.max(0, transport.peers().size() - transport.relays().size()),
+        "state",
+        "direct");
+  }
+
+  private static long count(List<WorkerView> workers, WorkerState state, NodeId self) {
+    return workers.stream()
+        .filter(worker -> WorkerState.of(worker) == state)
+        .filter(worker -> worker.pid().map(pid -> pid.node().equals(self)).orElse(true))
+        .count();
+  }
+
   private void counter(String name, String description, LongSupplier value) {
     // A meter references its source weakly, so pass the registry as the source.
     FunctionCounter.builder(name, registry, _ -> value.getAsLong())
@@ -87,10 +139,13 @@ final class NodeMetrics implements AutoCloseable {
   @Override
   public void close() {
     garbage.close();
-    registry.close();
+    // Closing the composite would also close the registries of the application.
+    registry.clear();
+    List.copyOf(outputs.getRegistries()).forEach(outputs::remove);
+    prometheus.close();
   }
 
-  private void gauge(String name, String description, Supplier<Number> value) {
-    Gauge.builder(name, value).description(description).register(registry);
+  private void gauge(String name, String description, Supplier<Number> value, String... tags) {
+    Gauge.builder(name, value).description(description).tags(tags).register(registry);
   }
 }

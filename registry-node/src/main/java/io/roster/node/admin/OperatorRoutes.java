@@ -12,6 +12,7 @@ import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.NodeWorkerRef;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.text.Words;
 import io.roster.node.names.claim.Claim;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -58,7 +59,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     return switch (result) {
       case CallResult.Replied<Object>(Object value) -> Map.of("reply", JsonMessages.write(value));
       case CallResult.Failed<Object>(var failure) ->
-          Answer.conflict("call " + name + ": " + failure);
+          Answer.conflict("call " + name + ": " + Words.of(failure));
     };
   }
 
@@ -80,7 +81,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     }
     return failure instanceof CallFailure.NoSuchName
         ? Answer.notFound("no such name: " + name)
-        : Answer.conflict("send " + name + ": " + failure);
+        : Answer.conflict("send " + name + ": " + Words.of(failure));
   }
 
   private Object kill(Request request) {

@@ -12,6 +12,7 @@ import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.config.HostPort;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.text.Words;
 import io.roster.node.locks.Locks;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -131,7 +132,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     }
     return result instanceof RpcResult.Returned<?> returned
         ? Map.of("result", JsonMessages.write(returned.value()))
-        : Answer.conflict(function.name() + ": " + result);
+        : Answer.conflict(function.name() + ": " + Words.of(result));
   }
 
   private Stream<GroupRow> groups(String scope) {
@@ -162,7 +163,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     var result = parts.toolbox().topics().publish(request.segment("topic"), message);
     return result instanceof PublishResult.Published
         ? Map.of("published", true)
-        : Answer.conflict("publish: " + result);
+        : Answer.conflict("publish: " + Words.of(result));
   }
 
   private static NodeName node(Request request) {

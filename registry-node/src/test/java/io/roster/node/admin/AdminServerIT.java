@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
+import io.roster.node.internal.metrics.NodeMeters;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -25,7 +26,7 @@ class AdminServerIT {
   private static final NodeOptions OPTIONS = NodeOptions.loopback("a");
 
   private final FixedNodeView view = new FixedNodeView();
-  private final NodeMetrics metrics = new NodeMetrics("a");
+  private final NodeMetrics metrics = new NodeMetrics(new NodeMeters("a"), "a");
   private AdminServer server;
 
   @BeforeEach
@@ -75,11 +76,11 @@ class AdminServerIT {
 
   @Test
   void metrics_and_members_say_for_how_long_the_views_have_differed() throws IOException {
-    assertThat(get("/metrics")).contains("roster_views_disagree_ms{node=\"a\"} 0.0");
+    assertThat(get("/metrics")).contains("roster_views_disagree_seconds{node=\"a\"} 0.0");
 
     view.viewsDisagreeMs = 9_900;
 
-    assertThat(get("/metrics")).contains("roster_views_disagree_ms{node=\"a\"} 9900.0");
+    assertThat(get("/metrics")).contains("roster_views_disagree_seconds{node=\"a\"} 9.9");
     assertThat(get("/members")).contains("\"viewsAgree\":false", "\"viewsDisagreeMs\":9900");
   }
 

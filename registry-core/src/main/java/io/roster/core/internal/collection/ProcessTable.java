@@ -111,8 +111,12 @@ public final class ProcessTable<P> {
   /** An unordered snapshot that may include dead processes. */
   public List<P> all() {
     var all = new ArrayList<P>();
-    pages.values().forEach(page -> page.forEach(all::add));
+    forEach(all::add);
     return List.copyOf(all);
+  }
+
+  public void forEach(Consumer<P> action) {
+    pages.values().forEach(page -> page.forEach(action));
   }
 
   /** Includes processes that are starting or exiting. */

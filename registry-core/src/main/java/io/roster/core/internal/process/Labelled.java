@@ -6,6 +6,13 @@ public interface Labelled {
   String label();
 
   static String of(Object code) {
-    return code instanceof Labelled labelled ? labelled.label() : code.getClass().getSimpleName();
+    if (code instanceof Labelled labelled) {
+      return labelled.label();
+    }
+    Class<?> type = code.getClass();
+    // The names of these classes are empty or contain an address.
+    return type.isHidden() || type.isAnonymousClass()
+        ? (type.isHidden() ? "lambda in " : "class in ") + type.getNestHost().getSimpleName()
+        : type.getSimpleName();
   }
 }

@@ -465,6 +465,10 @@ final class ProcessCell implements Schedulable {
     return offered(offer, false);
   }
 
+  int mailboxLength() {
+    return Math.max(0, mailbox.length() + runner.savedLength());
+  }
+
   ProcessInfo info() {
     String label = label();
     return withRelations(
@@ -477,7 +481,7 @@ final class ProcessCell implements Schedulable {
                 it.links().keys(),
                 it.monitors().size(),
                 it.watchers().size(),
-                mailbox.length() + runner.savedLength(),
+                mailboxLength(),
                 runner.handled(),
                 runner.busyNanos(),
                 trapsExits,

@@ -42,6 +42,7 @@ import io.roster.core.time.SystemTimers;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
 import java.time.Duration;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -331,6 +332,13 @@ public final class ProcessRuntime implements ProcessSystem {
         .map(ProcessCell::pid)
         .sorted()
         .toList();
+  }
+
+  @Override
+  public SystemStats.Mailboxes mailboxes() {
+    var lengths = new IntSummaryStatistics();
+    processes.forEach(cell -> lengths.accept(cell.mailboxLength()));
+    return new SystemStats.Mailboxes(lengths.getSum(), Math.max(0, lengths.getMax()));
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.roster.node.fleet.internal.protocol.DesiredTable;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.wire.FleetWire;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Map;
@@ -40,6 +41,7 @@ final class FleetContext {
   final ProcessSystem system;
   final NodeName self;
   final Part part;
+  final NodeMeters meters;
   final FleetView view;
   final DesiredTable table = new DesiredTable();
   final Map<String, WorkerType<?, ?, ?>> types = new ConcurrentHashMap<>();
@@ -57,6 +59,7 @@ final class FleetContext {
     this.onTick = onTick;
     system = ports.processes();
     self = system.node().name();
+    meters = NodeMeters.of(system);
     part = Part.start(system, "workers");
     view =
         new FleetView(

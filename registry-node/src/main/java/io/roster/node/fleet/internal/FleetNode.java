@@ -108,6 +108,7 @@ public final class FleetNode implements Fleet {
   @Override
   public void register(WorkerType<?, ?, ?> type) {
     fleet.ports.messages().requireEncodable(type);
+    var _ = fleet.meters.ofType(type.alias()); // a series must exist before it can show a rate
     var known = fleet.types.putIfAbsent(type.alias(), type);
     if (known != null && !known.equals(type)) {
       throw new IllegalArgumentException(type + ": already registered on this node");
@@ -380,6 +381,7 @@ public final class FleetNode implements Fleet {
           case NameEvent.Unregistered _ -> Optional.empty();
         };
     if (fleet.table.find(event.name()).isPresent()) {
+      workers.restarts.onName(event);
       workers
           .find(event.name())
           .filter(worker -> !owner.equals(Optional.of(worker.pid)))

@@ -19,6 +19,7 @@ import io.roster.node.fleet.internal.protocol.WorkerSetup;
 import io.roster.node.fleet.internal.protocol.WorkerSetup.Epochs;
 import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.internal.text.Words;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,7 @@ final class LocalWorkers {
   private static final Duration SYNC_DELAY = Duration.ofSeconds(3);
 
   final Moves moves;
+  final RestartCounter restarts;
   final RestartDelays backOff = new RestartDelays(Duration.ofSeconds(30));
   private final FleetContext fleet;
   private final DesiredSync sync;
@@ -64,6 +66,7 @@ final class LocalWorkers {
     this.starts = starts;
     this.reconcile = reconcile;
     moves = new Moves(fleet);
+    restarts = new RestartCounter(fleet);
     epochs = Epochs.of(fleet.system.node(), HybridClock.system());
   }
 
@@ -211,6 +214,7 @@ final class LocalWorkers {
   private void onRunning(LocalWorker worker) {
     if (worker.state == State.STARTING || worker.state == State.UNREACHABLE) {
       started++;
+      restarts.onStart(worker.name);
     }
     if (worker.state != State.STOPPING) {
       worker.state = State.RUNNING;
@@ -273,7 +277,7 @@ final class LocalWorkers {
     }
     boolean isPassivated = reason.equals(WorkerMachine.PASSIVATED);
     worker.isResident &= !isPassivated;
-    remove(worker, reason.toString());
+    remove(worker, Words.of(reason));
     if (!(reason instanceof ExitReason.Moved)) {
       closeRecord(worker, isFinal);
     }
@@ -291,6 +295,7 @@ final class LocalWorkers {
         } else if (isPassivated) {
           backOff.succeeded(worker.name);
         } else if (!reason.isRelinquished()) {
+          restarts.onFailure(worker.name);
           retryLater(worker);
         }
       }

@@ -65,14 +65,17 @@ final class Moves {
   void complete(LocalWorker worker) {
     if (finish(leaving, worker, "moved")) {
       movedOut++;
+      fleet.meters.movesOut.increment();
     } else if (finish(arriving, worker, "moved")) {
       movedIn++;
+      fleet.meters.movesIn.increment();
     }
   }
 
   void abort(LocalWorker worker, String reason) {
     if (finish(leaving, worker, reason) || finish(arriving, worker, reason)) {
       aborted++;
+      fleet.meters.movesAborted.increment();
     }
   }
 

@@ -77,6 +77,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   private final BiConsumer<Pid, Event> listener;
   private final WorkerClock clock;
   private final HeldMessages held;
+  private final MessageMeter meter;
   private final HeldOutput output = new HeldOutput();
 
   /** Results of the store and the names, added by any thread. */
@@ -118,6 +119,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     name = desired.name();
     clock = new WorkerClock(system, fleet.part);
     held = new HeldMessages(system, codec);
+    meter = new MessageMeter(fleet.meters.ofType(type.alias()));
   }
 
   /** The sender is the process itself, so a full mailbox accepts the message. */
@@ -181,6 +183,9 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
         feed(input);
       } else if (item != Wake.RESULT) {
         held.add(item);
+        if (!isServing) {
+          meter.hold(item);
+        }
       }
       feedAsyncResults();
       if (isRefusing) {
@@ -212,6 +217,9 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
         case Exception exception -> throw exception;
         default -> throw new IllegalStateException(failure);
       };
+    }
+    if (held.size() == 0) {
+      meter.onNothingHeld();
     }
     if (postponed != held.size() + output.size()) {
       postponed = held.size() + output.size();
@@ -249,6 +257,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
 
   /** A message that was held is not fresh: its tracing span has ended, so it needs a new one. */
   private void serve(Object item, boolean isFresh) {
+    long startNanos = meter.begin(item);
     output.begin(handled + 1);
     Next<S> next;
     try {
@@ -270,6 +279,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     if (item instanceof Signal.Message message && type.durability().holdsAnswers()) {
       output.remember(message);
     }
+    meter.end(item, startNanos, type.durability().holdsAnswers() ? output : Runnable::run);
     feed(new WorkerInput.Handled(++handled));
     switch (next) {
       case Next.Proceed<S>(S _, Follow follow) -> follow(follow);

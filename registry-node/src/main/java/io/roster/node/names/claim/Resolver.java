@@ -21,15 +21,20 @@ import org.jspecify.annotations.Nullable;
 public interface Resolver {
 
   /** The longest tenure wins. This is the default. */
-  Resolver KEEP_OLDER = first(Claim.OLDER_FIRST);
+  Resolver KEEP_OLDER = new NamedResolver("keep older", first(Claim.OLDER_FIRST));
 
   /** The latest tenure wins. */
   Resolver KEEP_NEWER =
-      first(Comparator.comparingLong(Claim::since).reversed().thenComparing(Claim.OLDER_FIRST));
+      new NamedResolver(
+          "keep newer",
+          first(
+              Comparator.comparingLong(Claim::since).reversed().thenComparing(Claim.OLDER_FIRST)));
 
   /** All owners lose the name. */
   Resolver KEEP_NONE =
-      claims -> claims.size() == 1 ? Optional.of(claims.getFirst()) : Optional.empty();
+      new NamedResolver(
+          "keep none",
+          claims -> claims.size() == 1 ? Optional.of(claims.getFirst()) : Optional.empty());
 
   /**
    * Returns one of the claims, or empty if all of them lose.
@@ -40,7 +45,7 @@ public interface Resolver {
 
   /** The first claim in {@code order} wins. The order must be total. */
   static Resolver first(Comparator<Claim> order) {
-    return claims -> claims.stream().min(order);
+    return new NamedResolver("custom order", claims -> claims.stream().min(order));
   }
 
   /**
@@ -48,10 +53,12 @@ public interface Resolver {
    * invalid number counts as zero.
    */
   static Resolver priority(String key) {
-    return first(
-        Comparator.<Claim>comparingLong(claim -> number(claim.metadata().get(key)))
-            .reversed()
-            .thenComparing(Claim.OLDER_FIRST));
+    return new NamedResolver(
+        "highest " + key,
+        first(
+            Comparator.<Claim>comparingLong(claim -> number(claim.metadata().get(key)))
+                .reversed()
+                .thenComparing(Claim.OLDER_FIRST)));
   }
 
   private static long number(@Nullable String text) {

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.protocol;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Backlog;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Offer;
+import io.roster.node.internal.text.Words;
 import java.util.Optional;
 
 /** The target's side of the move that started a process: its progress, and its replies. */
@@ -42,7 +43,7 @@ final class Arrival {
   }
 
   WorkerEffect refused(ExitReason reason) {
-    return reply(new MoveMessage.Refused(setup.name(), source().epoch(), reason.toString()));
+    return reply(new MoveMessage.Refused(setup.name(), source().epoch(), Words.of(reason)));
   }
 
   private WorkerEffect reply(MoveMessage message) {

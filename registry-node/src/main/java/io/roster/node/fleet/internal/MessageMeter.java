@@ -1,0 +1,61 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.signal.Signal;
+import io.roster.node.internal.metrics.NodeMeters;
+import java.util.IdentityHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the messages of one worker process and times its calls. Confined to the process. */
+final class MessageMeter {
+
+  private final NodeMeters.OfType meters;
+
+  /** When the held calls arrived. Null while there are none, because a node has many workers. */
+  private @Nullable IdentityHashMap<Object, Long> heldSinceNanos;
+
+  MessageMeter(NodeMeters.OfType meters) {
+    this.meters = meters;
+  }
+
+  /** The worker is starting or moving. The wait counts towards the duration of a call. */
+  void hold(Object item) {
+    if (isCall(item)) {
+      if (heldSinceNanos == null) {
+        heldSinceNanos = new IdentityHashMap<>();
+      }
+      heldSinceNanos.put(item, System.nanoTime());
+    }
+  }
+
+  /** Forgets the held calls that expired, were refused or were forwarded. */
+  void onNothingHeld() {
+    heldSinceNanos = null;
+  }
+
+  /** Counts a message that is about to be handled, and returns the start time for {@link #end}. */
+  long begin(Object item) {
+    if (item instanceof Signal.Message) {
+      meters.messages().increment();
+    }
+    if (!isCall(item)) {
+      return 0;
+    }
+    Long heldNanos = heldSinceNanos == null ? null : heldSinceNanos.remove(item);
+    return heldNanos == null ? System.nanoTime() : heldNanos;
+  }
+
+  /** Records the duration of a call when {@code replies} releases its output. */
+  void end(Object item, long startNanos, Executor replies) {
+    if (isCall(item)) {
+      replies.execute(
+          () -> meters.calls().record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS));
+    }
+  }
+
+  private static boolean isCall(Object item) {
+    return item instanceof Signal.Message message
+        && (message.hasDeadline() || message.monitor() != null);
+  }
+}
