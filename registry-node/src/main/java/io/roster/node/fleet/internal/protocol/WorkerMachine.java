@@ -343,7 +343,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   private void onNameLost() {
     if (phase == Phase.NAMING || phase == Phase.RUNNING) {
       keeper.requestCheck();
-      retryNanos = now + RETRY_NANOS;
+      retryNanos = Math.min(retryNanos, now + RETRY_NANOS);
     }
   }
 

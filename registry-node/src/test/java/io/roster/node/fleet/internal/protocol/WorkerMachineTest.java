@@ -209,6 +209,18 @@ class WorkerMachineTest extends WorkerMachineProbe {
   class Replaced {
 
     @Test
+    void repeated_reports_of_a_lost_name_do_not_postpone_its_registration() {
+      run();
+      feed(new WorkerInput.NameLost());
+      nowNanos += Duration.ofMillis(200).toNanos();
+      feed(new WorkerInput.NameLost());
+
+      advance(Duration.ofMillis(50));
+
+      assertThat(effects).contains(new WorkerEffect.RegisterName(epoch()));
+    }
+
+    @Test
     void a_reply_is_sent_if_its_write_was_stored_before() {
       run();
 
