@@ -89,7 +89,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "More than 1% of the calls to {{ $labels.type }} take longer than a second"
-          description: "roster ps shows the mailboxes."
+          description: "The handler is slow, or storing the state is. The time in the mailbox is not included."
 
       - alert: RosterMailboxLong
         expr: roster_mailbox_messages_max > 10000
