@@ -21,6 +21,7 @@
     <module>registry-node</module>
     <module>registry-app</module>
     <module>registry-junit</module>
+    <module>registry-spring-boot-starter</module>
     <module>registry-testkit</module>
     <module>registry-demo</module>
     <module>registry-bench</module>
@@ -50,13 +51,13 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.20.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <pekko.version>1.2.1</pekko.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.7.0</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -439,7 +440,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- One site for the API: ./mvnw -DskipTests package javadoc:aggregate-no-fork -->
+            <!-- One site for the API: ./mvnw -DskipTests javadoc:aggregate -->
             <doctitle>Roster ${project.version}</doctitle>
             <windowtitle>Roster</windowtitle>
             <skippedModules>proto,registry-fuzz,registry-testkit,registry-demo,registry-bench,deploy</skippedModules>

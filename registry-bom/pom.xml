@@ -49,6 +49,11 @@
         <artifactId>registry-node</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
+        <artifactId>registry-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

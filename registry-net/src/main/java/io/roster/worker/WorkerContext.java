@@ -27,7 +27,8 @@ public interface WorkerContext extends Workers {
   Timers timers();
 
   /**
-   * An object that a module of this node provides, such as a {@code DataSource}.
+   * An object that a module of this node provides, such as a {@code DataSource}. With the Spring
+   * Boot starter, also any bean.
    *
    * @throws IllegalArgumentException if no module provides the type
    */

@@ -1,5 +1,6 @@
 package io.roster.node.cli;
 
+import io.roster.node.config.OptionsReader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,10 +11,6 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** The flags of {@code roster node} that set a key of {@code reference.conf}. */
 final class NodeFlags {
-  private static final int PORT_STEP = 100;
-  private static final int BASE_PORT_MAX = 65_535 - 3 * PORT_STEP;
-  private static final List<String> PORT_KEYS =
-      List.of("listen.gossip-port", "listen.link-port", "admin.port", "listen.arbiter-port");
 
   private NodeFlags() {}
 
@@ -116,13 +113,7 @@ final class NodeFlags {
   static Map<String, Object> values(CommandSpec command, @Nullable Integer basePort) {
     var values = new LinkedHashMap<String, Object>();
     if (basePort != null) {
-      if (basePort < 0 || basePort > BASE_PORT_MAX) {
-        throw CommandFailure.usage(
-            "option --port: expected 0 (any) to " + BASE_PORT_MAX + ", got: " + basePort);
-      }
-      for (int i = 0; i < PORT_KEYS.size(); i++) {
-        values.put("roster." + PORT_KEYS.get(i), basePort == 0 ? 0 : basePort + i * PORT_STEP);
-      }
+      values.putAll(OptionsReader.ports("--port", basePort));
     }
     for (var option : command.commandLine().getParseResult().matchedOptions()) {
       if (option.userObject() instanceof String key) {

@@ -3,6 +3,7 @@ package io.roster.node.config;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -31,6 +32,15 @@ import java.util.function.Function;
  */
 public final class OptionsReader {
 
+  private static final int PORT_STEP = 100;
+  private static final int BASE_PORT_MAX = 65_535 - 3 * PORT_STEP;
+  private static final List<String> PORT_KEYS =
+      List.of(
+          "roster.listen.gossip-port",
+          "roster.listen.link-port",
+          "roster.admin.port",
+          "roster.listen.arbiter-port");
+
   private final Config config;
 
   private OptionsReader(Config config) {
@@ -45,14 +55,35 @@ public final class OptionsReader {
    */
   public static OptionsReader layered(
       Path file, Map<String, String> environment, Map<String, Object> flags) {
-    var reference =
-        ConfigFactory.parseResources(OptionsReader.class.getClassLoader(), "reference.conf")
-            .resolve();
+    var reference = reference();
     var layers = fromEnvironment(reference, environment).withFallback(fromFile(file, reference));
     for (var flag : flags.entrySet()) {
       layers = layers.withValue(flag.getKey(), ConfigValueFactory.fromAnyRef(flag.getValue()));
     }
     return new OptionsReader(layers.withFallback(reference).resolve());
+  }
+
+  /** The default of every key: a string, number, boolean or list. */
+  public static Map<String, Object> defaults() {
+    var reference = reference();
+    return Maps.toMap(keys(reference), reference::getAnyRef);
+  }
+
+  /**
+   * The values of the four ports for one base port, by key.
+   *
+   * @param option the name of the base port in an error message
+   */
+  public static Map<String, Object> ports(String option, int base) {
+    if (base < 0 || base > BASE_PORT_MAX) {
+      throw new BadOption(option, "0 (any) to " + BASE_PORT_MAX, base);
+    }
+    return Maps.toMap(PORT_KEYS, key -> base == 0 ? 0 : base + PORT_KEYS.indexOf(key) * PORT_STEP);
+  }
+
+  private static Config reference() {
+    return ConfigFactory.parseResources(OptionsReader.class.getClassLoader(), "reference.conf")
+        .resolve();
   }
 
   public NodeOptions node() {

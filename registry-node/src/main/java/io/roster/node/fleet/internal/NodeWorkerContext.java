@@ -5,6 +5,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.ServerRef;
 import io.roster.core.time.Timers;
 import io.roster.node.names.GlobalNames;
+import io.roster.worker.ObjectSource;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
@@ -41,6 +42,9 @@ record NodeWorkerContext(FleetContext fleet, ProcessName name, String id) implem
   public <T> T provided(Class<T> type) {
     var objects = fleet.ports.provided();
     Object found = type == GlobalNames.class ? names() : objects.get(type);
+    if (found == null && objects.get(ObjectSource.class) instanceof ObjectSource source) {
+      found = source.find(type).orElse(null);
+    }
     if (found == null) {
       throw new IllegalArgumentException(
           "worker %s: expected a module that provides a %s, got: %s"

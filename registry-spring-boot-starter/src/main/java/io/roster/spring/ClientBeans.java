@@ -1,0 +1,102 @@
+package io.roster.spring;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.roster.net.client.RosterClient;
+import io.roster.net.options.Cookie;
+import io.roster.worker.RosterModule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+
+/** The beans of an application that calls a cluster from outside. */
+@Configuration(proxyBeanMethods = false)
+final class ClientBeans {
+
+  private static final String SECRET = "roster.cluster.client-secret";
+
+  /** Does not wait for a connection, so that the application may start before the cluster. */
+  @Bean
+  @ConditionalOnMissingBean
+  RosterClient rosterClient(Environment environment, ObjectProvider<RosterModule> modules) {
+    var settings = new RosterSettings(environment);
+    if (settings.text("roster.name").isPresent()) {
+      throw new RosterStartupException(
+          "expected roster.name for a node or roster.client.addresses for a client, got: both");
+    }
+    var installed = modules.orderedStream().toList();
+    try {
+      var builder =
+          builder(settings).addresses(String.join(",", settings.list(RosterSettings.ADDRESSES)));
+      installed.forEach(builder::module);
+      return builder.open();
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw new RosterStartupException(e);
+    }
+  }
+
+  private static RosterClient.Builder builder(RosterSettings settings) {
+    var cluster = settings.text("roster.cluster.name").orElse("roster");
+    var certs = settings.text("roster.cluster.certs");
+    if (certs.isPresent()) {
+      return RosterClient.builder(cluster, Path.of(certs.get()));
+    }
+    return RosterClient.builder(cluster, secret(settings).orElse(Cookie.DEVELOPMENT));
+  }
+
+  private static Optional<String> secret(RosterSettings settings) {
+    return settings.text(SECRET).or(() -> settings.text(SECRET + "-file").map(ClientBeans::read));
+  }
+
+  private static String read(String file) {
+    try {
+      return Files.readString(Path.of(file)).lines().findFirst().orElse("").trim();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "option %s-file: expected a file that can be read, got: %s".formatted(SECRET, file), e);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static final class ClientMetrics {
+
+    @Bean
+    MeterBinder rosterMetrics(RosterClient client) {
+      return registry ->
+          Gauge.builder("roster.client.connected", () -> client.node().isPresent() ? 1 : 0)
+              .description("1 if the client is connected to a node")
+              .register(registry);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(HealthIndicator.class)
+  static final class ClientHealth {
+
+    @Bean
+    @ConditionalOnEnabledHealthIndicator("roster")
+    @ConditionalOnMissingBean(name = "rosterHealthIndicator")
+    HealthIndicator rosterHealthIndicator(RosterClient client) {
+      return () ->
+          client
+              .node()
+              .map(node -> Health.up().withDetail("node", node.toString()))
+              .orElseGet(
+                  () ->
+                      Health.down()
+                          .withDetail("reason", client.refusal().orElse("no node is reachable")))
+              .build();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.roster.spring;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.roster.node.NodeStartException;
+import io.roster.node.RosterNode;
+import io.roster.node.config.NodeOptions;
+import io.roster.worker.ObjectSource;
+import io.roster.worker.RosterModule;
+import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+
+/** The beans of an application that is a node. */
+@Configuration(proxyBeanMethods = false)
+final class NodeBeans {
+
+  @Bean
+  @ConditionalOnMissingBean({NodeOptions.class, RosterNode.class})
+  NodeOptions rosterNodeOptions(Environment environment) {
+    return NodeProperties.read(new RosterSettings(environment));
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  RosterNode rosterNode(
+      NodeOptions options, ObjectProvider<RosterModule> modules, ApplicationContext context) {
+    ObjectSource beans =
+        type -> Optional.ofNullable(context.getBeanProvider(type).getIfAvailable());
+    var builder =
+        RosterNode.builder(options)
+            .withoutShutdownHook()
+            .module(setup -> setup.provide(ObjectSource.class, beans));
+    modules.orderedStream().forEach(builder::module);
+    try {
+      return (options.modules().isEmpty() ? builder : builder.withModulesFound()).start();
+    } catch (NodeStartException e) {
+      throw new RosterStartupException(e);
+    }
+  }
+
+  @Bean
+  NodeLifecycle rosterLifecycle(RosterNode node, ApplicationContext context) {
+    return new NodeLifecycle(
+        node, new RosterSettings(context.getEnvironment()).readyWithin(), context);
+  }
+
+  @Bean
+  MeterBinder rosterMetrics(RosterNode node) {
+    return node.metrics();
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(HealthIndicator.class)
+  static final class NodeHealth {
+
+    @Bean
+    @ConditionalOnEnabledHealthIndicator("roster")
+    @ConditionalOnMissingBean(name = "rosterHealthIndicator")
+    HealthIndicator rosterHealthIndicator(RosterNode node, NodeLifecycle lifecycle) {
+      return () -> {
+        var stopped = lifecycle.stopReason();
+        if (stopped.isPresent()) {
+          return Health.down().withDetail("stopped", stopped.get()).build();
+        }
+        var readiness = node.view().readiness();
+        var health = readiness.ready() ? Health.up() : Health.outOfService();
+        health.withDetail("node", node.id().toString());
+        readiness.checks().forEach(check -> health.withDetail(check.name(), check.detail()));
+        return health.build();
+      };
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.roster.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.net.client.RosterClient;
+import io.roster.node.RosterNode;
+import io.roster.node.config.NodeOptions;
+import io.roster.spring.TallyApplication.Count;
+import io.roster.spring.TallyApplication.Signature;
+import io.roster.spring.TallyApplication.Tally;
+import io.roster.worker.WorkerType;
+import io.roster.worker.Workers;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+class RosterAutoConfigurationIT {
+
+  private final ApplicationContextRunner runner =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(RosterAutoConfiguration.class));
+
+  @Configuration(proxyBeanMethods = false)
+  static class Injected {
+    // @start region=injected
+    @Bean
+    WorkerType<Integer, Count, String> tally(Signature signature) {
+      return WorkerType.perId("tally", Tally.class, worker -> new Tally(signature));
+    }
+    // @end
+  }
+
+  @Test
+  void a_node_with_its_own_options_runs_injected_workers_and_survives_a_pause_of_the_context() {
+    runner
+        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own"))
+        .withBean(Signature.class, () -> new Signature("call "))
+        .withUserConfiguration(Injected.class)
+        .run(
+            context -> {
+              var type = new Injected().tally(new Signature(""));
+              context.getSourceApplicationContext().pause();
+              context.getSourceApplicationContext().restart();
+
+              String reply = context.getBean(Workers.class).worker(type, "x").call(Count::new);
+
+              assertThat(reply).isEqualTo("call 1");
+              assertThat(context.getBean(RosterNode.class).id().name().value()).isEqualTo("own");
+            });
+  }
+
+  @Test
+  void a_client_starts_without_a_cluster_and_without_the_libraries_of_a_node() {
+    runner
+        .withClassLoader(
+            new FilteredClassLoader(
+                "io.roster.node", "io.micrometer", "org.springframework.boot.health"))
+        .withPropertyValues("roster.client.addresses[0]=127.0.0.1:1")
+        .run(context -> assertThat(context).hasSingleBean(RosterClient.class));
+  }
+
+  @Test
+  void roster_can_be_turned_off() {
+    runner
+        .withPropertyValues("roster.enabled=false")
+        .run(context -> assertThat(context).doesNotHaveBean(Workers.class));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          other=1 | roster.name for a node, roster.client.addresses for a client
+          roster.name=a roster.client.addresses=h:1 | got: both
+          roster.name=a roster.cluster.seed=h:1 | got: roster.cluster.seed
+          roster.name=a roster.weight=heavy | option roster.weight: expected a whole number
+          roster.name=a roster.port=70000 | option roster.port: expected 0 (any) to 65235
+          roster.name=a roster.listen.bind=0.0.0.0 roster.listen.advertise=10.0.0.1 | secret
+          roster.client.addresses=localhost | expected host:port
+          roster.client.addresses=h:1 roster.cluster.client-secret-file=/none | got: /none
+          roster.name=a roster.port=0 roster.cluster.seeds=127.0.0.1:1 roster.ready-within=0s | looking for the seeds
+          """)
+  void a_wrong_configuration_fails_with_what_was_expected(String properties, String message) {
+    runner
+        .withPropertyValues(properties.split(" ", -1))
+        .run(
+            context ->
+                assertThat(
+                        new RosterStartupException.Analyzer()
+                            .analyze(requireNonNull(context.getStartupFailure())))
+                    .extracting("description")
+                    .asString()
+                    .contains(message));
+  }
+}
