@@ -179,7 +179,7 @@ class GlobalNamesIT {
       var pid = a.spawn();
 
       assertThatThrownBy(() -> a.names().register((ProcessName) null, pid)).hasMessage("name");
-      assertThatThrownBy(() -> a.names().unregister(null, pid)).hasMessage("name");
+      assertThatThrownBy(() -> a.names().unregister((ProcessName) null, pid)).hasMessage("name");
       assertThatThrownBy(() -> a.names().transfer(ORDERS, null, pid)).hasMessage("from");
 
       assertThat(a.names().register(ORDERS, pid)).isInstanceOf(Registration.Registered.class);
