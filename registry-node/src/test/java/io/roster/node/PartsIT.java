@@ -223,11 +223,13 @@ class PartsIT {
 
   /** Frees the admin port. A restart frees it too briefly for a test to take it. */
   private static void stopHttpServer(RosterNode node) throws ReflectiveOperationException {
-    var admin = RosterNode.class.getDeclaredField("admin");
+    var network = RosterNode.class.getDeclaredField("network");
+    network.setAccessible(true);
+    var admin = network.getType().getDeclaredField("admin");
     admin.setAccessible(true);
     var stop = Admin.class.getDeclaredMethod("stopServer");
     stop.setAccessible(true);
-    stop.invoke(admin.get(node));
+    stop.invoke(admin.get(network.get(node)));
   }
 
   private static void awaitNoThreads(String node) {
