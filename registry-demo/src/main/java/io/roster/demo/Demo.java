@@ -22,9 +22,6 @@ final class Demo {
 
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
-  /** Longer than a split can last, because some posts wait for its end. */
-  private static final Duration PATIENCE = RECOVERY_TIMEOUT.plusSeconds(30);
-
   /** The time to look at each state on the page. The load continues meanwhile. */
   private static final Duration SHOW = Duration.ofSeconds(3);
 
@@ -44,8 +41,7 @@ final class Demo {
     int faults = cluster.canSplit() ? 3 : 1;
     try (var left = cluster.client("a");
         var right = cluster.client("c");
-        var traffic =
-            new Traffic(List.of(Rooms.of(left), Rooms.of(right)), input, faults, PATIENCE)) {
+        var traffic = new Traffic(List.of(Rooms.of(left), Rooms.of(right)), input, faults)) {
       progress.follow(traffic::acknowledged);
       return new Demo(cluster, progress, traffic).run(input);
     }
@@ -122,7 +118,7 @@ final class Demo {
     progress.step("the network heals");
     traffic.releaseInput();
     var took = await("one process for each room", () -> roomsByNode().size() == Traffic.LOAD_ROOMS);
-    progress.detail("after %s each room runs once again: %s".formatted(took, placement()));
+    progress.detail("after %s each room has one process again".formatted(took));
     Thread.sleep(SHOW);
   }
 

@@ -129,7 +129,8 @@ public final class DemoCommand implements RosterCommand {
     }
     steps.printf(
         "%nThe cluster keeps running. Press Enter or Ctrl-C to stop it.%n  %s%n"
-            + "  ROSTER_ADMIN=%s ROSTER_ADMIN_TOKEN=%s ./roster workers%n",
+            + "Commands such as ./roster workers need:%n"
+            + "  export ROSTER_ADMIN=%s%n  export ROSTER_ADMIN_TOKEN=%s%n",
         page(admin, cluster), admin, cluster.token());
     steps.flush();
     if (System.in.read() < 0) {

@@ -45,7 +45,7 @@ public final class DemoCluster implements AutoCloseable {
   private final Path temporary;
   private final SecretFile secret;
   private final SecretFile clientSecret;
-  private final SecretFile token;
+  private final String token;
   private final Map<String, JvmNode> nodes = new HashMap<>();
 
   /** Closing the cluster closes the network too. */
@@ -61,7 +61,10 @@ public final class DemoCluster implements AutoCloseable {
     temporary = folder;
     secret = SecretFile.create(folder, "secret");
     clientSecret = SecretFile.create(folder, "client-secret");
-    token = SecretFile.create(folder, "token");
+    // Half of a secret, so that the page's address fits on one line.
+    var tokenFile = SecretFile.create(folder, "token");
+    token = tokenFile.text().substring(tokenFile.text().length() / 2);
+    Files.writeString(tokenFile.path(), token);
     jvms = JvmCluster.open(logs, ReadyLine::is);
     resources.register(jvms::close);
   }
@@ -80,7 +83,7 @@ public final class DemoCluster implements AutoCloseable {
     var arguments = new ArrayList<>(List.of("--cluster=" + CLUSTER, "--unencrypted"));
     arguments.add("--secret-file=" + secret.path());
     arguments.add("--client-secret-file=" + clientSecret.path());
-    arguments.add("--token-file=" + token.path());
+    arguments.add("--token-file=" + temporary.resolve("token"));
     arguments.add("--ready-within=" + READY_TIMEOUT.toSeconds());
     if (!nodes.isEmpty()) {
       arguments.add("--seeds=" + ready(NODES.getFirst()).gossip());
@@ -108,7 +111,7 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   public String token() {
-    return token.text();
+    return token;
   }
 
   /** Connects a client to one node. */

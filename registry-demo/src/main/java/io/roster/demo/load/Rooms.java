@@ -8,7 +8,6 @@ import io.roster.demo.chat.ChatRoom;
 import io.roster.net.client.RosterClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /** Calls a room once, without a retry. Thread-safe. */
@@ -16,18 +15,11 @@ public interface Rooms {
 
   <R> CallResult<R> call(String room, Function<ReplyTo<R>, ChatRoom.Message> request);
 
-  /** Limits the calls in flight, so that thousands of rooms do not run into their timeouts. */
   static Rooms of(RosterClient client) {
-    var inFlight = new Semaphore(256, true);
     return new Rooms() {
       @Override
       public <R> CallResult<R> call(String room, Function<ReplyTo<R>, ChatRoom.Message> request) {
-        inFlight.acquireUninterruptibly();
-        try {
-          return client.worker(ChatRoom.TYPE, id(room)).call(request, Duration.ofSeconds(3));
-        } finally {
-          inFlight.release();
-        }
+        return client.worker(ChatRoom.TYPE, id(room)).call(request, Duration.ofSeconds(3));
       }
     };
   }

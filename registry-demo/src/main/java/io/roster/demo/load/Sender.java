@@ -22,7 +22,7 @@ public final class Sender {
   private final Rooms rooms;
   private final String room;
   private final String name;
-  private final Duration patience;
+  private final Supplier<Duration> patience;
 
   private long sent;
   private long retried;
@@ -31,7 +31,7 @@ public final class Sender {
   private volatile String node = "";
 
   /** The sender gives up if one post is not acknowledged within {@code patience}. */
-  Sender(Rooms rooms, String room, String name, Duration patience) {
+  Sender(Rooms rooms, String room, String name, Supplier<Duration> patience) {
     this.rooms = rooms;
     this.room = room;
     this.name = name;
@@ -73,7 +73,7 @@ public final class Sender {
 
   /** Returns the first reply that is complete, or else the last one. */
   private <R> Optional<R> retry(Supplier<CallResult<R>> call, Predicate<R> isComplete) {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long began = System.nanoTime();
     Optional<R> last = Optional.empty();
     while (true) {
       var result = call.get();
@@ -84,7 +84,8 @@ public final class Sender {
         }
       }
       lastFailure = result.toString();
-      if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+      if (System.nanoTime() - began >= patience.get().toNanos()
+          || Thread.currentThread().isInterrupted()) {
         return last;
       }
       LockSupport.parkNanos(RETRY_DELAY.toNanos());

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +27,14 @@ public final class Traffic implements AutoCloseable {
 
   private static final int SENDERS_PER_ROOM_AND_CLIENT = 2;
 
+  /** Longer than a split and its heal, because some posts wait for both. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private static final Duration PATIENCE_AFTER_FAILURE = Duration.ofSeconds(5);
+
+  /** Thousands of rooms take turns. All at once, their calls would time out. */
+  private final Semaphore turns = new Semaphore(64, true);
+
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<List<Sender>> load = new ArrayList<>();
   private final Map<Sender, List<ChatPost>> input = new LinkedHashMap<>();
@@ -32,17 +42,18 @@ public final class Traffic implements AutoCloseable {
   private final List<CompletableFuture<Boolean>> parts;
   private int partsReleased;
   private volatile boolean isFinishing;
+  private volatile boolean hasFailed;
 
   /**
    * Starts the load. The input is sent in {@code parts} parts, each after {@link #releaseInput}.
    */
-  public Traffic(List<Rooms> clients, ChatInput chat, int parts, Duration patience) {
+  public Traffic(List<Rooms> clients, ChatInput chat, int parts) {
     this.parts = Stream.generate(CompletableFuture<Boolean>::new).limit(parts).toList();
     for (var client : clients) {
       var senders = new ArrayList<Sender>();
       for (int i = 0; i < LOAD_ROOMS * SENDERS_PER_ROOM_AND_CLIENT; i++) {
         var name = "load-%d-%d".formatted(load.size(), i / LOAD_ROOMS);
-        senders.add(new Sender(client, "channel-" + (i % LOAD_ROOMS + 1), name, patience));
+        senders.add(new Sender(client, "channel-" + (i % LOAD_ROOMS + 1), name, this::patience));
       }
       load.add(senders);
     }
@@ -53,7 +64,8 @@ public final class Traffic implements AutoCloseable {
               .collect(groupingBy(post -> Math.floorMod(post.user().hashCode(), clients.size())));
       byClient.forEach(
           (i, posts) ->
-              input.put(new Sender(clients.get(i), room.getKey(), "input-" + i, patience), posts));
+              input.put(
+                  new Sender(clients.get(i), room.getKey(), "input-" + i, this::patience), posts));
     }
     load().forEach(sender -> start(() -> sendLoad(sender)));
     input.forEach((sender, posts) -> start(() -> sendInput(sender, posts)));
@@ -68,15 +80,35 @@ public final class Traffic implements AutoCloseable {
     while (isAcknowledged && !isFinishing) {
       isAcknowledged = sender.post("bot: this is message number " + (sender.acknowledged() + 1));
     }
+    failUnless(isAcknowledged);
   }
 
   private void sendInput(Sender sender, List<ChatPost> posts) {
-    for (int i = 0; i < posts.size(); i++) {
+    for (int i = 0; i < posts.size() && !hasFailed; i++) {
       parts.get(i * parts.size() / posts.size()).join();
-      if (!sender.post(posts.get(i).user() + ": " + posts.get(i).text())) {
-        return;
-      }
+      var line = posts.get(i).user() + ": " + posts.get(i).text();
+      inTurn(() -> hasFailed || failUnless(sender.post(line)));
     }
+  }
+
+  private <T> T inTurn(Supplier<T> work) {
+    turns.acquireUninterruptibly();
+    try {
+      return work.get();
+    } finally {
+      turns.release();
+    }
+  }
+
+  private boolean failUnless(boolean isOk) {
+    if (!isOk) {
+      hasFailed = true;
+    }
+    return isOk;
+  }
+
+  private Duration patience() {
+    return hasFailed ? PATIENCE_AFTER_FAILURE : PATIENCE;
   }
 
   /** Lets the senders of the input post their next part. Does not wait for them. */
@@ -121,13 +153,22 @@ public final class Traffic implements AutoCloseable {
 
   private Account account(Collection<Sender> senders) {
     var accounts =
-        senders.stream().map(it -> CompletableFuture.supplyAsync(it::account, threads)).toList();
+        senders.stream()
+            .map(it -> CompletableFuture.supplyAsync(() -> account(it), threads))
+            .toList();
     return accounts.stream().map(CompletableFuture::join).reduce(Account.EMPTY, Account::plus);
+  }
+
+  private Account account(Sender sender) {
+    var account = inTurn(sender::account);
+    failUnless(account.problems().isEmpty());
+    return account;
   }
 
   @Override
   public void close() {
     isFinishing = true;
+    hasFailed = true;
     parts.forEach(part -> part.cancel(false));
     threads.shutdownNow();
   }

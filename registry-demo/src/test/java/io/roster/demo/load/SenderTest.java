@@ -92,7 +92,7 @@ class SenderTest {
                 : new CallResult.Replied<>((R) next);
           }
         };
-    var sender = new Sender(rooms, "hall", "ann", patience);
+    var sender = new Sender(rooms, "hall", "ann", () -> patience);
     sender.post("one");
     sender.post("two");
     return sender.account();
