@@ -57,6 +57,7 @@
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <pekko.version>1.2.1</pekko.version>
     <picocli.version>4.7.7</picocli.version>
+    <playwright.version>1.64.0</playwright.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -123,7 +124,7 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
-        <!-- The class Page has this version in a resource path. The bundle includes its dependencies. -->
+        <!-- The classes Page and PageFiles have this version in a resource path. The bundle includes its dependencies. -->
         <groupId>org.webjars.npm</groupId>
         <artifactId>echarts</artifactId>
         <version>${echarts.version}</version>

@@ -54,7 +54,8 @@ class WorkerCommandsIT {
       await()
           .atMost(Duration.ofSeconds(30))
           .until(() -> run(node, "call w/1 counter.Get"), "7"::equals);
-      assertThat(run(node, "members")).doesNotContain("leaving");
+      assertThat(run(node, "members")).doesNotContain("leaving").contains("1 node is up, ");
+      assertThat(run(node, "members --json")).contains("\"verdict\":{\"level\":");
 
       assertThat(run(node, "workers stop w/1 --json")).isEqualTo("{\"stopped\":\"w/1\"}");
       assertThat(run(node, "workers stop w/1")).isEqualTo("roster: no such worker: w/1\nexit 1");

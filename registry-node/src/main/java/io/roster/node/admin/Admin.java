@@ -2,6 +2,9 @@ package io.roster.node.admin;
 
 import io.roster.core.machine.Part;
 import io.roster.core.time.Ticker;
+import io.roster.node.admin.picture.ClusterPicture;
+import io.roster.node.admin.picture.LoadSampler;
+import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeMeters;
@@ -16,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The admin part of a node: runs the HTTP server and watches the certificate's expiry. A restart of
- * the part restarts the server on the same port. Thread-safe.
+ * The admin part of a node: runs the HTTP server, records the history and watches the certificate's
+ * expiry. A restart of the part restarts the server on the same port. Thread-safe.
  */
 public final class Admin implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Admin.class);
@@ -30,6 +33,7 @@ public final class Admin implements AutoCloseable {
   private final NodeView view;
   private final NodeMetrics metrics;
   private final NodeScans scans;
+  private final ClusterPicture picture;
   private final Part part;
   private volatile int port;
   private @Nullable AdminServer server;
@@ -43,8 +47,10 @@ public final class Admin implements AutoCloseable {
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
     boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
     scans = new NodeScans(parts.system(), parts.fleet());
-    view = new LiveView(parts, new NodeReadiness(parts, hasSeeds), expiry);
     part = Part.start(parts.system(), "admin");
+    var checks = new NodeReadiness(parts, hasSeeds);
+    picture = new ClusterPicture(parts, part, scans, () -> checks.now().failing());
+    view = new LiveView(parts, checks, expiry, picture);
     metrics = new NodeMetrics(NodeMeters.of(parts.system()), options.name().value());
   }
 
@@ -59,6 +65,7 @@ public final class Admin implements AutoCloseable {
     new OperatorRoutes(parts, messages).install(routes, view);
     new ToolboxRoutes(parts, messages).install(routes);
     new KeyRoutes(parts.membership().keyRotation()).install(routes);
+    startPicture();
     expiry.watch(part);
     server = AdminServer.start(options, routes);
     port = server.port();
@@ -67,6 +74,16 @@ public final class Admin implements AutoCloseable {
           stopServer();
           reopen();
         });
+  }
+
+  private void startPicture() {
+    routes.get(
+        "/picture", it -> picture.update(it.number("incarnation", 0), it.number("version", 0)));
+    var peers = new PeerChannel(parts.transport());
+    var peerRoutes = new PeerRoutes(options.name(), peers);
+    peerRoutes.install(routes);
+    peers.listen(picture::onLoad, peerRoutes::answer);
+    picture.start(new LoadSampler(metrics.totals(), scans), peers);
   }
 
   public NodeView view() {

@@ -1,7 +1,6 @@
 package io.roster.node.admin;
 
 import com.google.common.base.Throwables;
-import com.google.common.io.Resources;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
@@ -138,19 +137,12 @@ public final class AdminServer implements AutoCloseable {
     config.routes.exception(
         EndpointNotFound.class,
         (_, context) -> respond(context, 404, Map.of("error", "no such path: " + context.path())));
-    config.routes.get("/", AdminServer::page);
+    PageFiles.PATHS.forEach(path -> config.routes.get(path, it -> PageFiles.serve(path, it)));
     for (var route : routes.entries()) {
       var method = HandlerType.findOrCreate(route.method());
       config.routes.addEndpoint(
           new Endpoint(method, route.path(), context -> answer(context, route.handler())));
     }
-  }
-
-  private static void page(Context context) throws IOException {
-    var page = Resources.toByteArray(Resources.getResource(AdminServer.class, "page.html"));
-    context.header(
-        "Content-Security-Policy", "default-src 'self' 'unsafe-inline'; frame-ancestors 'none'");
-    context.contentType("text/html; charset=utf-8").result(page);
   }
 
   private static void answer(Context context, AdminRoutes.Handler handler) {

@@ -11,6 +11,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessInfo;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.internal.udp.GossipPulse;
+import io.roster.node.admin.picture.ClusterPicture;
+import io.roster.node.admin.picture.Verdict;
 import io.roster.node.config.HostPort;
 import io.roster.node.fleet.KeptStates.KeptState;
 import io.roster.node.fleet.MoveView;
@@ -28,12 +30,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The {@link NodeView} of a running node. */
-record LiveView(NodeParts parts, NodeReadiness checks, CertificateExpiry expiry)
+record LiveView(
+    NodeParts parts, NodeReadiness checks, CertificateExpiry expiry, ClusterPicture picture)
     implements NodeView {
 
   @Override
   public Readiness readiness() {
     return checks.now();
+  }
+
+  @Override
+  public Verdict verdict() {
+    return picture.verdict();
   }
 
   @Override
@@ -120,6 +128,17 @@ record LiveView(NodeParts parts, NodeReadiness checks, CertificateExpiry expiry)
         .flatMap(pid -> system.info(pid).stream())
         .map(info -> row(info, global.getOrDefault(info.pid(), List.of())))
         .toList();
+  }
+
+  @Override
+  public Optional<ProcessRow> process(String name) {
+    var global = new ProcessName(name);
+    return parts
+        .names()
+        .whereis(global)
+        .filter(pid -> pid.node().equals(parts.system().node()))
+        .flatMap(parts.system()::info)
+        .map(info -> row(info, List.of(global)));
   }
 
   private MemberRow row(Member member, Set<String> inArbiter, GossipPulse pulse) {

@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import io.roster.node.admin.picture.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,9 @@ import java.util.stream.Collectors;
 public interface NodeView {
 
   Readiness readiness();
+
+  /** The state of the whole cluster in words. */
+  Verdict verdict();
 
   /** Fails if the node's certificate expires soon. */
   Check certificate();
@@ -38,6 +42,9 @@ public interface NodeView {
   List<KeptStateRow> keptStates();
 
   List<ProcessRow> processes(int limit);
+
+  /** The owner of a global name, if it runs on this node. */
+  Optional<ProcessRow> process(String name);
 
   /** A node is ready if all checks pass. */
   record Readiness(boolean ready, List<Check> checks) {

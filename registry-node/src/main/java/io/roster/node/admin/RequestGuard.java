@@ -52,7 +52,9 @@ record RequestGuard(List<String> tokens, boolean tls) {
   }
 
   private static boolean isOpen(String path) {
-    return path.equals("/") || path.equals("/health/live") || path.equals("/health/ready");
+    return PageFiles.PATHS.contains(path)
+        || path.equals("/health/live")
+        || path.equals("/health/ready");
   }
 
   private boolean carriesToken(Context context) {

@@ -29,7 +29,7 @@ public final class RouteTable implements AdminRoutes {
     return List.copyOf(entries);
   }
 
-  private void add(String method, String path, Handler handler) {
+  void add(String method, String path, Handler handler) {
     if (!path.matches("(/([A-Za-z0-9._-]+|\\{[a-z]+}))+")) {
       throw new IllegalArgumentException(
           "expected a path such as /orders/{name}, got: \"" + path + "\"");

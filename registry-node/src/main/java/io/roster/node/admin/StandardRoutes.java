@@ -13,8 +13,10 @@ final class StandardRoutes {
     routes.get("/health/live", _ -> Map.of("live", true));
     routes.get("/health/ready", _ -> ready(view));
     routes.get("/members", _ -> view.members());
+    routes.get("/verdict", _ -> view.verdict());
     routes.get("/names", _ -> view.names());
     routes.get("/names/{name}", request -> name(view, request.segment("name")));
+    routes.get("/names/{name}/process", request -> process(view, request.segment("name")));
     routes.get("/workers", _ -> view.workers());
     routes.get("/moves", _ -> view.moves());
     routes.get("/conflicts", _ -> view.conflicts());
@@ -26,6 +28,12 @@ final class StandardRoutes {
   private static Object ready(NodeView view) {
     var readiness = view.readiness();
     return readiness.ready() ? readiness : new AdminRoutes.Answer(503, readiness);
+  }
+
+  private static Object process(NodeView view, String name) {
+    return view.process(name)
+        .<Object>map(row -> row)
+        .orElseGet(() -> AdminRoutes.Answer.notFound("no process of this node is named " + name));
   }
 
   private static Object name(NodeView view, String name) {

@@ -1,7 +1,9 @@
 package io.roster.node.cli;
 
+import com.google.gson.JsonParser;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.NodeView;
+import io.roster.node.admin.picture.Verdict;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "members",
     description = {
-      "Shows the members according to one node's gossip, links and Hazelcast.",
+      "Shows the members according to one node's gossip, links and Hazelcast, and the verdict on the cluster.",
       "Exits with 1 if a Hazelcast member is not a Roster node, or has been unknown to gossip for ten seconds."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -41,7 +43,9 @@ final class MembersCommand implements RosterCommand {
         () -> {
           var members = client.value("/members", NodeView.Members.class);
           hasIntruder = members.members().stream().anyMatch(members::isIntruder);
-          return admin.isJson() ? Json.line(members) + System.lineSeparator() : text(members);
+          var verdict = client.value("/verdict", Verdict.class);
+          return (admin.isJson() ? json(members, verdict) : text(members) + verdict.line())
+              + System.lineSeparator();
         };
     // The first request must succeed even with --watch, because the address may be wrong.
     var first = text.get();
@@ -53,6 +57,12 @@ final class MembersCommand implements RosterCommand {
       out.flush();
     }
     return hasIntruder ? FAILED : OK;
+  }
+
+  private static String json(NodeView.Members members, Verdict verdict) {
+    var json = JsonParser.parseString(Json.line(members)).getAsJsonObject();
+    json.add("verdict", JsonParser.parseString(Json.line(verdict)));
+    return Json.line(json);
   }
 
   private Watch.Form form() {

@@ -166,6 +166,20 @@ class AdminServerIT {
   }
 
   @Test
+  void the_files_of_the_page_need_no_token_and_allow_no_inline_script() throws IOException {
+    server.close();
+    server = AdminServer.start(admin(0, "right"), routes());
+
+    for (var path : PageFiles.PATHS) {
+      assertThat(get(path).split("\r\n\r\n", 2)[0])
+          .contains("200 OK", "Content-Security-Policy: default-src 'self';")
+          .doesNotContain("unsafe");
+    }
+    assertThat(get("/page/../verdict")).doesNotContain("200 OK");
+    assertThat(get("/verdict")).contains("401");
+  }
+
+  @Test
   void with_a_secret_the_node_writes_a_generated_token_to_a_file() throws IOException {
     server.close();
     var options = OPTIONS.withSecurity(ClusterSecurity.of(new Secret("a secret")));

@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import io.roster.node.admin.picture.Verdict;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +13,16 @@ final class FixedNodeView implements NodeView {
   @Override
   public Readiness readiness() {
     return new Readiness(ready, List.of(new Check("joined", ready, "1 member")));
+  }
+
+  @Override
+  public Verdict verdict() {
+    return new Verdict("good", "1 node is up, 0 workers running", List.of());
+  }
+
+  @Override
+  public Optional<ProcessRow> process(String name) {
+    return Optional.empty();
   }
 
   @Override

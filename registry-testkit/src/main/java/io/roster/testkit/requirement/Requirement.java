@@ -18,6 +18,8 @@ public enum Requirement {
   /** Permission to create network namespaces, and the tools {@code ip} and {@code nft}. */
   NETNS("run as root, with iproute2 and nftables installed"),
 
+  CHROMIUM("install Chromium, so that it is on the PATH as chromium"),
+
   DOCKER("start a Docker engine, or: export DOCKER_HOST=$(deploy/engine start)"),
 
   PROMTOOL("install promtool, which is part of Prometheus"),
@@ -37,6 +39,7 @@ public enum Requirement {
   public Optional<String> missing() {
     return switch (this) {
       case NETNS -> NetnsSupport.missing();
+      case CHROMIUM -> missingProgram("chromium");
       case DOCKER -> DockerProbe.dockerEngine(System.getenv());
       case PROMTOOL -> missingProgram("promtool");
       case SYSTEMD -> missingProgram("systemd-analyze");

@@ -30,6 +30,7 @@ import io.roster.node.fleet.internal.protocol.WorkerSetup;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
+import io.roster.node.internal.metrics.MessageMeter;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayDeque;

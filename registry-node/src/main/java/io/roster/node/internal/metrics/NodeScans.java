@@ -17,7 +17,7 @@ public final class NodeScans {
   public NodeScans(ProcessSystem system, Fleet fleet) {
     // Mailboxes are scanned all the time, workers only for a reader.
     mailboxes = new CachedScan<>(system::mailboxes, Ticker.SYSTEM, 200);
-    workers = new CachedScan<>(fleet::workers, Ticker.SYSTEM, 20);
+    workers = new CachedScan<>(fleet::workers, Ticker.SYSTEM, 10);
   }
 
   public SystemStats.Mailboxes mailboxes() {

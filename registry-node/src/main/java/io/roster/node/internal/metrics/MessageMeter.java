@@ -1,26 +1,25 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.internal.metrics;
 
 import io.roster.core.signal.Signal;
-import io.roster.node.internal.metrics.NodeMeters;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the messages of one worker process and times its calls. Confined to the process. */
-final class MessageMeter {
+public final class MessageMeter {
 
   private final NodeMeters.OfType meters;
 
   /** When the held calls arrived. Null while there are none, because a node has many workers. */
   private @Nullable IdentityHashMap<Object, Long> heldSinceNanos;
 
-  MessageMeter(NodeMeters.OfType meters) {
+  public MessageMeter(NodeMeters.OfType meters) {
     this.meters = meters;
   }
 
   /** The worker is starting or moving. The wait counts towards the duration of a call. */
-  void hold(Object item) {
+  public void hold(Object item) {
     if (isCall(item)) {
       if (heldSinceNanos == null) {
         heldSinceNanos = new IdentityHashMap<>();
@@ -30,12 +29,12 @@ final class MessageMeter {
   }
 
   /** Forgets the held calls that expired, were refused or were forwarded. */
-  void onNothingHeld() {
+  public void onNothingHeld() {
     heldSinceNanos = null;
   }
 
   /** Counts a message that is about to be handled, and returns the start time for {@link #end}. */
-  long begin(Object item) {
+  public long begin(Object item) {
     if (item instanceof Signal.Message) {
       meters.messages().increment();
     }
@@ -47,7 +46,7 @@ final class MessageMeter {
   }
 
   /** Records the duration of a call when {@code replies} releases its output. */
-  void end(Object item, long startNanos, Executor replies) {
+  public void end(Object item, long startNanos, Executor replies) {
     if (isCall(item)) {
       replies.execute(
           () -> meters.calls().record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS));

@@ -1,0 +1,48 @@
+package io.roster.node.admin;
+
+import com.google.common.io.Resources;
+import io.javalin.http.Context;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** The files of the status page. They contain no data, so they need no token. */
+final class PageFiles {
+
+  /** The build copies this file from the WebJar, which is 30 times as large. */
+  private static final String ECHARTS = "/META-INF/resources/webjars/echarts/5.3.1/dist/";
+
+  private static final String POLICY =
+      "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+  private static final Map<String, String> RESOURCES =
+      Map.of(
+          "/", "page/index.html",
+          "/page/icon.svg", "page/icon.svg",
+          "/page/page.css", "page/page.css",
+          "/page/page.js", "page/page.js",
+          "/page/shared.js", "page/shared.js",
+          "/page/ring.js", "page/ring.js",
+          "/page/history.js", "page/history.js",
+          "/page/details.js", "page/details.js",
+          "/page/lists.js", "page/lists.js",
+          "/page/echarts.min.js", ECHARTS + "echarts.min.js");
+
+  private static final Map<String, String> TYPES =
+      Map.of(
+          "html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+
+  static final Set<String> PATHS = RESOURCES.keySet();
+
+  private PageFiles() {}
+
+  static void serve(String path, Context context) throws IOException {
+    var resource = Objects.requireNonNull(RESOURCES.get(path));
+    var type = TYPES.get(resource.substring(resource.lastIndexOf('.') + 1));
+    context.header("Content-Security-Policy", POLICY);
+    context.header("X-Content-Type-Options", "nosniff");
+    context.contentType(type + "; charset=utf-8");
+    context.result(Resources.toByteArray(Resources.getResource(PageFiles.class, resource)));
+  }
+}

@@ -1,0 +1,236 @@
+package io.roster.node.admin.picture;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberState;
+import io.roster.node.admin.picture.AdminFrame.Load;
+import io.roster.node.admin.picture.NodeStatus.State;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.internal.metrics.WorkerState;
+import io.roster.node.names.NameEvent;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The cluster as this node sees it. The history is recorded all the time; workers are scanned only
+ * for a reader. Thread-safe.
+ */
+public final class ClusterPicture {
+
+  /** A worker that has been missing for less is probably starting. */
+  private static final long START_MILLIS = 3_000;
+
+  /**
+   * The response to the page. The components are JSON keys.
+   *
+   * @param incarnation versions are valid only for this incarnation of the node
+   */
+  record Update(
+      String node, long incarnation, long nowMs, Verdict verdict, ChangeLog.Changes changes) {}
+
+  /** {@code node} is where the worker runs, else where it belongs, else empty. */
+  private record Dot(String type, String node, String state) {}
+
+  private record Reading(Verdict verdict, List<NodeStatus> nodes, List<WorkerView> workers) {}
+
+  private final NodeParts parts;
+  private final Part part;
+  private final NodeScans scans;
+  private final Supplier<String> failingChecks;
+  private final NodeId self;
+  private final Chronicle chronicle;
+  private final DeathProbes probes;
+  private final LoadHistory history = new LoadHistory();
+
+  // Guarded by this.
+  private final ChangeLog log = new ChangeLog();
+  private Map<ProcessName, Long> missingSince = Map.of();
+  private long readMillis;
+
+  /** {@code failingChecks} describes the failed readiness checks, or returns an empty text. */
+  public ClusterPicture(
+      NodeParts parts, Part part, NodeScans scans, Supplier<String> failingChecks) {
+    this.parts = parts;
+    this.part = part;
+    this.scans = scans;
+    this.failingChecks = failingChecks;
+    self = parts.system().node();
+    chronicle = new Chronicle(self.name(), System.currentTimeMillis());
+    probes = new DeathProbes(() -> part.execute(this::observe));
+  }
+
+  public void start(LoadSampler sampler, PeerChannel peers) {
+    parts.membership().subscribe(_ -> observe());
+    var _ = parts.names().watchAll(this::onName);
+    sampleLater(sampler, peers);
+  }
+
+  /** Adds the load of a node to the history. */
+  public void onLoad(NodeName node, Load load) {
+    history.add(node.value(), load, System.currentTimeMillis());
+  }
+
+  public synchronized Verdict verdict() {
+    return read(System.currentTimeMillis()).verdict;
+  }
+
+  /** The changes since {@code version} of {@code incarnation}; everything if either is unknown. */
+  public synchronized Object update(long incarnation, long version) {
+    long now = System.currentTimeMillis();
+    var reading = read(now);
+    log.update("nodes", index(reading.nodes, NodeStatus::name, node -> node));
+    log.update("workers", index(reading.workers, it -> it.name().value(), ClusterPicture::dot));
+    log.update("points", history.points(now));
+    log.update("events", index(chronicle.events(), it -> it.atMs() + " " + it.text(), it -> it));
+    var changes = log.since(incarnation == self.incarnation() ? version : 0);
+    return new Update(self.name().value(), self.incarnation(), now, reading.verdict, changes);
+  }
+
+  /** All nodes sample at the end of a slot, so their loads add up. */
+  private void sampleLater(LoadSampler sampler, PeerChannel peers) {
+    long now = System.currentTimeMillis();
+    // The timer may fire slightly before the wall clock reaches the end of the slot.
+    long slot = (now + LoadHistory.SLOT_MILLIS / 20) / LoadHistory.SLOT_MILLIS;
+    Runnable sample =
+        () -> {
+          sampleLater(sampler, peers); // first, so that sampling continues after a crash
+          var load = sampler.sample(slot);
+          onLoad(self.name(), load);
+          if (!load.isEmpty()) {
+            peers.broadcast(load);
+          }
+          observe();
+        };
+    var _ = part.after(Duration.ofMillis((slot + 1) * LoadHistory.SLOT_MILLIS - now), sample);
+  }
+
+  /** Locks the probes, so that an older list of members cannot overwrite a newer one. */
+  private void observe() {
+    synchronized (probes) {
+      long now = System.currentTimeMillis();
+      var states = new HashMap<NodeId, State>();
+      var dead = new HashSet<NodeId>();
+      for (var member : parts.membership().members()) {
+        states.put(member.id(), stateOf(member, now));
+        if (member.state() == MemberState.DEAD) {
+          dead.add(member.id());
+        }
+      }
+      probes.retain(dead);
+      chronicle.observe(states, now);
+    }
+  }
+
+  private State stateOf(Member member, long nowMillis) {
+    return switch (member.state()) {
+      case DEAD -> probes.stateOf(member, nowMillis);
+      case LEFT -> State.LEFT;
+      case SUSPECT -> State.SUSPECT;
+      case ALIVE -> {
+        if (member.metadata().leaving()) {
+          yield State.DRAINING;
+        }
+        yield member.metadata().arbiterReady() ? State.UP : State.STARTING;
+      }
+    };
+  }
+
+  /** Runs on the thread of the names. */
+  private void onName(NameEvent event) {
+    var name = event.name();
+    if (!parts.fleet().isDesired(name)) {
+      return;
+    }
+    long now = System.currentTimeMillis();
+    switch (event) {
+      case NameEvent.Registered _ -> chronicle.onRunning(name, now);
+      case NameEvent.Moved(var _, var before, var owner) -> {
+        if (!before.node().equals(owner.node())) {
+          chronicle.onGone(name, before.node(), hasFailed(before.node()), now);
+          chronicle.onRunning(name, now);
+        }
+      }
+      case NameEvent.Unregistered(var _, var before) -> {
+        if (!keepsWorkers(before.node())) {
+          chronicle.onGone(name, before.node(), hasFailed(before.node()), now);
+        }
+      }
+    }
+  }
+
+  /** A suspect counts, because another node may have restarted its workers already. */
+  private boolean hasFailed(NodeId node) {
+    return member(node)
+        .filter(it -> it.state() == MemberState.ALIVE || it.state() == MemberState.LEFT)
+        .isEmpty();
+  }
+
+  private boolean keepsWorkers(NodeId node) {
+    return member(node).filter(it -> it.isUp() && !it.metadata().leaving()).isPresent();
+  }
+
+  private Optional<Member> member(NodeId node) {
+    return parts.membership().member(node.name()).filter(it -> it.id().equals(node));
+  }
+
+  private Reading read(long now) {
+    observe();
+    var workers = scans.workers();
+    var counts = count(workers, now);
+    var nodes = chronicle.nodes(missingSince::containsKey, parts.transport().relays(), now);
+    var verdict = Findings.verdict(self.name().value(), failingChecks.get(), nodes, counts);
+    return new Reading(verdict, nodes, workers);
+  }
+
+  private Findings.Workers count(List<WorkerView> workers, long now) {
+    // Without a recent reading, a worker may have been missing for any length of time.
+    long since = now - readMillis <= START_MILLIS ? now : 0;
+    var missing = new HashMap<ProcessName, Long>();
+    var runningOn = new HashMap<String, Integer>();
+    int idle = 0;
+    int unreachable = 0;
+    int misplaced = 0;
+    for (var worker : workers) {
+      switch (WorkerState.of(worker)) {
+        case RUNNING -> {
+          var node = worker.pid().orElseThrow().nodeName();
+          runningOn.merge(node.value(), 1, Integer::sum);
+          misplaced += worker.belongsOn().orElse(node).equals(node) ? 0 : 1;
+        }
+        case IDLE -> idle++;
+        case MISSING -> missing.put(worker.name(), missingSince.getOrDefault(worker.name(), since));
+        case UNREACHABLE -> unreachable++;
+      }
+    }
+    missingSince = missing;
+    readMillis = now;
+    int stuck = (int) missing.values().stream().filter(at -> now - at > START_MILLIS).count();
+    int moving = chronicle.hasRecentMoves(now) ? misplaced : 0;
+    return new Findings.Workers(runningOn, idle, stuck, unreachable, moving);
+  }
+
+  private static Dot dot(WorkerView worker) {
+    var node = worker.pid().map(pid -> pid.nodeName()).or(worker::belongsOn);
+    return new Dot(
+        worker.workerType(), node.map(NodeName::value).orElse(""), WorkerState.of(worker).label());
+  }
+
+  private static <T> Map<String, Object> index(
+      Collection<T> items, Function<T, String> key, Function<T, Object> row) {
+    var rows = HashMap.<String, Object>newHashMap(items.size());
+    items.forEach(item -> rows.put(key.apply(item), row.apply(item)));
+    return rows;
+  }
+}

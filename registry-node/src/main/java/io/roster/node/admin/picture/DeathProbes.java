@@ -1,0 +1,63 @@
+package io.roster.node.admin.picture;
+
+import io.roster.core.identity.NodeId;
+import io.roster.net.membership.Member;
+import io.roster.node.admin.picture.NodeStatus.State;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Distinguishes a crash from a split, which gossip treats alike. A host whose node has exited
+ * refuses a connection. Any other result means that the node may still run. Thread-safe.
+ */
+final class DeathProbes {
+
+  private static final int TIMEOUT_MILLIS = 500;
+  private static final long REPEAT_MILLIS = 10_000;
+
+  private record Result(State state, long atMillis) {}
+
+  private final Map<NodeId, Result> results = new ConcurrentHashMap<>();
+  private final Runnable onResult;
+
+  DeathProbes(Runnable onResult) {
+    this.onResult = onResult;
+  }
+
+  /** The state of a member that gossip has declared dead; {@code SUSPECT} until a probe ends. */
+  State stateOf(Member dead, long nowMillis) {
+    var last = results.get(dead.id());
+    var state = last == null ? State.SUSPECT : last.state;
+    if (last == null || (state != State.DEAD && nowMillis - last.atMillis > REPEAT_MILLIS)) {
+      var running = new Result(state, nowMillis);
+      results.put(dead.id(), running);
+      Thread.startVirtualThread(
+          () -> {
+            results.replace(dead.id(), running, new Result(probe(dead.gossipAddress()), nowMillis));
+            onResult.run();
+          });
+    }
+    return state;
+  }
+
+  /** Forgets all other members. */
+  void retain(Set<NodeId> dead) {
+    results.keySet().retainAll(dead);
+  }
+
+  private static State probe(InetSocketAddress address) {
+    try (var socket = new Socket()) {
+      socket.connect(address, TIMEOUT_MILLIS);
+      return State.CUT_OFF;
+    } catch (ConnectException refused) {
+      return State.DEAD;
+    } catch (IOException timedOutOrNoRoute) {
+      return State.CUT_OFF;
+    }
+  }
+}

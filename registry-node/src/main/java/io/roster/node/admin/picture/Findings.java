@@ -1,0 +1,159 @@
+package io.roster.node.admin.picture;
+
+import io.roster.node.admin.picture.NodeStatus.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Turns the states of nodes and workers into a {@link Verdict}. Not thread-safe. */
+final class Findings {
+
+  private static final int NAMES_MAX = 5;
+
+  /**
+   * Counts of the cluster's workers.
+   *
+   * @param stuck missing workers that are not known to have gone missing just now
+   * @param runningOn the number of running workers by node
+   */
+  record Workers(
+      Map<String, Integer> runningOn, int idle, int stuck, int unreachable, int moving) {}
+
+  private record Finding(String level, String text) {}
+
+  private final List<NodeStatus> nodes;
+  private final Workers workers;
+  private final List<Finding> found = new ArrayList<>();
+
+  private Findings(List<NodeStatus> nodes, Workers workers) {
+    this.nodes = nodes;
+    this.workers = workers;
+  }
+
+  /** {@code notReady} lists the failed checks of the node {@code self}, or is empty. */
+  static Verdict verdict(String self, String notReady, List<NodeStatus> nodes, Workers workers) {
+    var findings = new Findings(nodes, workers);
+    findings.addFailures();
+    findings.addWarnings(self, notReady);
+    findings.addPlannedChanges();
+    findings.add(true, "good", findings.summary());
+    var first = findings.found.getFirst();
+    return new Verdict(
+        first.level, first.text, findings.found.stream().skip(1).map(Finding::text).toList());
+  }
+
+  private void addFailures() {
+    var cutOff = in(State.CUT_OFF);
+    var others = names(where(node -> node.state().isUp()));
+    add(
+        !cutOff.isEmpty(),
+        "bad",
+        "Split: %s cut off from %s%s"
+            .formatted(are(cutOff), others, fate(cutOff, "restarted on this side")));
+    var dead = in(State.DEAD);
+    add(!dead.isEmpty(), "bad", are(dead) + " dead" + fate(dead, "restarted elsewhere"));
+    add(
+        workers.unreachable > 0,
+        "bad",
+        "the state of " + count(workers.unreachable, "worker") + " cannot be reached");
+  }
+
+  private void addWarnings(String self, String notReady) {
+    var suspects = in(State.SUSPECT);
+    add(!suspects.isEmpty(), "warn", are(suspects) + " not responding");
+    add(!notReady.isEmpty(), "warn", "%s is not ready (%s)".formatted(self, notReady));
+    add(workers.stuck > 0, "warn", workersAre(workers.stuck) + " not running");
+    for (var node : where(it -> !it.relay().isEmpty())) {
+      add(true, "warn", "%s reaches %s only through %s".formatted(self, node.name(), node.relay()));
+    }
+  }
+
+  private void addPlannedChanges() {
+    for (var node : in(State.DRAINING)) {
+      int left = workers.runningOn.getOrDefault(node.name(), 0);
+      var moved = resumed(node.resumed(), "moved elsewhere");
+      add(left == 0, "busy", node.name() + " is drained" + moved);
+      add(left > 0, "busy", node.name() + " is draining" + moved + ", " + number(left) + " to go");
+    }
+    for (var node : in(State.LEFT)) {
+      add(true, "busy", node.name() + " has left" + resumed(node.resumed(), "moved elsewhere"));
+    }
+    var starting = in(State.STARTING);
+    add(!starting.isEmpty(), "busy", are(starting) + " starting");
+    add(
+        workers.moving > 0 && in(State.DRAINING).isEmpty(),
+        "busy",
+        workersAre(workers.moving) + " moving");
+  }
+
+  private String summary() {
+    int all = where(node -> node.state() != State.LEFT).size();
+    int up = where(node -> node.state().isUp()).size() - in(State.SUSPECT).size();
+    int running = workers.runningOn.values().stream().mapToInt(Integer::intValue).sum();
+    var prefix = up < all ? up + " of " : "";
+    var subject = up == all && all > 2 ? "All " + all + " nodes" : prefix + count(all, "node");
+    return "%s %s up, %s running%s"
+        .formatted(
+            subject,
+            up == 1 ? "is" : "are",
+            count(running, "worker"),
+            workers.idle == 0 ? "" : ", " + number(workers.idle) + " idle");
+  }
+
+  private static String fate(List<NodeStatus> lost, String outcome) {
+    int resumed = lost.stream().mapToInt(NodeStatus::resumed).sum();
+    int pending = lost.stream().mapToInt(NodeStatus::pending).sum();
+    if (pending == 0) {
+      return resumed(resumed, outcome);
+    }
+    return resumed == 0
+        ? ", " + count(pending, "worker") + " not restarted yet"
+        : resumed(resumed, outcome) + ", " + number(pending) + " not yet";
+  }
+
+  private static String resumed(int workers, String outcome) {
+    return workers == 0 ? "" : ", " + count(workers, "worker") + " " + outcome;
+  }
+
+  private void add(boolean applies, String level, String text) {
+    if (applies) {
+      found.add(new Finding(level, text));
+    }
+  }
+
+  private List<NodeStatus> in(State state) {
+    return where(node -> node.state() == state);
+  }
+
+  private List<NodeStatus> where(Predicate<NodeStatus> condition) {
+    return nodes.stream().filter(condition).toList();
+  }
+
+  private static String are(List<NodeStatus> nodes) {
+    return names(nodes) + (nodes.size() == 1 ? " is" : " are");
+  }
+
+  private static String workersAre(int workers) {
+    return count(workers, "worker") + (workers == 1 ? " is" : " are");
+  }
+
+  private static String names(List<NodeStatus> nodes) {
+    var names = nodes.stream().map(NodeStatus::name).toList();
+    if (names.size() > NAMES_MAX) {
+      return names.size() + " nodes";
+    }
+    return names.size() < 2
+        ? String.join("", names)
+        : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
+  }
+
+  static String count(int number, String noun) {
+    return number(number) + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  private static String number(int number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+}

@@ -1,0 +1,101 @@
+package io.roster.node.admin.picture;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.codec.CodecException;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.node.admin.picture.AdminFrame.Ask;
+import io.roster.node.admin.picture.AdminFrame.Load;
+import io.roster.node.admin.picture.AdminFrame.Reply;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Exchanges {@link AdminFrame}s over the links. Thread-safe. */
+public final class PeerChannel {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
+
+  private record Waiting(NodeName peer, CompletableFuture<Optional<Reply>> reply) {}
+
+  private final Transport transport;
+  private final AtomicLong ids = new AtomicLong();
+  private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+
+  public PeerChannel(Transport transport) {
+    this.transport = transport;
+  }
+
+  /** {@code loads} must not block. {@code asks} runs on a new virtual thread. */
+  public void listen(BiConsumer<NodeName, Load> loads, Function<Ask, Reply> asks) {
+    transport.onLinks(Transport.LinkListener.of(_ -> {}, this::onDown));
+    transport.onFrames(
+        Feature.ADMIN,
+        (from, frame) -> {
+          try {
+            switch (AdminFrame.decode(frame.payload())) {
+              case Load load -> loads.accept(from.name(), load);
+              case Ask ask -> Thread.startVirtualThread(() -> send(from.name(), asks.apply(ask)));
+              case Reply reply -> onReply(from.name(), reply);
+            }
+          } catch (CodecException e) {
+            LOG.debug("admin: dropped an invalid frame from {}: {}", from, e.getMessage());
+          }
+        });
+  }
+
+  /** Waits for the reply. Empty if there is no link, the link closes or the time is up. */
+  public Optional<Reply> ask(
+      NodeName peer, String route, Map<String, String> segments, Duration timeout) {
+    long id = ids.incrementAndGet();
+    var reply = new CompletableFuture<Optional<Reply>>();
+    waiting.put(id, new Waiting(peer, reply));
+    try {
+      return send(peer, new Ask(id, route, segments))
+          ? reply
+              .completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS)
+              .join()
+          : Optional.empty();
+    } finally {
+      waiting.remove(id);
+    }
+  }
+
+  void broadcast(Load load) {
+    transport.peers().forEach(peer -> send(peer.name(), load));
+  }
+
+  private void onReply(NodeName from, Reply reply) {
+    var asked = waiting.get(reply.id());
+    if (asked != null && asked.peer.equals(from)) {
+      asked.reply.complete(Optional.of(reply));
+    }
+  }
+
+  private void onDown(NodeId peer) {
+    waiting.values().stream()
+        .filter(asked -> asked.peer.equals(peer.name()))
+        .forEach(asked -> asked.reply.complete(Optional.empty()));
+  }
+
+  private boolean send(NodeName peer, AdminFrame message) {
+    try {
+      var frame = new Frame(Feature.ADMIN, AdminFrame.CODEC.encode(message));
+      return transport.send(peer, Lane.control(), frame) instanceof Sent.Queued;
+    } catch (CodecException e) {
+      throw new IllegalArgumentException("cannot send to " + peer + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+import { ask, byId, cluster, element, fill, nodeColour, time } from './shared.js';
+import { drawRing } from './ring.js';
+import { drawHistory } from './history.js';
+import { drawDetails } from './details.js';
+import { drawList } from './lists.js';
+
+const INTERVAL_MS = 1000, HISTORY_MS = 15 * 60_000;
+const main = document.querySelector('main');
+let incarnation = 0, version = 0;
+
+// The links of `roster page` end with #token=…, which browsers do not send. Remove it from the address bar.
+function takeToken() {
+  const given = new URLSearchParams(location.hash.slice(1)).get('token');
+  if (given === null) return;
+  sessionStorage.setItem('token', given);
+  history.replaceState(null, '', location.pathname);
+}
+
+function apply(update) {
+  const { complete, changed, removed } = update.changes;
+  ({ incarnation } = update);
+  ({ version } = update.changes);
+  Object.assign(cluster, { node: update.node, nowMs: update.nowMs });
+  if (changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
+  // The history stays, because a node that has restarted has none.
+  if (complete) [cluster.nodes, cluster.workers].forEach(table => table.clear());
+  for (const [table, keys] of Object.entries(removed)) keys.forEach(key => cluster[table].delete(key));
+  for (const [table, rows] of Object.entries(changed)) Object.entries(rows).forEach(([key, row]) => cluster[table].set(key, row));
+  for (const table of [cluster.points, cluster.events]) {
+    table.forEach((row, key) => row.atMs < update.nowMs - HISTORY_MS && table.delete(key));
+  }
+  [...cluster.nodes.keys()].sort().forEach(nodeColour);
+}
+
+function drawVerdict({ level, headline, details }) {
+  const sentence = text => text.replace(/^the /, 'The ');
+  byId('verdict').dataset.level = level;
+  fill(byId('headline'), headline, () => [sentence(headline)]);
+  fill(byId('findings'), details, () => [details.map(sentence).join(' · ')]);
+  document.title = `${sentence(headline)} – Roster`;
+}
+
+function drawEvents() {
+  const events = [...cluster.events.values()].sort((a, b) => b.atMs - a.atMs);
+  fill(byId('events'), events, () => events.map(event => {
+    const item = element('li', {}, element('time', {}, time(event.atMs)), element('i', { className: 'dot' }), event.text);
+    item.dataset.level = event.level;
+    return item;
+  }));
+}
+
+function draw() {
+  if (main.hidden) return;
+  byId('viewpoint').textContent = `as seen from ${cluster.node}`;
+  byId('clock').textContent = time(cluster.nowMs);
+  drawRing();
+  drawHistory();
+  drawEvents();
+  drawList();
+  drawDetails();
+}
+
+function drawProblem(problem) {
+  const needsToken = problem.status === 401;
+  byId('token').hidden = !needsToken;
+  main.hidden ||= needsToken;
+  main.classList.add('stale');
+  if (needsToken) {
+    const details = sessionStorage.getItem('token') ? ['The given token is not the token of this node.'] : [];
+    drawVerdict({ level: 'warn', headline: 'This node needs a token', details });
+  } else {
+    const age = cluster.nowMs ? [`The picture is from ${time(cluster.nowMs)}`] : [];
+    const details = [...age, 'The page of another node shows the rest of the cluster', ...problem.status ? [problem.message] : []];
+    drawVerdict({ level: 'bad', headline: `${cluster.node || 'The node'} does not answer this page`, details });
+  }
+}
+
+async function refresh() {
+  try {
+    if (document.hidden) return;
+    const update = await ask(`picture?incarnation=${incarnation}&version=${version}`).catch(drawProblem);
+    if (!update) return;
+    apply(update);
+    byId('token').hidden = true;
+    main.hidden = false;
+    main.classList.remove('stale');
+    drawVerdict(update.verdict);
+    draw();
+  } finally {
+    setTimeout(refresh, INTERVAL_MS);
+  }
+}
+
+byId('token').addEventListener('submit', event => {
+  event.preventDefault();
+  sessionStorage.setItem('token', event.target.querySelector('input').value);
+});
+addEventListener('hashchange', takeToken);
+addEventListener('resize', draw);
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
+takeToken();
+refresh();

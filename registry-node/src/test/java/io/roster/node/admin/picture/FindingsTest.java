@@ -1,0 +1,63 @@
+package io.roster.node.admin.picture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.node.admin.picture.NodeStatus.State;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FindingsTest {
+
+  private static final Findings.Workers RUNNING =
+      new Findings.Workers(Map.of("a", 600, "c", 600), 0, 0, 0, 0);
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          UP       |  0 | 0 | good | All 3 nodes are up, 1,200 workers running
+          DEAD     | 42 | 0 | bad  | b is dead, 42 workers restarted elsewhere
+          DEAD     |  1 | 2 | bad  | b is dead, 1 worker restarted elsewhere, 2 not yet
+          DEAD     |  0 | 2 | bad  | b is dead, 2 workers not restarted yet
+          DEAD     |  0 | 0 | bad  | b is dead
+          CUT_OFF  | 42 | 0 | bad  | Split: b is cut off from a and c, 42 workers restarted on this side
+          SUSPECT  |  0 | 0 | warn | b is not responding
+          DRAINING | 42 | 0 | busy | b is drained, 42 workers moved elsewhere
+          LEFT     | 42 | 0 | busy | b has left, 42 workers moved elsewhere
+          STARTING |  0 | 0 | busy | b is starting
+          """)
+  void only_a_cluster_whose_nodes_are_all_up_is_good(
+      State state, int resumed, int pending, String level, String headline) {
+    var b = new NodeStatus("b", state, resumed, pending, "");
+
+    var verdict = Findings.verdict("a", "", List.of(up("a"), b, up("c")), RUNNING);
+
+    assertThat(verdict.level()).isEqualTo(level);
+    assertThat(verdict.headline()).isEqualTo(headline);
+  }
+
+  @Test
+  void the_most_serious_finding_is_the_headline_and_the_others_follow() {
+    var nodes =
+        List.of(
+            up("a"),
+            new NodeStatus("b", State.DEAD, 0, 0, ""),
+            new NodeStatus("c", State.DRAINING, 3, 0, "d"));
+    var workers = new Findings.Workers(Map.of("c", 2), 7, 1, 4, 2);
+
+    assertThat(Findings.verdict("a", "linked: no link to e", nodes, workers).line())
+        .isEqualTo(
+            "b is dead; the state of 4 workers cannot be reached; "
+                + "a is not ready (linked: no link to e); 1 worker is not running; "
+                + "a reaches c only through d; c is draining, 3 workers moved elsewhere, 2 to go; "
+                + "2 of 3 nodes are up, 2 workers running, 7 idle");
+  }
+
+  private static NodeStatus up(String name) {
+    return new NodeStatus(name, State.UP, 0, 0, "");
+  }
+}
