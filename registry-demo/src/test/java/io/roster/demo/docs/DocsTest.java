@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,6 +36,8 @@ class DocsTest {
   private static final Pattern OPTIONS =
       Pattern.compile(
           "<!-- options: (?<property>\\S+) -->\n```\n(?<lines>.*?)```\n", Pattern.DOTALL);
+  private static final Pattern FILE =
+      Pattern.compile("(<!-- file: (?<path>\\S+) -->\n```\\w*\n).*?```\n", Pattern.DOTALL);
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:|#|mailto:)([^)#\\s]+)");
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
 
@@ -65,6 +68,7 @@ class DocsTest {
                       "<!-- snippet: %s#%s -->\n```java\n%s```\n"
                           .formatted(found.group("type"), found.group("region"), code));
                 });
+    expected = FILE.matcher(expected).replaceAll(this::withFile);
     if (System.getProperty("docs.update") != null) {
       Files.writeString(root.resolve(document), expected);
     }
@@ -76,7 +80,7 @@ class DocsTest {
   void the_jvm_options_to_copy_are_those_of_the_launcher_and_the_image() throws IOException {
     String build = Files.readString(root.resolve("pom.xml"));
 
-    var copied = OPTIONS.matcher(Files.readString(root.resolve("docs/OPERATIONS.md")));
+    var copied = OPTIONS.matcher(Files.readString(root.resolve("docs/guides/embedding.md")));
 
     assertThat(copied.results().toList())
         .hasSize(2)
@@ -123,6 +127,15 @@ class DocsTest {
     String source = "class A {\n  // @start region=r\n  int a;\n    int b;\n\n  // @end\n}\n";
 
     assertThat(cut(source, "r")).isEqualTo("int a;\n  int b;\n");
+  }
+
+  private String withFile(MatchResult found) {
+    try {
+      String content = Files.readString(root.resolve(found.group("path")));
+      return Matcher.quoteReplacement(found.group(1) + content + "```\n");
+    } catch (IOException e) {
+      throw new AssertionError("expected a file " + found.group("path"), e);
+    }
   }
 
   private String region(String type, String region) {
