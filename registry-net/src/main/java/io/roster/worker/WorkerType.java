@@ -44,6 +44,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Optional<BinaryOperator<S>> merge = Optional.empty();
     Restart restart = Restart.TRANSIENT;
     int mailboxMax;
+    int idsMax = 100_000;
     Optional<String> role = Optional.empty();
     Optional<Duration> idleTimeout = Optional.empty();
 
@@ -57,6 +58,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
       copy.merge = merge;
       copy.restart = restart;
       copy.mailboxMax = mailboxMax;
+      copy.idsMax = idsMax;
       copy.role = role;
       copy.idleTimeout = idleTimeout;
       return copy;
@@ -91,6 +93,10 @@ public final class WorkerType<S, M, A> implements RosterModule {
         options.idleTimeout.isEmpty() || options.restart != Restart.TEMPORARY,
         "expected a transient or permanent restart for workers with an id, got: %s",
         options.restart);
+    checkArgument(
+        options.idleTimeout.isEmpty() || !(options.durability instanceof Durability.Never),
+        "expected a stored state for workers with an id, which are passivated, got: %s",
+        options.durability);
     this.alias = alias;
     this.messages = messages;
     this.args = args;
@@ -207,6 +213,16 @@ public final class WorkerType<S, M, A> implements RosterModule {
     return with(next -> next.idleTimeout = Optional.of(timeout));
   }
 
+  /**
+   * Limits the number of {@linkplain #perId ids}, including those of idle workers, because each
+   * takes memory until its worker is stopped. Messages for further ids fail. Default: 100,000.
+   */
+  public WorkerType<S, M, A> withIdsMax(int idsMax) {
+    requirePerId();
+    checkArgument(idsMax > 0, "expected a limit of one id or more, got: %s", idsMax);
+    return with(next -> next.idsMax = idsMax);
+  }
+
   private WorkerType<S, M, A> with(Consumer<Options<S>> change) {
     Options<S> next = options.copy();
     change.accept(next);
@@ -247,6 +263,10 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
   public int mailboxMax() {
     return options.mailboxMax;
+  }
+
+  public int idsMax() {
+    return options.idsMax;
   }
 
   public Optional<String> role() {

@@ -43,7 +43,6 @@ final class Delivery {
   private final ClientAcceptor node;
   private final ProcessSystem system;
   private final Operation.Deliver message;
-  private final Duration budget;
   private final long deadlineNanos;
   private final Consumer<Result> respond;
 
@@ -61,7 +60,6 @@ final class Delivery {
     this.node = node;
     this.system = node.system;
     this.message = message;
-    this.budget = budget;
     this.respond = respond;
     this.deadlineNanos = system.ticker().nowNanos() + budget.toNanos();
     this.span =
@@ -72,10 +70,13 @@ final class Delivery {
 
   /** The future completes when the first attempt has been sent or has failed. */
   CompletableFuture<?> start() {
-    if (message.type().equals(Rpc.ALIAS)) {
+    Duration remaining = remaining();
+    if (isCancelled() || !remaining.isPositive()) {
+      fail(new CallFailure.NotSent("it expired while earlier messages waited for the recipient"));
+    } else if (message.type().equals(Rpc.ALIAS)) {
       fail(new CallFailure.NotEncodable("only nodes can use rpc"));
     } else if (message.to() instanceof Recipient.Global(var name)) {
-      return forwardAfter(node.names.resolve(name, budget), name);
+      return forwardAfter(node.names.resolve(name, remaining), name);
     } else if (message.to() instanceof Recipient.At(var destination)) {
       forward(destination);
     }
@@ -206,6 +207,10 @@ final class Delivery {
 
   private Duration remaining() {
     return Duration.ofNanos(deadlineNanos - system.ticker().nowNanos());
+  }
+
+  private synchronized boolean isCancelled() {
+    return cancelled;
   }
 
   private synchronized int countRetry() {

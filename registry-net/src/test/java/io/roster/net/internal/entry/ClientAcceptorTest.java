@@ -77,6 +77,22 @@ class ClientAcceptorTest {
     assertThat(session.thread).isEqualTo("clients@a");
   }
 
+  @Test
+  void a_message_that_was_cancelled_in_the_queue_is_not_forwarded() throws Exception {
+    var received = new CompletableFuture<List<Object>>();
+    Pid owner = system.spawn(self -> received.complete(List.of(self.receive(), self.receive())));
+    send(1);
+    send(2);
+    send(3);
+    listener
+        .join()
+        .onFrame(session, ClientWire.encode(new Request(2, new Operation.Cancel(), 0, "")));
+
+    lookup.complete(Optional.of(owner));
+
+    assertThat(received.get()).containsExactly(1, 3);
+  }
+
   private void send(int number) throws CodecException {
     var encoded = types.encode(number);
     var to = new Recipient.Global(new ProcessName("name"));

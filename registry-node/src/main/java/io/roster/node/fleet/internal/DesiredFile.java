@@ -1,7 +1,6 @@
 package io.roster.node.fleet.internal;
 
 import com.google.protobuf.ByteString;
-import io.roster.core.identity.NodeName;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.protocol.DesiredTable;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
@@ -25,14 +24,16 @@ final class DesiredFile {
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Path file;
+  private final FleetContext fleet;
   private final DesiredTable table;
   private final AtomicBoolean isDirty = new AtomicBoolean();
   private List<Long> savedSums = List.of();
   private long savedNanos;
 
-  DesiredFile(Path directory, NodeName node, DesiredTable table) {
-    this.file = directory.resolve("workers-" + node + ".bin");
-    this.table = table;
+  DesiredFile(Path directory, FleetContext fleet) {
+    this.file = directory.resolve("workers-" + fleet.self + ".bin");
+    this.fleet = fleet;
+    this.table = fleet.table;
   }
 
   /** Loads started workers as RESTORED. If the cluster is still up, its STARTED entries win. */
@@ -80,11 +81,13 @@ final class DesiredFile {
     if (!isDirty.getAndSet(false)) {
       return;
     }
+    // A worker with an id needs no entry to start again, and there can be very many.
+    var entries = table.all().stream().filter(entry -> !fleet.isPerId(entry)).toList();
     try {
       // Only the owner can read a temporary file. Arguments may be confidential.
       Path next = Files.createTempFile(file.toAbsolutePath().getParent(), "workers-", ".next");
       try (var out = new FileOutputStream(next.toFile())) {
-        FleetWire.encode(new FleetMessage.Update(List.copyOf(table.all()))).writeTo(out);
+        FleetWire.encode(new FleetMessage.Update(entries)).writeTo(out);
         out.getChannel().force(true);
       }
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -78,7 +78,7 @@ public final class FleetNode implements Fleet {
     workers = reconciliation.workers;
     senders = new WaitingSenders(fleet, reconciliation);
     drain = new Drain(fleet, workers);
-    file = options.dataDirectory().map(folder -> new DesiredFile(folder, fleet.self, fleet.table));
+    file = options.dataDirectory().map(folder -> new DesiredFile(folder, fleet));
   }
 
   public static Fleet start(FleetPorts ports, FleetOptions options) {
@@ -212,9 +212,14 @@ public final class FleetNode implements Fleet {
   private void markStopped(ProcessName name) {
     fleet.table.find(name).ifPresent(desired -> sync.publish(desired.with(Status.STOPPED)));
     reconciliation.request(name);
-    if (workerClaim(name).isEmpty()) {
+    boolean isPerId = fleet.table.find(name).filter(fleet::isPerId).isPresent();
+    if (workerClaim(name).isEmpty() && (!isPerId || isPlacedHere(name))) {
       workers.cleanUpStopped(name);
     }
+  }
+
+  private boolean isPlacedHere(ProcessName name) {
+    return placeOf(name).equals(Optional.of(fleet.self));
   }
 
   @Override
@@ -356,6 +361,13 @@ public final class FleetNode implements Fleet {
       ours.filter(our -> our.writer().equals(fleet.self) && starts.contains(our.name()))
           .flatMap(our -> our.above(update))
           .ifPresent(sync::publish);
+      // An idle worker has no process that could delete its state.
+      boolean wasIdle =
+          ours.filter(DesiredWorker::isDesired).filter(fleet::isPerId).isPresent()
+              && workerClaim(update.name()).isEmpty();
+      if (wasIdle && !update.isDesired() && isPlacedHere(update.name())) {
+        workers.cleanUpStopped(update.name());
+      }
       senders.check(update.name());
       reconciliation.request(update.name());
     }

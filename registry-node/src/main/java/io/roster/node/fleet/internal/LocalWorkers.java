@@ -249,6 +249,7 @@ final class LocalWorkers {
 
   private void onNotStarted(LocalWorker worker, Optional<String> failure) {
     worker.state = State.STOPPING;
+    backOff.succeeded(worker.name); // the next start is a new worker
     if (sync.publish(worker.desired.with(Status.STOPPED))) {
       sync.flush(); // first, because the caller may retry at once on any node
       if (worker.desired.writer().equals(fleet.self)) {
@@ -300,6 +301,9 @@ final class LocalWorkers {
         }
       }
       case ARRIVING, STOPPING -> {}
+    }
+    if (isPassivated) {
+      cleanUpStopped(worker.name); // the process has ignored a stop that came this late
     }
     reconcile.accept(worker.name);
   }

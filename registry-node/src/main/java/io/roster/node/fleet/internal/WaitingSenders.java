@@ -156,6 +156,13 @@ final class WaitingSenders {
   }
 
   private void declare(ProcessName name, WorkerType<?, ?, ?> type) {
+    if (fleet.table.count(type.alias()) >= type.idsMax()) {
+      fail(
+          name,
+          "expected at most %s ids of %s (withIdsMax), got: one more"
+              .formatted(type.idsMax(), type));
+      return;
+    }
     var _ =
         fleet
             .api

@@ -21,7 +21,9 @@ import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.ExitReason.StateUnreachable;
 import io.roster.core.signal.Signal;
+import io.roster.core.time.Timers;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
+import io.roster.node.fleet.internal.protocol.Phase;
 import io.roster.node.fleet.internal.protocol.WorkerEffect;
 import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
 import io.roster.node.fleet.internal.protocol.WorkerInput;
@@ -97,6 +99,10 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   private int postponed;
   private long idleTimeoutNanos = Machine.NEVER;
   private long tickNanos = Machine.NEVER;
+  private Timers.Scheduled tick = () -> false;
+
+  /** Whether another process may have got the held messages. */
+  private boolean hasEncodedBacklog;
 
   /** Thrown by the server, and rethrown after the preceding state is stored. */
   private @Nullable Throwable failure;
@@ -208,7 +214,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     Object visibleState = state == null ? name : state;
     ExitReason reason = exitReason;
     if (reason != null) {
-      if (reason.equals(WorkerMachine.PASSIVATED)) {
+      if (type.isPerId() && !hasEncodedBacklog) {
         // These calls have not run, so their senders try the next process.
         held.drain(0).forEach(call -> self.refuse(call, ExitReason.noProcess()));
       }
@@ -241,12 +247,14 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       long now = clock.now();
       tickNanos = Math.max(wakeNanos, now + TIMER_MIN_NANOS);
       Pid pid = self.pid();
-      var _ = clock.timers().after(Duration.ofNanos(tickNanos - now), () -> send(pid, Wake.TICK));
+      var _ = tick.cancel();
+      tick = clock.timers().after(Duration.ofNanos(tickNanos - now), () -> send(pid, Wake.TICK));
     }
   }
 
   @Override
   public void terminate(ExitReason reason, Object unused) throws Exception {
+    var _ = tick.cancel();
     if (server != null && state != null) {
       // After a move, only the new process may reply to the callers in the state.
       self.sendThrough(reason instanceof ExitReason.Moved ? _ -> {} : Runnable::run);
@@ -259,6 +267,9 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   /** A message that was held is not fresh: its tracing span has ended, so it needs a new one. */
   private void serve(Object item, boolean isFresh) {
     long startNanos = meter.begin(item);
+    if (machine.phase() == Phase.IDLE) {
+      feed(new WorkerInput.Called()); // the handler may wait for this worker's name
+    }
     output.begin(handled + 1);
     Next<S> next;
     try {
@@ -366,8 +377,10 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       case WorkerEffect.Release(long count) -> output.release(count);
       case WorkerEffect.Merge(var branches) -> results.add(merge(branches));
       case WorkerEffect.Send(var to, var message) -> fleet.send(to.name(), message);
-      case WorkerEffect.EncodeBacklog() ->
-          results.add(new WorkerInput.BacklogEncoded(held.encode()));
+      case WorkerEffect.EncodeBacklog() -> {
+        hasEncodedBacklog = true;
+        results.add(new WorkerInput.BacklogEncoded(held.encode()));
+      }
       case WorkerEffect.AddBacklog(var messages) -> held.addBacklog(messages);
       case WorkerEffect.FindOwner(Epoch own) -> findOwner(own);
       case WorkerEffect.Forward(Pid to, int skipped) -> forward(to, skipped);

@@ -9,12 +9,15 @@ import io.roster.core.server.CallException;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.supervisor.Restart;
+import io.roster.core.time.SystemTimers;
 import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +36,14 @@ final class PerIdIT {
           .withDurability(new Durability.OnMove())
           .withIdleTimeout(Duration.ofMillis(1));
 
-  private final TallyFleet fleet = new TallyFleet(TIMEOUT, List.of(CART, BRIEF));
+  private static final WorkerType<Tally.State, Tally.Message, String> FEW =
+      WorkerType.perId("few", Tally.class, _ -> new Tally("")).withIdsMax(2);
+
+  private static final WorkerType<Tally.State, Tally.Message, String> PERIODIC =
+      WorkerType.perId("periodic", Tally.class, _ -> new Tally(""))
+          .withDurability(new Durability.Interval(Duration.ofMillis(20)));
+
+  private final TallyFleet fleet = new TallyFleet(TIMEOUT, List.of(CART, BRIEF, FEW, PERIODIC));
   private final Node a = fleet.cluster.start("a");
   private final Node b = fleet.cluster.start("b");
   private final Node caller = fleet.cluster.start("caller", 0);
@@ -136,6 +146,60 @@ final class PerIdIT {
   }
 
   @Test
+  void a_call_right_after_a_normal_exit_goes_to_a_new_worker() {
+    for (int round = 0; round < 20; round++) {
+      assertThat(add(caller, CART, "ada", round)).isEqualTo(1);
+      // Keeps the old process in its last phase until the next call has arrived there.
+      var isClosing = new AtomicBoolean(true);
+      fleet.cluster.delays =
+          (_, operation) ->
+              operation instanceof RecordOperation.Close && isClosing.getAndSet(false);
+      caller.fleet.worker(CART, "ada").cast(new Tally.Finish());
+    }
+  }
+
+  @Test
+  void stopping_an_idle_worker_deletes_its_state() {
+    add(caller, BRIEF, "ada", 7);
+    await().atMost(TIMEOUT).until(() -> a.userProcesses().isEmpty() && b.userProcesses().isEmpty());
+
+    caller.fleet.stop("brief/ada");
+
+    await()
+        .until(
+            () -> fleet.cluster.records.read(BRIEF.nameOf("ada")).orElseThrow().state().isEmpty());
+  }
+
+  @Test
+  void a_type_refuses_new_ids_at_its_limit_until_a_worker_is_stopped() {
+    add(caller, FEW, "ada", 1);
+    add(caller, FEW, "joe", 1);
+
+    assertThatThrownBy(() -> add(caller, FEW, "kim", 1))
+        .hasMessageContaining("expected at most 2 ids");
+    assertThat(add(caller, FEW, "ada", 2)).isEqualTo(2);
+
+    caller.fleet.stop("few/joe");
+    assertThat(add(caller, FEW, "kim", 1)).isEqualTo(1);
+  }
+
+  @Test
+  void periodic_writes_leave_no_timers_behind() {
+    for (long version = 1; version <= 30; version++) {
+      long written = version;
+      add(caller, PERIODIC, "ada", version);
+      await()
+          .pollInterval(Duration.ofMillis(2))
+          .until(
+              () ->
+                  fleet.cluster.records.read(PERIODIC.nameOf("ada")).orElseThrow().version()
+                      == written);
+    }
+
+    assertThat(((SystemTimers) nodeOf("periodic/ada").processes.timers()).pending()).isLessThan(5);
+  }
+
+  @Test
   void a_failed_init_fails_the_call_with_its_reason() {
     var result = caller.fleet.worker(CART, "throw").call(Tally.Numbers::new, TIMEOUT);
 
@@ -154,6 +218,8 @@ final class PerIdIT {
     assertThatThrownBy(() -> a.fleet.worker(Tally.type(), "ada"))
         .hasMessageContaining("expected a type from WorkerType.perId");
     assertThatThrownBy(() -> a.fleet.worker(CART, "")).hasMessageContaining("expected an id");
+    assertThatThrownBy(() -> CART.withDurability(new Durability.Never()))
+        .hasMessageContaining("got: Never");
     assertThatThrownBy(() -> CART.withRestart(Restart.TEMPORARY))
         .hasMessageContaining("got: TEMPORARY");
   }

@@ -2,6 +2,8 @@ package io.roster.node.fleet.internal.protocol;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
@@ -34,6 +36,9 @@ public final class DesiredTable {
   /** The sum of the entries' hashes in each bucket. */
   private final long[] sums = new long[BUCKETS];
 
+  /** The type of each desired worker. */
+  private final Multiset<String> types = HashMultiset.create();
+
   private long changedMillis;
 
   /**
@@ -51,8 +56,17 @@ public final class DesiredTable {
     int bucket = bucket(entry.name());
     sums[bucket] += entry.hash() - (known == null ? 0 : known.hash());
     entries.put(entry.name(), entry.withStopTime(nowMillis));
+    types.add(entry.workerType(), entry.isDesired() ? 1 : 0);
+    if (known != null && known.isDesired()) {
+      types.remove(known.workerType());
+    }
     changedMillis = nowMillis;
     return true;
+  }
+
+  /** The number of desired workers of a type. Only for the thread that writes. */
+  public int count(String workerType) {
+    return types.count(workerType);
   }
 
   public long changedMillis() {
