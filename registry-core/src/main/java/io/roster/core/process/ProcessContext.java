@@ -183,8 +183,18 @@ public interface ProcessContext {
   /** Registers a local name. */
   Registration register(ProcessName name);
 
+  /** Same as {@link #register(ProcessName)}. */
+  default Registration register(String name) {
+    return register(new ProcessName(name));
+  }
+
   /** Releases a local name. Returns whether this process held it. */
   boolean unregister(ProcessName name);
+
+  /** Same as {@link #unregister(ProcessName)}. */
+  default boolean unregister(String name) {
+    return unregister(new ProcessName(name));
+  }
 
   record Monitored(Pid pid, Ref monitor) {}
 

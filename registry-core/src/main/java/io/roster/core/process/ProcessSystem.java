@@ -77,6 +77,11 @@ public interface ProcessSystem extends AutoCloseable {
     return names().whereis(name);
   }
 
+  /** Same as {@link #whereis(ProcessName)}. */
+  default Optional<Pid> whereis(String name) {
+    return whereis(new ProcessName(name));
+  }
+
   /** Starts a plain process. The calling process, if any, becomes its parent. */
   Pid spawn(ProcessBody body);
 

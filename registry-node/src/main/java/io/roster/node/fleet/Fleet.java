@@ -59,11 +59,17 @@ public interface Fleet extends Workers, AutoCloseable {
    */
   boolean stop(ProcessName name);
 
+  /** Same as {@link #stop(ProcessName)}. */
   default boolean stop(String name) {
     return stop(new ProcessName(name));
   }
 
   boolean isDesired(ProcessName name);
+
+  /** Same as {@link #isDesired(ProcessName)}. */
+  default boolean isDesired(String name) {
+    return isDesired(new ProcessName(name));
+  }
 
   /**
    * Finds the process that should get a message for a global name. For a worker, waits until it
@@ -86,6 +92,11 @@ public interface Fleet extends Workers, AutoCloseable {
 
   /** The node that the ring selects for a worker; empty if no node can run it. */
   Optional<NodeName> placeOf(ProcessName name);
+
+  /** Same as {@link #placeOf(ProcessName)}. */
+  default Optional<NodeName> placeOf(String name) {
+    return placeOf(new ProcessName(name));
+  }
 
   /**
    * Moves all workers of this node to other nodes and accepts no more. Workers that cannot move in

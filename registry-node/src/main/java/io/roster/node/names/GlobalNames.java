@@ -111,6 +111,11 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
         : outcome;
   }
 
+  /** Same as {@link #registerOrGet(ProcessName, Pid)}. */
+  public Registration registerOrGet(String name, Pid pid) {
+    return registerOrGet(new ProcessName(name), pid);
+  }
+
   /**
    * Registers {@code name} even if it is taken. The former owner keeps running. Lookups on this
    * node find an owner throughout.
@@ -120,6 +125,11 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    */
   public Registration reRegister(ProcessName name, Pid pid) {
     return await(name, part.register(name, pid, Map.of(), new Mode.Replace()));
+  }
+
+  /** Same as {@link #reRegister(ProcessName, Pid)}. */
+  public Registration reRegister(String name, Pid pid) {
+    return reRegister(new ProcessName(name), pid);
   }
 
   /**
@@ -139,6 +149,11 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    */
   public Registration transfer(ProcessName name, Pid from, Pid to) {
     return await(name, transferAsync(name, from, to));
+  }
+
+  /** Same as {@link #transfer(ProcessName, Pid, Pid)}. */
+  public Registration transfer(String name, Pid from, Pid to) {
+    return transfer(new ProcessName(name), from, to);
   }
 
   /** {@link #transfer} without waiting. */
@@ -191,6 +206,11 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return part.replica.claim(name);
   }
 
+  /** Same as {@link #claim(ProcessName)}. */
+  public Optional<Claim> claim(String name) {
+    return claim(new ProcessName(name));
+  }
+
   public SortedMap<ProcessName, Pid> names() {
     var names = new TreeMap<ProcessName, Pid>();
     claims().forEach(claim -> names.put(claim.name(), claim.owner()));
@@ -221,9 +241,19 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
         : new SendResult.NoSuchProcess(new Named(name, self().name()));
   }
 
+  /** Same as {@link #send(ProcessName, Object)}. */
+  public SendResult send(String name, Object message) {
+    return send(new ProcessName(name), message);
+  }
+
   /** Subscribes to future changes of {@code name}, as this node sees them. */
   public NameEvent.Subscription watch(ProcessName name, NameEvent.Listener listener) {
     return part.watches.add(name, listener);
+  }
+
+  /** Same as {@link #watch(ProcessName, NameEvent.Listener)}. */
+  public NameEvent.Subscription watch(String name, NameEvent.Listener listener) {
+    return watch(new ProcessName(name), listener);
   }
 
   /** Subscribes to future changes of all names. */
