@@ -7,10 +7,16 @@ import io.roster.node.RosterNode;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 
-/** Installs carts if {@value #CARTS} is set, and keeps calling that many of them. */
+/** Installs carts, and keeps calling as many of them as the property {@value #CARTS} says. */
 public final class BusyShop implements NodeModule {
 
   static final String CARTS = "roster.page.carts";
@@ -36,11 +42,21 @@ public final class BusyShop implements NodeModule {
     }
   }
 
+  /** A jar for {@code --module}. The nodes inherit the nested classes with the class path. */
+  static Path writeJar(Path folder) throws IOException {
+    var path = folder.resolve("shop.jar");
+    var name = BusyShop.class.getName().replace('.', '/') + ".class";
+    try (var jar = new JarOutputStream(Files.newOutputStream(path));
+        var code = Objects.requireNonNull(BusyShop.class.getResourceAsStream("/" + name))) {
+      jar.putNextEntry(new JarEntry(name));
+      code.transferTo(jar);
+    }
+    return path;
+  }
+
   @Override
   public void install(ModuleContext context) {
-    if (Integer.getInteger(CARTS) != null) {
-      context.worker(TYPE.withMerge(Math::max));
-    }
+    context.worker(TYPE.withMerge(Math::max));
   }
 
   @Override

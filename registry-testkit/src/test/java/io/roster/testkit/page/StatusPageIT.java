@@ -60,12 +60,14 @@ class StatusPageIT {
   private JvmCluster jvms;
   private SecretFile secret;
   private SecretFile token;
+  private Path shop;
   private Page page;
 
   @Test
   void the_page_follows_a_drain_a_split_a_crash_and_a_restart(@TempDir Path folder)
       throws Exception {
     Files.createDirectories(OUTPUT);
+    shop = BusyShop.writeJar(folder);
     secret = SecretFile.create(folder, "secret");
     token = SecretFile.create(folder, "token");
     try (var hosts = NetnsNetwork.open(3);
@@ -242,6 +244,7 @@ class StatusPageIT {
             "--port=7001",
             "--seeds=%s:7001,%s:7001".formatted(network.address(1), network.address(2)),
             "--unencrypted",
+            "--module=" + shop,
             "--secret-file=" + secret.path(),
             "--token-file=" + token.path());
     return jvms.start(
