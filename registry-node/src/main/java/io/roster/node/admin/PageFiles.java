@@ -3,9 +3,11 @@ package io.roster.node.admin;
 import com.google.common.io.Resources;
 import io.javalin.http.Context;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The files of the status page. They contain no data, so they need no token. */
 final class PageFiles {
@@ -33,16 +35,27 @@ final class PageFiles {
       Map.of(
           "html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
+  /** Responses share these arrays. Otherwise each slow reader would hold a copy. */
+  private static final Map<String, byte[]> CONTENTS = new ConcurrentHashMap<>();
+
   static final Set<String> PATHS = RESOURCES.keySet();
 
   private PageFiles() {}
 
-  static void serve(String path, Context context) throws IOException {
+  static void serve(String path, Context context) {
     var resource = Objects.requireNonNull(RESOURCES.get(path));
     var type = TYPES.get(resource.substring(resource.lastIndexOf('.') + 1));
     context.header("Content-Security-Policy", POLICY);
     context.header("X-Content-Type-Options", "nosniff");
     context.contentType(type + "; charset=utf-8");
-    context.result(Resources.toByteArray(Resources.getResource(PageFiles.class, resource)));
+    context.result(CONTENTS.computeIfAbsent(resource, PageFiles::read));
+  }
+
+  private static byte[] read(String resource) {
+    try {
+      return Resources.toByteArray(Resources.getResource(PageFiles.class, resource));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
