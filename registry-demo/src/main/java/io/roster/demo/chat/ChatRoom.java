@@ -14,8 +14,12 @@ public final class ChatRoom implements Worker<ChatLog, ChatRoom.Message> {
 
   public sealed interface Message {}
 
-  /** A sender numbers its posts from one, so that a retry is stored only once. */
-  public record Post(String sender, long number, String line, ReplyTo<Receipt> replyTo)
+  /**
+   * A sender numbers its posts from one, so that a retry is stored only once. It also numbers its
+   * attempts.
+   */
+  public record Post(
+      String sender, long number, long attempt, String line, ReplyTo<Receipt> replyTo)
       implements Message {}
 
   public record Read(ReplyTo<ChatLog> replyTo) implements Message {}
@@ -37,8 +41,13 @@ public final class ChatRoom implements Worker<ChatLog, ChatRoom.Message> {
   @Override
   public Next<ChatLog> handle(Message message, ChatLog log) {
     return switch (message) {
-      case Post(String sender, long number, String line, ReplyTo<Receipt> replyTo) -> {
-        var next = log.with(sender, number, line);
+      case Post(
+              String sender,
+              long number,
+              long attempt,
+              String line,
+              ReplyTo<Receipt> replyTo) -> {
+        var next = log.attempted(sender, attempt).with(sender, number, line);
         replyTo.reply(new Receipt(next.of(sender).posts(), node));
         yield Next.proceed(next);
       }

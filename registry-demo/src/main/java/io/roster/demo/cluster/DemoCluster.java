@@ -58,6 +58,9 @@ public final class DemoCluster implements AutoCloseable {
     var folder = Files.createTempDirectory("roster-demo-");
     resources.register(
         () -> MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE));
+    // Ctrl-C skips close, and the folder holds secrets. The nodes have a shutdown hook of their
+    // own.
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteAtExit(folder)));
     temporary = folder;
     secret = SecretFile.create(folder, "secret");
     clientSecret = SecretFile.create(folder, "client-secret");
@@ -67,6 +70,14 @@ public final class DemoCluster implements AutoCloseable {
     Files.writeString(tokenFile.path(), token);
     jvms = JvmCluster.open(logs, ReadyLine::is);
     resources.register(jvms::close);
+  }
+
+  private static void deleteAtExit(Path folder) {
+    try {
+      MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+    } catch (IOException e) {
+      // It was closed normally.
+    }
   }
 
   /** Starts nodes and waits until they are ready. Node {@code a} is the seed and comes first. */

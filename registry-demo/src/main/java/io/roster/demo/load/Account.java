@@ -25,7 +25,7 @@ public record Account(Map<Count, Long> counts, List<String> problems) {
     RETRIED("sent again after a failed call"),
     MERGED("added from the other side of the split"),
     LOST("acknowledged, but not stored"),
-    DUPLICATED("stored more often than sent"),
+    DUPLICATED("sent once, but handled twice"),
     OUT_OF_ORDER("stored in another order or changed");
 
     private final String meaning;
@@ -51,9 +51,13 @@ public record Account(Map<Count, Long> counts, List<String> problems) {
             Count.RETRIED, retried,
             Count.MERGED, stored.merged(),
             Count.LOST, Math.max(0, acknowledged.posts() - stored.posts()),
-            Count.DUPLICATED, Math.max(0, stored.posts() - sent),
+            Count.DUPLICATED, stored.duplicated(),
             Count.OUT_OF_ORDER, differs ? stored.posts() : 0);
-    boolean isOk = acknowledged.posts() == sent && stored.posts() == sent && !differs;
+    boolean isOk =
+        acknowledged.posts() == sent
+            && stored.posts() == sent
+            && stored.duplicated() == 0
+            && !differs;
     return new Account(counts, isOk ? List.of() : List.of(problem));
   }
 

@@ -25,6 +25,7 @@ public final class Sender {
   private final Supplier<Duration> patience;
 
   private long sent;
+  private long attempts;
   private long retried;
   private String lastFailure = "";
   private volatile Tally acknowledged = Tally.NONE;
@@ -48,7 +49,8 @@ public final class Sender {
     // After a split, a room may lack earlier posts until it has merged the other side's state.
     Optional<Receipt> receipt =
         retry(
-            () -> rooms.call(room, reply -> new ChatRoom.Post(name, number, line, reply)),
+            () ->
+                rooms.call(room, reply -> new ChatRoom.Post(name, number, ++attempts, line, reply)),
             it -> it.stored() >= number);
     retried += lastFailure.isEmpty() ? 0 : 1;
     if (receipt.isEmpty() || receipt.get().stored() < number) {

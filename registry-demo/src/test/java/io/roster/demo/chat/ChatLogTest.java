@@ -10,6 +10,14 @@ class ChatLogTest {
   private final ChatLog first = ChatLog.EMPTY.with("ann", 1, "one");
 
   @Test
+  void only_the_same_attempt_counts_as_a_duplicate() {
+    var retried = first.attempted("ann", 1).attempted("ann", 2);
+
+    assertThat(retried.of("ann").duplicated()).isZero();
+    assertThat(first.merge(retried.attempted("ann", 2)).of("ann").duplicated()).isEqualTo(1);
+  }
+
+  @Test
   void a_repeated_post_and_a_post_after_a_gap_change_nothing() {
     assertThat(first.with("ann", 1, "one")).isEqualTo(first);
     assertThat(first.with("ann", 3, "three")).isEqualTo(first);
@@ -42,7 +50,7 @@ class ChatLogTest {
     var merged = ours.merge(theirs).merge(theirs);
 
     assertThat(merged.of("ann")).isEqualTo(ours.of("ann"));
-    assertThat(merged.of("bob")).isEqualTo(new Tally(2, theirs.of("bob").checksum(), 2));
+    assertThat(merged.of("bob")).isEqualTo(new Tally(2, theirs.of("bob").checksum(), 2, 0, 0));
     assertThat(merged.latest()).containsExactlyInAnyOrder("one", "two", "hi", "bye");
   }
 }

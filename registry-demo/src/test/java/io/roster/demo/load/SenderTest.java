@@ -34,7 +34,7 @@ class SenderTest {
 
   @Test
   void the_account_waits_for_a_merge() {
-    var merged = new Tally(2, BOTH.checksum(), 2);
+    var merged = new Tally(2, BOTH.checksum(), 2, 0, 0);
 
     var account = send(Duration.ofMinutes(1), has(1), has(2), log(Tally.NONE), log(merged));
 
@@ -53,8 +53,8 @@ class SenderTest {
   }
 
   @Test
-  void a_post_that_is_stored_twice_is_duplicated() {
-    assertFails(Count.DUPLICATED, 1, log(BOTH.with("two")));
+  void a_post_that_is_handled_twice_is_duplicated() {
+    assertFails(Count.DUPLICATED, 1, log(new Tally(2, BOTH.checksum(), 0, 2, 1)));
   }
 
   @Test
