@@ -34,6 +34,8 @@ final class ClientBeans {
       throw new RosterStartupException(
           "expected roster.name for a node or roster.client.addresses for a client, got: both");
     }
+    settings.refuseUnknownKeys(
+        List.of("roster.cluster.name", "roster.cluster.certs", SECRET, SECRET + "-file"));
     var installed = modules.orderedStream().toList();
     try {
       var builder =

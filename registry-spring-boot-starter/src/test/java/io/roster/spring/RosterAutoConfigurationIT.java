@@ -84,6 +84,7 @@ class RosterAutoConfigurationIT {
           roster.name=a roster.port=70000 | option roster.port: expected 0 (any) to 65235
           roster.name=a roster.listen.bind=0.0.0.0 roster.listen.advertise=10.0.0.1 | secret
           roster.client.addresses=localhost | expected host:port
+          roster.client.addresses=h:1 roster.cluster.cert=/x | got: roster.cluster.cert
           roster.client.addresses=h:1 roster.cluster.client-secret-file=/none | got: /none
           roster.name=a roster.port=0 roster.cluster.seeds=127.0.0.1:1 roster.ready-within=0s | looking for the seeds
           """)
