@@ -42,8 +42,8 @@ metadata:
 spec:
   serviceName: roster-headless
   replicas: 3
-  # Pods start together. A rolling update still replaces one at a time.
-  podManagementPolicy: Parallel
+  # With Parallel, some versions of Kubernetes ignore minReadySeconds and unready pods during an update.
+  podManagementPolicy: OrderedReady
   updateStrategy:
     type: RollingUpdate
   # Time for a new node to receive its share of the state before the next one leaves.
