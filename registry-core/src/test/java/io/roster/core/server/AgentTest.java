@@ -48,7 +48,8 @@ class AgentTest {
           Pid pid = agent.ref().pid().orElseThrow();
 
           assertThat(system().info(self.pid()).orElseThrow().links()).containsExactly(pid);
-          assertThat(system().info(pid).orElseThrow().label()).isEqualTo("agent lambda in AgentTest");
+          assertThat(system().info(pid).orElseThrow().label())
+              .isEqualTo("agent lambda in AgentTest");
           agent.update(map -> with(map, "hello", "world"), LONG).orElseThrow();
           assertThat(agent.get(map -> map.getOrDefault("hello", ""), LONG).orElseThrow())
               .isEqualTo("world");
