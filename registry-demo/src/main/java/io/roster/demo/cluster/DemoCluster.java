@@ -130,6 +130,8 @@ public final class DemoCluster implements AutoCloseable {
     return RosterClient.builder(CLUSTER, clientSecret.text())
         .label("demo")
         .addresses(reach(name, ready(name).link()))
+        .withoutDiscovery() // outside the namespaces, the nodes' addresses may belong to other
+                            // hosts
         .module(ChatRoom.TYPE)
         .connect();
   }

@@ -62,6 +62,10 @@ final class ClientConnection implements AutoCloseable {
 
   private final String label;
   private final List<InetSocketAddress> seeds;
+
+  /** Whether to use the addresses that nodes announce. */
+  private final boolean discovers;
+
   private final ClientDialer dialer;
   private final Timers timers;
   private final LinkOptions options;
@@ -110,11 +114,13 @@ final class ClientConnection implements AutoCloseable {
   ClientConnection(
       String label,
       Collection<InetSocketAddress> seeds,
+      boolean discovers,
       ClientDialer dialer,
       Timers timers,
       LinkOptions options) {
     this.label = label;
     this.seeds = List.copyOf(seeds);
+    this.discovers = discovers;
     this.dialer = dialer;
     this.timers = timers;
     this.options = options;
@@ -364,7 +370,7 @@ final class ClientConnection implements AutoCloseable {
 
   private void receive(Dial from, Response response) {
     if (from == current && response.result() instanceof Result.Members(var addresses)) {
-      members = addresses.stream().limit(ADDRESSES_MAX).toList();
+      members = addresses.stream().limit(discovers ? ADDRESSES_MAX : 0).toList();
     } else if (from == current && response.result() instanceof Result.Leaving) {
       onLeaving(from);
     } else {

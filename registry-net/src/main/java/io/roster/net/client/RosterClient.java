@@ -75,7 +75,12 @@ public final class RosterClient implements Workers, AutoCloseable {
     this.dialer = new NettyClientDialer(builder.label, builder.options);
     this.connection =
         new ClientConnection(
-            builder.label, builder.addresses, dialer, handles.timers(), builder.options);
+            builder.label,
+            builder.addresses,
+            builder.discovers,
+            dialer,
+            handles.timers(),
+            builder.options);
   }
 
   /**
@@ -246,6 +251,7 @@ public final class RosterClient implements Workers, AutoCloseable {
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     private final List<RosterModule> modules = new ArrayList<>();
     private Optional<MessageTypes> types = Optional.empty();
+    private boolean discovers = true;
     private String label = "client";
     private Supplier<String> traceparent = TRACING::current;
 
@@ -289,6 +295,15 @@ public final class RosterClient implements Workers, AutoCloseable {
         throw new IllegalArgumentException(expected);
       }
       return parsed;
+    }
+
+    /**
+     * Connects only to the given addresses, never to those that nodes announce. Use it behind a
+     * load balancer or a forwarded port, where the nodes' own addresses are unreachable.
+     */
+    public Builder withoutDiscovery() {
+      discovers = false;
+      return this;
     }
 
     /** Adds the message types that a module registers. */

@@ -154,6 +154,7 @@ class ClientConnectionTest {
     return new ClientConnection(
         "test",
         addresses.toList(),
+        true,
         new Dialer(),
         this::later,
         LinkOptions.of("test", Cookie.of("0123456789abcdef")));

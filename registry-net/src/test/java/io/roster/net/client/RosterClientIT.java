@@ -285,6 +285,25 @@ class RosterClientIT {
   }
 
   @Test
+  void a_client_without_discovery_ignores_announced_addresses() throws Exception {
+    var a = node("a", 1);
+    a.acceptor.members(List.of(a.address(), refusingAddress()));
+    var witness = client(a);
+    await().until(() -> witness.addresses().size() == 2);
+
+    try (var client =
+        RosterClient.builder(ClientNode.OPTIONS)
+            .address(a.address())
+            .withoutDiscovery()
+            .connect()) {
+      // The node announces its members before it replies.
+      client.whereis("log", TIMEOUT).orElseThrow();
+
+      assertThat(client.addresses()).hasSize(1);
+    }
+  }
+
+  @Test
   void a_pending_request_fails_as_unknown_when_the_node_dies() throws Exception {
     var a = node("a", 1);
     Pid pid = log(a);
