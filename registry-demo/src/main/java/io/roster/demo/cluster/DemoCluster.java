@@ -131,7 +131,7 @@ public final class DemoCluster implements AutoCloseable {
         .label("demo")
         .addresses(reach(name, ready(name).link()))
         .withoutDiscovery() // outside the namespaces, the nodes' addresses may belong to other
-                            // hosts
+        // hosts
         .module(ChatRoom.TYPE)
         .connect();
   }
