@@ -12,7 +12,7 @@ import java.util.function.Function;
  * restarts.
  *
  * <p>Every method waits while the worker starts. Messages of one thread keep their order. A message
- * is never handled twice: if the worker's node fails during a call, the call fails, and {@link
+ * is never sent twice: if the worker's node fails during a call, the call fails, and {@link
  * io.roster.core.server.CallFailure#certainlyNotRun} tells whether a retry is safe.
  *
  * @param <M> the worker's messages
