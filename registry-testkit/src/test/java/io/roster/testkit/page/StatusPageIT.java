@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
@@ -220,13 +221,18 @@ class StatusPageIT {
             new Page.EmulateMediaOptions()
                 .setColorScheme(scheme)
                 .setReducedMotion(ReducedMotion.REDUCE));
-        page.waitForFunction("document.querySelector('#ring canvas').width === ring.clientWidth");
-        page.waitForFunction("document.documentElement.scrollWidth <= innerWidth");
+        awaitInPage("document.querySelector('#ring canvas').width === ring.clientWidth");
+        awaitInPage("document.documentElement.scrollWidth <= innerWidth");
         var name = "%s-%d-%s.png".formatted(scene, width, scheme).toLowerCase(Locale.ROOT);
         page.screenshot(
             new Page.ScreenshotOptions().setPath(OUTPUT.resolve(name)).setFullPage(!hasDialog));
       }
     }
+  }
+
+  /** Playwright's waitForFunction polls with eval, which the page's security policy forbids. */
+  private void awaitInPage(String condition) {
+    page.waitForCondition(() -> Objects.equals(page.evaluate(condition), true));
   }
 
   private Locator node(String name) {
