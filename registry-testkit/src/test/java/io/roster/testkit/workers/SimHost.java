@@ -32,6 +32,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -52,6 +53,8 @@ final class SimHost {
   /** Replaced processes have stored their states this long after a reconnect. */
   private static final Duration MERGE_DELAY = Duration.ofSeconds(10);
 
+  private static final int WAKES_MAX = 10;
+
   private static final long START_NANOS = 10_000_000_000L;
 
   private static final long START_DELAY_NANOS = 300_000_000;
@@ -71,6 +74,7 @@ final class SimHost {
   private final Map<ProcessName, SimWorker> workers = new LinkedHashMap<>();
 
   private final Map<Pid, SimWorker> processes = new LinkedHashMap<>();
+  private final Map<ProcessName, List<SimRequest>> waiting = new HashMap<>();
   private final Map<Pid, Pid> forwards = new HashMap<>();
   private final RestartDelays backOff = new RestartDelays(Duration.ofSeconds(1));
 
@@ -541,11 +545,27 @@ final class SimHost {
 
   void route(SimRequest request) {
     Optional<Pid> to = owner(request.worker());
-    if (to.isPresent()) {
+    if (waiting.containsKey(request.worker())) {
+      waiting.get(request.worker()).add(request);
+    } else if (to.isPresent()) {
       send(to.get(), request);
+    } else if (cluster.idleTimeout().isPresent()) {
+      waiting.put(request.worker(), new ArrayList<>(List.of(request)));
+      awaitOwner(request.worker(), WAKES_MAX);
     } else {
-      wake(request.worker());
       answer(request, new SimRequest.Answer.NoProcess());
+    }
+  }
+
+  /** Senders wait for an idle worker. After the last wake, their clients time out. */
+  private void awaitOwner(ProcessName name, int wakesLeft) {
+    Optional<Pid> to = owner(name);
+    if (to.isPresent() || wakesLeft == 0) {
+      List<SimRequest> requests = Objects.requireNonNull(waiting.remove(name));
+      to.ifPresent(pid -> requests.forEach(request -> send(pid, request)));
+    } else {
+      wake(name);
+      scheduler.after(Duration.ofMillis(100), () -> awaitOwner(name, wakesLeft - 1));
     }
   }
 

@@ -79,8 +79,7 @@ class WorkersScheduleTest {
       faults.removeIf(fault -> fault.kind().mayDelayWrites());
     }
     Optional<Duration> idleTimeout =
-        Optional.of(Duration.ofMillis(150 + seed * 37 % 1_200))
-            .filter(_ -> seed % 3 == 1 && !hasOnlyMoves);
+        Optional.of(Duration.ofMillis(150 + seed * 37 % 1_200)).filter(_ -> seed % 3 == 1);
     var plan =
         new Plan(
             3 + random.nextInt(3),
