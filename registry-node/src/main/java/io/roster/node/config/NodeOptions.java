@@ -25,6 +25,9 @@ import java.util.stream.Stream;
  * detail.
  */
 public final class NodeOptions {
+  private static final int PORT_STEP = 100;
+  static final int BASE_PORT_MAX = 65_535 - 3 * PORT_STEP;
+
   private final NodeName name;
   private final Values values;
 
@@ -89,10 +92,17 @@ public final class NodeOptions {
    */
   public NodeOptions port(int port) {
     checkArgument(
-        port >= 0 && port <= 65_235, "expected a port from 0 (any) to 65235, got: %s", port);
-    int step = port == 0 ? 0 : 100;
-    return withPorts(port, port + step, port + 3 * step)
-        .withAdmin(admin().getAddress(), port + 2 * step);
+        port >= 0 && port <= BASE_PORT_MAX,
+        "expected a port from 0 (any) to %s, got: %s",
+        BASE_PORT_MAX,
+        port);
+    return withPorts(port, portAt(port, 1), portAt(port, 3))
+        .withAdmin(admin().getAddress(), portAt(port, 2));
+  }
+
+  /** The port of gossip (index 0), links (1), admin (2) or Hazelcast (3) for a base port. */
+  static int portAt(int base, int index) {
+    return base == 0 ? 0 : base + index * PORT_STEP;
   }
 
   /**

@@ -32,8 +32,7 @@ import java.util.function.Function;
  */
 public final class OptionsReader {
 
-  private static final int PORT_STEP = 100;
-  private static final int BASE_PORT_MAX = 65_535 - 3 * PORT_STEP;
+  /** In the order of {@link NodeOptions#portAt}. */
   private static final List<String> PORT_KEYS =
       List.of(
           "roster.listen.gossip-port",
@@ -75,10 +74,10 @@ public final class OptionsReader {
    * @param option the name of the base port in an error message
    */
   public static Map<String, Object> ports(String option, int base) {
-    if (base < 0 || base > BASE_PORT_MAX) {
-      throw new BadOption(option, "0 (any) to " + BASE_PORT_MAX, base);
+    if (base < 0 || base > NodeOptions.BASE_PORT_MAX) {
+      throw new BadOption(option, "0 (any) to " + NodeOptions.BASE_PORT_MAX, base);
     }
-    return Maps.toMap(PORT_KEYS, key -> base == 0 ? 0 : base + PORT_KEYS.indexOf(key) * PORT_STEP);
+    return Maps.toMap(PORT_KEYS, key -> NodeOptions.portAt(base, PORT_KEYS.indexOf(key)));
   }
 
   private static Config reference() {
