@@ -362,10 +362,10 @@ public final class FleetNode implements Fleet {
           .flatMap(our -> our.above(update))
           .ifPresent(sync::publish);
       // An idle worker has no process that could delete its state.
-      boolean wasIdle =
-          ours.filter(DesiredWorker::isDesired).filter(fleet::isPerId).isPresent()
-              && workerClaim(update.name()).isEmpty();
-      if (wasIdle && !update.isDesired() && isPlacedHere(update.name())) {
+      if (!update.isDesired()
+          && ours.filter(DesiredWorker::isDesired).filter(fleet::isPerId).isPresent()
+          && workerClaim(update.name()).isEmpty()
+          && isPlacedHere(update.name())) {
         workers.cleanUpStopped(update.name());
       }
       senders.check(update.name());
