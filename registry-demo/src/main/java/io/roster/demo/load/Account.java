@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What became of some posts.
+ * Counts of posts by outcome.
  *
  * @param problems describes the first few senders whose posts are not all stored
  */
