@@ -1,5 +1,6 @@
 package io.roster.testkit.command;
 
+import com.google.common.collect.Range;
 import io.roster.node.cli.RosterCommand;
 import io.roster.testkit.drill.workers.WorkerDrill;
 import io.roster.testkit.drill.workers.WorkerDrillOptions;
@@ -40,7 +41,7 @@ public final class WorkerDrillCommand implements RosterCommand {
       split = ",",
       defaultValue = "pause,kill,sigterm,drain-kill,join,rolling,split,link",
       description =
-          "pause: SIGSTOP of a node for up to 12 s; kill: kill -9; sigterm: a node leaves;"
+          "pause: SIGSTOP of a node; kill: kill -9; sigterm: a node leaves;"
               + " drain-kill: a node leaves, and another is killed meanwhile; join: a node joins;"
               + " rolling: every node restarts in turn;"
               + " split: a cut between two sides; link: a cut between two nodes."
@@ -56,6 +57,17 @@ public final class WorkerDrillCommand implements RosterCommand {
   private int seconds;
 
   @Option(
+      names = "--hold",
+      paramLabel = "TIME",
+      split = ",",
+      converter = DurationConverter.class,
+      defaultValue = "500ms,12s",
+      description =
+          "How long a pause or a cut lasts: one time, or two for a random time between them."
+              + " Default: ${DEFAULT-VALUE}.")
+  private List<Duration> hold;
+
+  @Option(
       names = "--seed",
       paramLabel = "N",
       description = "Determines the order and targets of the faults. Default: random.")
@@ -63,7 +75,9 @@ public final class WorkerDrillCommand implements RosterCommand {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    var options = new WorkerDrillOptions(nodes, faults, Duration.ofSeconds(seconds), seed);
+    var options =
+        new WorkerDrillOptions(
+            nodes, faults, Duration.ofSeconds(seconds), Range.encloseAll(hold), seed);
     if (options.needsNetwork()) {
       runner.requireNamespaces();
     }

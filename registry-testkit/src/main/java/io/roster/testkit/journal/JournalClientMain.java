@@ -133,7 +133,8 @@ public final class JournalClientMain {
           began = System.nanoTime();
           why = unreachable.toString();
         }
-        case CallResult.Failed<Long>(var failure) -> why = failure.toString();
+        case CallResult.Failed<Long>(var failure) ->
+            why = "%s after %d ms".formatted(failure, (System.nanoTime() - began) / 1_000_000);
       }
       if (isFinishing && System.nanoTime() - finishNanos > 0) {
         print(journal, number, began, OptionalLong.empty(), why);

@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.workers;
 
+import com.google.common.collect.Range;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.workers.Step.Kind;
 import java.time.Duration;
@@ -14,8 +15,6 @@ import java.util.function.Consumer;
 final class Nemesis {
 
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration HOLD_MIN = Duration.ofMillis(500);
-  private static final Duration HOLD_MAX = Duration.ofSeconds(12);
 
   /** The longest time from the start of a drain to the kill of its target. */
   private static final Duration DRAIN_MAX = Duration.ofMillis(500);
@@ -23,20 +22,17 @@ final class Nemesis {
   private final WorkerCluster cluster;
   private final int joiner;
   private final List<Integer> clientHosts;
+  private final Range<Duration> hold;
   private final Random random;
   private final Consumer<String> progress;
   private final List<Step> steps = new ArrayList<>();
 
-  /** {@code joiner} is an unused node number. The first client joins the larger side of a split. */
   Nemesis(
-      WorkerCluster cluster,
-      int joiner,
-      List<Integer> clientHosts,
-      Random random,
-      Consumer<String> progress) {
+      WorkerCluster cluster, WorkerDrillOptions options, Random random, Consumer<String> progress) {
     this.cluster = cluster;
-    this.joiner = joiner;
-    this.clientHosts = clientHosts;
+    this.joiner = options.joiner();
+    this.clientHosts = options.clientHosts();
+    this.hold = options.hold();
     this.random = random;
     this.progress = progress;
   }
@@ -160,11 +156,11 @@ final class Nemesis {
   }
 
   private void hold() throws InterruptedException {
-    Thread.sleep(between(HOLD_MIN, HOLD_MAX));
+    Thread.sleep(between(hold.lowerEndpoint(), hold.upperEndpoint()));
   }
 
   private Duration between(Duration min, Duration max) {
-    return Duration.ofMillis(random.nextLong(min.toMillis(), max.toMillis()));
+    return Duration.ofMillis(random.nextLong(min.toMillis(), max.toMillis() + 1));
   }
 
   private void step(Kind kind, String what) {

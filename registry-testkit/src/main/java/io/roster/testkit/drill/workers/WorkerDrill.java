@@ -44,26 +44,16 @@ public final class WorkerDrill {
       throws InterruptedException {
     Optional<NetnsNetwork> network =
         options.needsNetwork()
-            ? Optional.of(NetnsNetwork.open(clientHosts(options).getLast()))
+            ? Optional.of(NetnsNetwork.open(options.clientHosts().getLast()))
             : Optional.empty();
     try (var cluster = new WorkerCluster(logs, JournalModule.names(JOURNALS), network)) {
       return WorkerChecker.check(new WorkerDrill(options, cluster, progress).run());
     }
   }
 
-  private static int joiner(WorkerDrillOptions options) {
-    return options.nodes() + 1;
-  }
-
-  /* A client for each side of a split. */
-  private static List<Integer> clientHosts(WorkerDrillOptions options) {
-    int first = joiner(options) + 1;
-    return options.needsNetwork() ? List.of(first, first + 1) : List.of(first);
-  }
-
   private WorkerHistory run() throws InterruptedException {
     start();
-    var nemesis = new Nemesis(cluster, joiner(options), clientHosts(options), random, progress);
+    var nemesis = new Nemesis(cluster, options, random, progress);
     nemesis.warmUp();
     clients.forEach(JournalClient::write);
     Thread.sleep(WARM_UP);
@@ -88,7 +78,7 @@ public final class WorkerDrill {
     progress.accept("starting %d workers".formatted(JOURNALS));
     cluster.startJournals();
     cluster.awaitRecovery();
-    for (int host : clientHosts(options)) {
+    for (int host : options.clientHosts()) {
       clients.add(cluster.client("client" + (clients.size() + 1), host));
     }
   }

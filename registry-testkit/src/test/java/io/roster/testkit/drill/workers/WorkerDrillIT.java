@@ -2,6 +2,7 @@ package io.roster.testkit.drill.workers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Range;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,7 @@ class WorkerDrillIT {
             3,
             List.of(WorkerFault.PAUSE, WorkerFault.KILL, WorkerFault.DRAIN_KILL),
             Duration.ZERO,
+            Range.closed(Duration.ofSeconds(2), Duration.ofSeconds(6)),
             1);
 
     var verdict = WorkerDrill.run(options, logs, System.err::println);
