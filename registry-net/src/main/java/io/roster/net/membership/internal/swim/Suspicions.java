@@ -37,7 +37,7 @@ final class Suspicions {
   private int expectedConfirmations;
 
   /** The longest of a member's consecutive pauses, and the end of the last. */
-  private record Pause(long nanos, long endedAtNanos) {}
+  private record Pause(long nanos, long endedAtNanos, boolean isRepeated) {}
 
   Suspicions(Context context, SelfPing selfPing, Consumer<NodeName> onTimeout) {
     this.onTimeout = onTimeout;
@@ -71,7 +71,9 @@ final class Suspicions {
     }
     if (suspicion.isAccepted()) {
       long age = context.nowNanos - suspicion.startedAtNanos;
-      pauses.put(name, new Pause(Math.max(age, pauseBefore(name, suspicion)), context.nowNanos));
+      Optional<Pause> before = pauseBefore(name, suspicion);
+      long longest = Math.max(age, before.map(Pause::nanos).orElse(0L));
+      pauses.put(name, new Pause(longest, context.nowNanos, before.isPresent()));
     }
     return suspicion.accusers();
   }
@@ -184,16 +186,19 @@ final class Suspicions {
     return context.options.suspicionMin(context.table.upCount()).toNanos();
   }
 
-  /** Pauses vary widely on a busy machine, so the next one may be several times the last. */
+  /**
+   * Pauses vary widely on a busy machine, so the next one may be several times the last. One pause
+   * does not show a busy machine, and writes wait for as long as the suspicion lasts.
+   */
   private long pauseTimeout(NodeName name, Suspicion suspicion) {
-    return pauseNanos == 0 ? 0 : Math.max(pauseNanos, PAUSE_FACTOR * pauseBefore(name, suspicion));
+    long longest =
+        pauseBefore(name, suspicion).filter(Pause::isRepeated).map(Pause::nanos).orElse(0L);
+    return pauseNanos == 0 ? 0 : Math.max(pauseNanos, PAUSE_FACTOR * longest);
   }
 
-  private long pauseBefore(NodeName name, Suspicion suspicion) {
-    var pause = pauses.get(name);
-    return pause != null && suspicion.startedAtNanos - pause.endedAtNanos() < PAUSE_KEPT_NANOS
-        ? pause.nanos()
-        : 0;
+  private Optional<Pause> pauseBefore(NodeName name, Suspicion suspicion) {
+    return Optional.ofNullable(pauses.get(name))
+        .filter(pause -> suspicion.startedAtNanos - pause.endedAtNanos() < PAUSE_KEPT_NANOS);
   }
 
   private int expectedConfirmations() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.Rumor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,6 +155,14 @@ class PauseTest extends OneMachine {
     assertThat(new SuspicionTime(false).measure(late)).isLessThan(pause);
   }
 
+  @Test
+  void only_a_series_of_pauses_extends_the_timeout() {
+    var first = suspicion(true);
+
+    assertThat(new SuspicionTime(true).afterPauses(1)).isEqualTo(first);
+    assertThat(new SuspicionTime(true).afterPauses(2)).isGreaterThan(first.multipliedBy(2));
+  }
+
   /** How long an unresponsive member stays suspected. */
   private Duration suspicion(boolean accepted) {
     var swim = new SuspicionTime(accepted);
@@ -165,15 +174,29 @@ class PauseTest extends OneMachine {
 
     SuspicionTime(boolean accepted) {
       this.accepted = accepted;
+      join(PEER);
+      step(new GossipInput.Start(List.of()));
+    }
+
+    /** The peer refutes each of the first suspicions after 1.5 s. */
+    Duration afterPauses(int count) {
+      for (int version = 1; version <= count; version++) {
+        var _ = measure(Duration.ZERO, Duration.ofMillis(1_500));
+        packet(PEER, new Packet.RumorsOnly(), new Rumor.Told(member("peer", 1, version)));
+        assertThat(state(PEER)).isEqualTo(MemberState.ALIVE);
+      }
+      return measure(Duration.ZERO);
     }
 
     /** Every timer is {@code late}. */
     Duration measure(Duration late) {
-      join(PEER);
-      step(new GossipInput.Start(List.of()));
+      return measure(late, Duration.ofMinutes(1));
+    }
+
+    private Duration measure(Duration late, Duration limit) {
       long since = 0;
       var effects = step(new GossipInput.Check(PEER.id().name()));
-      while (state(PEER) != MemberState.DEAD) {
+      while (state(PEER) != MemberState.DEAD && (since == 0 || now - since < limit.toNanos())) {
         if (accepted) {
           opens(effects).forEach(open -> step(new GossipInput.StreamAccepted(open.stream())));
         }
