@@ -10,12 +10,11 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -51,7 +50,6 @@ final class BatchedMap<V, O, A> {
   private final Schema<V, O, A> schema;
   private final String name;
   private final Supplier<@Nullable String> guard;
-  private final Executor sender;
   private final Map<Integer, PartitionQueue<O, A>> queues = new ConcurrentHashMap<>();
   private final List<Consumer<Predicate<ProcessName>>> repairListeners =
       new CopyOnWriteArrayList<>();
@@ -64,14 +62,11 @@ final class BatchedMap<V, O, A> {
    * Creates a map that is unavailable until {@link #use}.
    *
    * @param guard returns why this member's results are unreliable, or null
-   * @param sender sends on behalf of virtual threads, because Hazelcast keeps buffers per thread
    */
-  BatchedMap(
-      Schema<V, O, A> schema, String name, Supplier<@Nullable String> guard, Executor sender) {
+  BatchedMap(Schema<V, O, A> schema, String name, Supplier<@Nullable String> guard) {
     this.schema = schema;
     this.name = name;
     this.guard = guard;
-    this.sender = sender;
   }
 
   void use(@Nullable HazelcastInstance instance) {
@@ -81,18 +76,6 @@ final class BatchedMap<V, O, A> {
   /** Does not block. Calls {@code done} once, on any thread; it must not block either. */
   void submit(O operation, Consumer<A> done) {
     var one = new Waiting<>(operation, done, System.nanoTime());
-    if (!Thread.currentThread().isVirtual()) {
-      enqueue(one);
-      return;
-    }
-    try {
-      sender.execute(() -> enqueue(one));
-    } catch (RejectedExecutionException e) {
-      one.complete(schema.unavailable().apply("the store is closed"));
-    }
-  }
-
-  private void enqueue(Waiting<O, A> one) {
     var current = hazelcast;
     if (current == null) {
       one.complete(schema.unavailable().apply("Hazelcast has not joined yet"));
@@ -196,15 +179,15 @@ final class BatchedMap<V, O, A> {
     repairListeners.forEach(listener -> listener.accept(_ -> true));
   }
 
-  /** Reports that the entries of one partition may have been lost. */
-  void partitionLost(int partition) {
-    repairListeners.forEach(listener -> listener.accept(key -> mayBeIn(partition, key)));
+  /** Reports that the entries of these partitions may have been lost. */
+  void partitionsLost(Set<Integer> partitions) {
+    repairListeners.forEach(listener -> listener.accept(key -> mayBeIn(partitions, key)));
   }
 
-  private boolean mayBeIn(int partition, ProcessName key) {
+  private boolean mayBeIn(Set<Integer> partitions, ProcessName key) {
     var current = hazelcast;
     try {
-      return current == null || current.partition(key.value()) == partition;
+      return current == null || partitions.contains(current.partition(key.value()));
     } catch (HazelcastInstanceNotActiveException e) {
       return true;
     }

@@ -1,8 +1,9 @@
 package io.roster.node.hazelcast;
 
-import com.google.common.collect.Sets;
+import com.hazelcast.cluster.Address;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.partition.PartitionLostEvent;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports failures that gossip detects to Hazelcast, to shorten its timeouts. Confined to the
- * arbiter thread, except for {@link #later}, {@link #migrated}, {@link #migrationFailed}, {@link
- * #membersChanged}, {@link #connectionLost} and {@link #merging}.
+ * Reports failures that gossip detects to Hazelcast, to shorten its timeouts. {@link #silent},
+ * {@link #recovered} and {@link #nodeFailed} are confined to the arbiter thread.
  */
 final class Failover {
 
@@ -38,13 +39,12 @@ final class Failover {
 
   private static final long FAILOVER_POLL_MILLIS = 100;
 
+  private static final long PRECAUTION_MILLIS = 5_000;
+
   /** Gossip resolves a suspicion within this many polls. */
   private static final int SUSPECT_POLLS_MAX = 20;
 
   private static final long SUSPECT_POLL_MILLIS = 50;
-
-  /** The spread between the times at which nodes declare a node dead. */
-  private static final long TAKE_OVER_MILLIS = 300;
 
   /** When to check a partition after its migration. */
   private static final List<Long> MIGRATED_MILLIS = List.of(300L, 600L);
@@ -54,6 +54,9 @@ final class Failover {
 
   /** A new member completes its startup within this time. */
   private static final Duration STARTUP = Duration.ofSeconds(5);
+
+  /** The first heartbeat may only open a connection, or reach a master that is still new. */
+  private static final List<Long> HEARTBEAT_MILLIS = List.of(0L, 50L, 150L, 400L);
 
   private static final long BACK_MILLIS = 200;
 
@@ -74,6 +77,8 @@ final class Failover {
   private final List<BatchedMap<?, ?, ?>> maps;
 
   private final Map<NodeName, Long> silentNanos = new HashMap<>();
+  private final Set<Integer> lost = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> promoted = ConcurrentHashMap.newKeySet();
   private volatile long changedNanos;
 
   Failover(
@@ -113,14 +118,13 @@ final class Failover {
       ifRunning(
           internals -> internals.replaceConnections(node.toString(), Duration.ofNanos(silence)));
       // The other node may have declared this one dead, and removes it at about that time.
-      later(BACK_MILLIS, () -> ifRunning(HazelcastInternals::heartbeat));
+      later(BACK_MILLIS, () -> ifRunning(internals -> internals.heartbeat(_ -> true)));
     }
   }
 
   /**
-   * Handles a dead node. If it was the master, the next master keeps only the members that already
-   * suspect the old one, and waits seconds for dead members that it does not suspect. So each node
-   * reports all dead nodes at once, and the next master's node reports last.
+   * Handles a dead node. A new master waits seconds for dead members that it does not suspect, so
+   * each node reports all dead nodes at once.
    */
   void nodeFailed() {
     nodeFailed(SUSPECT_POLLS_MAX);
@@ -131,10 +135,13 @@ final class Failover {
       later(SUSPECT_POLL_MILLIS, () -> nodeFailed(pollsLeft - 1));
     } else {
       withMember(
-          internals -> {
-            var gone = gone(internals);
-            boolean isAlone = internals.members().size() - gone.size() <= 1;
-            later(takesOver() && !isAlone ? TAKE_OVER_MILLIS : 0, () -> suspect(gone));
+          internals ->
+              internals.suspect(
+                  Views.compare(self, membership.members(), internals.members()).gone()));
+      repeat(
+          () -> {
+            withMember(HazelcastInternals::resumeMigration);
+            failStalled(_ -> true);
           });
     }
   }
@@ -147,38 +154,8 @@ final class Failover {
     }
   }
 
-  /** Whether gossip has no suspects and this member is not about to become master. */
-  boolean mayReport() {
-    return !hasSuspects() && !takesOver();
-  }
-
-  private boolean takesOver() {
-    var current = instance.get();
-    return current != null
-        && current.getLifecycleService().isRunning()
-        && Views.takesOver(self, membership.members(), new HazelcastInternals(current).members());
-  }
-
-  private boolean hasSuspects() {
+  boolean hasSuspects() {
     return membership.members().stream().anyMatch(m -> m.state() == MemberState.SUSPECT);
-  }
-
-  private Set<String> gone(HazelcastInternals internals) {
-    return Views.compare(self, membership.members(), internals.members()).gone();
-  }
-
-  private void suspect(Set<String> gone) {
-    withMember(
-        internals -> {
-          // Include nodes that have returned: they have removed this member, and a new master would
-          // wait for them.
-          internals.suspect(Sets.union(gone, gone(internals)));
-          repeat(
-              () -> {
-                withMember(HazelcastInternals::resumeMigration);
-                failStalled(_ -> true);
-              });
-        });
   }
 
   /** Repeats the action while Hazelcast promotes backups and may wait for dead members. */
@@ -219,6 +196,25 @@ final class Failover {
     MIGRATED_MILLIS.forEach(millis -> later(millis, () -> failStalled(one -> one == partition)));
   }
 
+  /**
+   * Has the owners check their entries, once for all partitions of a failed member. If the
+   * synchronous backup has survived, this is only a precaution, and it waits for the failover.
+   */
+  void partitionLost(PartitionLostEvent event) {
+    boolean isUrgent = event.getLostBackupCount() > 0;
+    Set<Integer> partitions = isUrgent ? lost : promoted;
+    partitions.add(event.getPartitionId());
+    later(isUrgent ? FAILOVER_POLL_MILLIS : PRECAUTION_MILLIS, () -> repair(partitions));
+  }
+
+  private void repair(Set<Integer> partitions) {
+    var due = Set.copyOf(partitions);
+    partitions.removeAll(due);
+    if (!due.isEmpty()) {
+      maps.forEach(map -> map.partitionsLost(due));
+    }
+  }
+
   void membersChanged() {
     changedNanos = ticker.nowNanos();
   }
@@ -235,7 +231,24 @@ final class Failover {
     }
   }
 
-  void connectionLost() {
+  /** The other member may have removed this one. A heartbeat makes it say so. */
+  void connectionChanged(Address member) {
+    for (long millis : HEARTBEAT_MILLIS) {
+      later(millis, () -> ifRunning(internals -> heartbeatIfUp(internals, member)));
+    }
+  }
+
+  private void heartbeatIfUp(HazelcastInternals internals, Address member) {
+    var up = Views.compare(self, membership.members(), internals.members()).expected();
+    internals
+        .nodeAt(member)
+        .filter(up::contains)
+        .ifPresent(node -> internals.heartbeat(node::equals));
+  }
+
+  void connectionLost(Address member) {
+    later(0, () -> withMember(internals -> internals.abandonClaim(member)));
+    connectionChanged(member);
     maps.forEach(BatchedMap::connectionLost);
     repeat(() -> failStalled(_ -> true));
   }

@@ -3,6 +3,7 @@ package io.roster.node.hazelcast;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -56,9 +56,10 @@ public final class HazelcastArbiter implements AutoCloseable {
   private final Membership membership;
   private final Ticker ticker;
   private final NodeId self;
-  private final ExecutorService sender;
   private final Exclusions exclusions;
+  private final ReturnedNodes returned;
   private final ViewGuard namesGuard;
+  private final ViewGuard recordsGuard;
   private final HazelcastNameStore names;
   private final HazelcastRecordStore records;
   private final List<BatchedMap<?, ?, ?>> maps;
@@ -95,18 +96,14 @@ public final class HazelcastArbiter implements AutoCloseable {
     this.offeredNanos = ticker.nowNanos();
     this.notBeforeNanos = offeredNanos;
     this.repair = ViewRepair.within(options.rebuildAfter());
-    this.sender =
-        Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().daemon().name("store@" + self.name()).factory());
     this.exclusions = new Exclusions(ticker);
     this.namesGuard = new ViewGuard(membership, () -> instance, this::decidesNames);
-    this.names =
-        new HazelcastNameStore(HazelcastConfigs.NAMES_MAP, this::namesUnavailableReason, sender);
+    this.names = new HazelcastNameStore(HazelcastConfigs.NAMES_MAP, this::namesUnavailableReason);
+    this.returned = new ReturnedNodes(ticker);
+    this.recordsGuard = new ViewGuard(membership, () -> instance, ViewGuard::isMostOf);
     this.records =
         new HazelcastRecordStore(
-            HazelcastConfigs.RECORDS_MAP,
-            new ViewGuard(membership, () -> instance, ViewGuard::isMostOf),
-            sender);
+            HazelcastConfigs.RECORDS_MAP, recordsGuard, this::recordsUnavailableReason);
     this.maps = List.of(names.map(), records.map());
     this.port = new MemberPort(self.name(), options.security(), ticker);
     this.thread =
@@ -160,6 +157,21 @@ public final class HazelcastArbiter implements AutoCloseable {
     return reason == null && exclusions.areRecent()
         ? "Hazelcast has just excluded several nodes"
         : reason;
+  }
+
+  /** A merge saves the records after the cluster has left its active state. */
+  private @Nullable String recordsUnavailableReason() {
+    String reason = recordsGuard.get();
+    try {
+      boolean isSplitEnding =
+          reason != null
+              && membership.isInContact()
+              && running().filter(HazelcastInternals::isActive).isPresent()
+              && returned.isMostOfOthers(membership.members(), members());
+      return isSplitEnding ? null : reason;
+    } catch (HazelcastInstanceNotActiveException e) {
+      return reason;
+    }
   }
 
   private boolean cannotReach(Views views) {
@@ -241,7 +253,6 @@ public final class HazelcastArbiter implements AutoCloseable {
     records.close();
     try {
       thread.shutdownNow();
-      sender.shutdown();
       var current = instance;
       if (current != null) {
         shutDown(current);
@@ -267,8 +278,12 @@ public final class HazelcastArbiter implements AutoCloseable {
     switch (event) {
       case MemberEvent.Suspected _ -> failover.later(0, () -> failover.silent(node));
       case MemberEvent.Refuted _ -> failover.later(0, () -> failover.recovered(node));
-      case MemberEvent.Down _ -> failover.later(0, failover::nodeFailed);
+      case MemberEvent.Down _ -> {
+        returned.onDown(node, membership.members());
+        failover.later(0, failover::nodeFailed);
+      }
       case MemberEvent.Up _ -> {
+        returned.onUp(node);
         failover.later(0, () -> failover.recovered(node));
         failover.later(0, this::check);
       }
@@ -345,13 +360,11 @@ public final class HazelcastArbiter implements AutoCloseable {
       return;
     }
     started.getLifecycleService().addLifecycleListener(this::lifecycle);
-    started
-        .getPartitionService()
-        .addPartitionLostListener(event -> partitionLost(event.getPartitionId()));
+    started.getPartitionService().addPartitionLostListener(failover::partitionLost);
     started.getCluster().addMembershipListener(new OnMembershipChange(this::membersChanged));
     var internals = new HazelcastInternals(started);
     internals.cancelPolling();
-    internals.onConnectionLost(failover::connectionLost);
+    internals.onConnections(failover::connectionChanged, failover::connectionLost);
     search = null;
     instance = started;
     use(started);
@@ -396,6 +409,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private void lifecycle(LifecycleEvent event) {
     switch (event.getState()) {
       case MERGING -> {
+        returned.onMerge();
         records.save();
         failover.merging(this::readyAddresses);
       }
@@ -413,13 +427,6 @@ public final class HazelcastArbiter implements AutoCloseable {
   private void repaired() {
     names.map().repaired();
     records.repaired();
-  }
-
-  /**
-   * Hazelcast reports this for every partition of a failed member, even if a backup had all of it.
-   */
-  private void partitionLost(int partition) {
-    maps.forEach(map -> map.partitionLost(partition));
   }
 
   private void drop() {
@@ -454,7 +461,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     switch (step.action()) {
       case ViewRepair.Wait() -> {}
       case ViewRepair.Suspect(var nodes) -> {
-        if (failover.mayReport()) {
+        if (!failover.hasSuspects()) {
           internals.suspect(nodes);
         }
       }
@@ -464,6 +471,7 @@ public final class HazelcastArbiter implements AutoCloseable {
             hazelcast,
             views.expected());
         rebuilds.incrementAndGet();
+        returned.onMerge();
         records.save();
         drop();
       }

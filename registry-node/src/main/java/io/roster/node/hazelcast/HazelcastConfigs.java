@@ -1,5 +1,7 @@
 package io.roster.node.hazelcast;
 
+import static com.hazelcast.internal.cluster.impl.ClusterJoinManager.STALE_JOIN_PREVENTION_DURATION_PROP;
+
 import com.hazelcast.config.AdvancedNetworkConfig;
 import com.hazelcast.config.ClassFilter;
 import com.hazelcast.config.Config;
@@ -44,7 +46,9 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.heartbeat.interval.seconds", "2"),
           Map.entry("hazelcast.max.no.heartbeat.seconds", "5"),
           Map.entry("hazelcast.member.list.publish.interval.seconds", "10"),
-          Map.entry("hazelcast.mastership.claim.timeout.seconds", "10"),
+          // Also how often a new master asks a member that does not yet suspect the old one. Twenty
+          // attempts take a second, and gossip tells all nodes of a death within that time.
+          Map.entry("hazelcast.mastership.claim.timeout.seconds", "20"),
           Map.entry("hazelcast.partial.member.disconnection.resolution.heartbeat.count", "3"),
           Map.entry("hazelcast.merge.first.run.delay.seconds", String.valueOf(Integer.MAX_VALUE)),
           Map.entry("hazelcast.merge.next.run.delay.seconds", "1"),
@@ -82,6 +86,9 @@ final class HazelcastConfigs {
         "roster-" + options.clusterName() + "-" + self + "-" + System.nanoTime());
     config.setClassLoader(HazelcastConfigs.class.getClassLoader());
     PROPERTIES.forEach(config::setProperty);
+    // A member that is removed while it merges could not join for 30 s. Hazelcast reads this
+    // setting from the system properties only.
+    System.getProperties().putIfAbsent(STALE_JOIN_PREVENTION_DURATION_PROP, "1");
     // Off by default: Hazelcast logs dozens of harmless warnings whenever a node leaves.
     config.setProperty(LOGGING, System.getProperty(LOGGING, "none"));
     config.setProperty("hazelcast.partition.count", "61");
@@ -117,8 +124,7 @@ final class HazelcastConfigs {
     var endpoint =
         new ServerSocketEndpointConfig().setPort(address.getPort()).setPortAutoIncrement(false);
     // The connect timeout property does not apply to endpoints. Without a limit, an attempt that
-    // began
-    // during a split waits for TCP's next retransmission, and delays the merge by seconds.
+    // began during a split waits for TCP's next retransmission, and delays the merge by seconds.
     endpoint.setSocketConnectTimeoutSeconds(1);
     endpoint.getInterfaces().setEnabled(true).addInterface(host);
     endpoint.setPublicAddress(host + ":" + address.getPort());

@@ -1,12 +1,14 @@
 package io.roster.node.hazelcast;
 
 import com.hazelcast.cluster.Address;
+import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.MembersViewMetadata;
+import com.hazelcast.internal.cluster.impl.operations.FetchMembersViewOp;
 import com.hazelcast.internal.cluster.impl.operations.HeartbeatOp;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.serialization.Data;
@@ -16,6 +18,7 @@ import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.operation.MultipleEntryOperation;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.executionservice.impl.ExecutionServiceImpl;
+import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.impl.operationservice.impl.InvocationFuture;
 import io.roster.node.hazelcast.Serializables.ReplicatedBatch;
 import java.net.InetSocketAddress;
@@ -26,10 +29,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -144,30 +149,51 @@ record HazelcastInternals(HazelcastInstance instance) {
     node().getPartitionService().resumeMigration();
   }
 
-  /** The action must not block. */
-  void onConnectionLost(Runnable action) {
+  /** Reports the address of each connection that opens or closes. The actions must not block. */
+  void onConnections(Consumer<Address> opened, Consumer<Address> closed) {
     node()
         .getServer()
         .addConnectionListener(
             new ConnectionListener<>() {
               @Override
-              public void connectionAdded(ServerConnection connection) {}
+              public void connectionAdded(ServerConnection connection) {
+                opened.accept(connection.getRemoteAddress());
+              }
 
               @Override
               public void connectionRemoved(ServerConnection connection) {
-                action.run();
+                closed.accept(connection.getRemoteAddress());
               }
             });
   }
 
-  /**
-   * Sends heartbeats now. Members that have removed this one say so, which allows an earlier merge.
-   */
-  void heartbeat() {
-    heartbeat(_ -> true);
+  /** The node id of the member at this address, if there is one. */
+  Optional<String> nodeAt(Address address) {
+    return Optional.ofNullable(node().getClusterService().getMember(address))
+        .map(HazelcastInternals::attribute);
   }
 
-  /** Sends heartbeats to the selected nodes, even if they are suspected. */
+  /** Whether this member has joined, and no merge has begun to freeze its cluster. */
+  boolean isActive() {
+    var cluster = node().getClusterService();
+    return cluster.isJoined() && cluster.getClusterState() == ClusterState.ACTIVE;
+  }
+
+  /** Stops a new master from waiting five seconds for a reply that a closed connection has lost. */
+  void abandonClaim(Address member) {
+    var operations = engine().getOperationService();
+    for (Invocation<?> invocation : operations.getInvocationRegistry()) {
+      if (invocation.op instanceof FetchMembersViewOp
+          && member.equals(invocation.getTargetAddress())) {
+        operations.onEndpointLeft(member);
+      }
+    }
+  }
+
+  /**
+   * Sends heartbeats to the selected nodes, even if they are suspected. Members that have removed
+   * this one say so, which allows an earlier merge.
+   */
   void heartbeat(Predicate<String> nodes) {
     var node = node();
     var cluster = node.getClusterService();

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -45,10 +44,10 @@ final class HazelcastNameStore implements NameStore {
 
   private volatile @Nullable HazelcastInstance instance;
 
-  HazelcastNameStore(String mapName, Supplier<@Nullable String> guard, Executor sender) {
+  HazelcastNameStore(String mapName, Supplier<@Nullable String> guard) {
     this.guard = guard;
     this.mapName = mapName;
-    this.map = new BatchedMap<>(Schema.NAMES, mapName, guard, sender);
+    this.map = new BatchedMap<>(Schema.NAMES, mapName, guard);
   }
 
   void use(@Nullable HazelcastInstance instance) {

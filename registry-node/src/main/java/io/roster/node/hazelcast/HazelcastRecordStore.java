@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +32,7 @@ final class HazelcastRecordStore implements RecordStore {
 
   private final String mapName;
   private final BatchedMap<WorkerRecord, RecordOperation, RecordAnswer> map;
-  private final Supplier<@Nullable String> guard;
+  private final Supplier<@Nullable String> majority;
 
   private final List<Consumer<ProcessName>> joinListeners = new CopyOnWriteArrayList<>();
 
@@ -45,10 +44,17 @@ final class HazelcastRecordStore implements RecordStore {
 
   private volatile @Nullable HazelcastInstance instance;
 
-  HazelcastRecordStore(String mapName, Supplier<@Nullable String> guard, Executor sender) {
+  /**
+   * Each guard returns null, or the reason why its condition does not hold.
+   *
+   * @param majority whether this member's cluster has most nodes, so that it may replace the others
+   * @param guard whether this member's results are reliable
+   */
+  HazelcastRecordStore(
+      String mapName, Supplier<@Nullable String> majority, Supplier<@Nullable String> guard) {
     this.mapName = mapName;
-    this.guard = guard;
-    this.map = new BatchedMap<>(Schema.RECORDS, mapName, guard, sender);
+    this.majority = majority;
+    this.map = new BatchedMap<>(Schema.RECORDS, mapName, guard);
   }
 
   void use(@Nullable HazelcastInstance instance) {
@@ -145,7 +151,7 @@ final class HazelcastRecordStore implements RecordStore {
   @Override
   public boolean isCutOff(NodeId node) {
     var current = instance;
-    if (current == null || guard.get() != null) {
+    if (current == null || majority.get() != null) {
       return false;
     }
     try {

@@ -12,6 +12,12 @@ import java.util.TreeSet;
  */
 record ViewRepair(Duration bound, Optional<Difference> differing) {
 
+  /**
+   * After a split, a member may merge before gossip reports its return. Deaths do not wait for this
+   * time, because {@link Failover} reports them.
+   */
+  private static final long RETURN_NANOS = Duration.ofSeconds(1).toNanos();
+
   /** The timeout starts when the difference begins, and again after each restart. */
   record Difference(long sinceNanos, long timeoutStartNanos) {}
 
@@ -40,7 +46,10 @@ record ViewRepair(Duration bound, Optional<Difference> differing) {
     if (isDue(views.turn(), waited)) {
       return new Step(differing(current.sinceNanos(), nowNanos), new Rebuild());
     }
-    var suspects = new TreeSet<>(views.gone());
+    var suspects = new TreeSet<String>();
+    if (waited >= RETURN_NANOS) {
+      suspects.addAll(views.gone());
+    }
     // A new node may join Hazelcast before gossip reports it.
     if (waited >= bound.toNanos() / 2) {
       suspects.addAll(views.strangers());

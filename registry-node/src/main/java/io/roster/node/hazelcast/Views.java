@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -102,13 +101,5 @@ record Views(
     }
     var oldest = hazelcast.stream().filter(expected::contains).findFirst();
     return oldest.isPresent() && oldest.get().equals(self.toString()) ? Turn.FIRST : Turn.SECOND;
-  }
-
-  /** Whether {@code self} is the next master because all older members are gone. */
-  static boolean takesOver(NodeId self, List<Member> members, List<String> hazelcast) {
-    var up = new HashSet<String>();
-    members.stream().filter(Member::isUp).forEach(member -> up.add(member.id().toString()));
-    var next = hazelcast.stream().filter(up::contains).findFirst();
-    return next.equals(Optional.of(self.toString())) && !hazelcast.getFirst().equals(next.get());
   }
 }

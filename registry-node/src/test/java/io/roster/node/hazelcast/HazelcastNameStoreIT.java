@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -106,7 +105,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
                 HazelcastInstance.class.getClassLoader(),
                 new Class<?>[] {HazelcastInstance.class},
                 (_, called, arguments) -> called.invoke(member, arguments)));
-    try (var store = new HazelcastNameStore("earlier", () -> null, Runnable::run)) {
+    try (var store = new HazelcastNameStore("earlier", () -> null)) {
       store.use(without);
 
       assertThat(ask(store, new StoreOperation.Find(SampleClaims.NAME)))
@@ -132,8 +131,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
     var scanning = new CompletableFuture<Boolean>();
     var resume = new CompletableFuture<Boolean>();
     var member = HazelcastMembers.memberOf("a#1");
-    try (var sender = Executors.newSingleThreadExecutor();
-        var store = new HazelcastNameStore("scanned", () -> null, sender)) {
+    try (var store = new HazelcastNameStore("scanned", () -> null)) {
       store.use(member);
       var claims = localClaims(member);
       ask(store, take(claims.get(0)));
@@ -162,7 +160,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
   @Test
   void a_scan_removes_the_oldest_tombstones_above_the_limit() {
     var member = HazelcastMembers.memberOf("a#1");
-    try (var store = new HazelcastNameStore("trimmed", () -> null, Runnable::run)) {
+    try (var store = new HazelcastNameStore("trimmed", () -> null)) {
       store.use(member);
       var claims = localClaims(member);
       claims.forEach(claim -> ask(store, take(claim)));

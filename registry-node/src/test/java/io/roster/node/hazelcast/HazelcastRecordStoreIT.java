@@ -294,6 +294,27 @@ class HazelcastRecordStoreIT {
                                 .isEqualTo(new RecordAnswer.Stored(0, List.of()))));
   }
 
+  @Tag("merges")
+  @Test
+  void the_smaller_side_of_a_split_stores_records_until_its_merge_is_overdue() {
+    var name = new ProcessName("orders");
+    var common = stored(name, "a");
+    split();
+    var other = (RecordAnswer.Opened) retry(arbiters.get(2), over(common));
+    arbiters.forEach(arbiter -> arbiter.relayed(_ -> true)); // prevents the merge
+
+    cluster.heal();
+
+    var write = write(other.record(), "a c");
+    assertThat(ask(arbiters.get(2), write)).isEqualTo(new RecordAnswer.Stored(2, List.of()));
+    assertThat(arbiters.get(2).records().isCutOff(nodes.getFirst().membership().self().id()))
+        .as("the smaller side replaces workers of the larger")
+        .isFalse();
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> ask(arbiters.get(2), write) instanceof RecordAnswer.Unavailable);
+  }
+
   /** Hazelcast stays split after gossip has healed. */
   @Test
   void a_part_without_most_nodes_answers_nothing_and_its_records_survive_its_restart() {

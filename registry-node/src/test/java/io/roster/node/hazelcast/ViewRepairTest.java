@@ -25,7 +25,7 @@ class ViewRepairTest {
   private static final Duration BOUND = Duration.ofSeconds(30);
 
   /* Words such as "a#1" (up, joined), "b#1?" (up, not joined), "c#1-" (dead). */
-  private static List<Member> gossip(String words) {
+  static List<Member> gossip(String words) {
     var members = new ArrayList<Member>();
     for (var word : words.split(" ", -1)) {
       var id = word.replaceAll("[?-]", "").split("#", -1);
@@ -43,23 +43,6 @@ class ViewRepairTest {
   private static Views views(String self, String gossip, String hazelcast) {
     return Views.compare(
         new NodeId(new NodeName(self), 1), gossip(gossip), List.of(hazelcast.split(" ", -1)));
-  }
-
-  @ParameterizedTest(name = "at {0} gossip {1}, Hazelcast {2}: {3}")
-  @CsvSource({
-    "b, a#1- b#1 c#1, a#1 b#1 c#1, true",
-    "c, a#1- b#1 c#1, a#1 b#1 c#1, false",
-    "c, a#1- b#1- c#1, a#1 b#1 c#1, true",
-    // the current master does not take over
-    "a, a#1 b#1- c#1, a#1 b#1 c#1, false",
-    "b, a#1 b#1 c#1-, a#1 b#1 c#1, false",
-  })
-  void the_oldest_member_that_is_left_takes_over(
-      String self, String gossip, String hazelcast, boolean takesOver) {
-    var members = List.of(hazelcast.split(" ", -1));
-
-    assertThat(Views.takesOver(new NodeId(new NodeName(self), 1), gossip(gossip), members))
-        .isEqualTo(takesOver);
   }
 
   private static long seconds(long seconds) {
@@ -161,6 +144,7 @@ class ViewRepairTest {
       "smaller part with the first node, a, a#1 b#1 c#1;a#1, 59, Wait",
       "smaller part with the first node, a, a#1 b#1 c#1;a#1, 60, Rebuild",
       "larger part, a, a#1 b#1 c#1;a#1 b#1, 3600, Wait",
+      "a member that merged before gossip saw it return, a, a#1 c#1-;a#1 c#1, 0, Wait",
       "a dead member at the oldest, a, a#1 b#1 c#1-;a#1 b#1 c#1, 1, Suspect",
       "a dead member at the oldest, a, a#1 b#1 c#1-;a#1 b#1 c#1, 30, Rebuild",
       "a dead member at a younger one, b, a#1 b#1 c#1-;a#1 b#1 c#1, 59, Suspect",

@@ -23,6 +23,9 @@ final class SimMembers {
   /** A node that has resumed or started serves alone only after this time. */
   private static final long ALONE_NANOS = 3_000_000_000L;
 
+  /** Shorter than in a real node, so that some merges come later. */
+  private static final long GRACE_NANOS = 2_000_000_000L;
+
   private final WorkersSim cluster;
   private final RandomGenerator random;
 
@@ -30,6 +33,9 @@ final class SimMembers {
   private final long joinNanos;
 
   private final Map<Pair, State> pairs = new HashMap<>();
+
+  /** When each group last was a majority. */
+  private final Map<List<NodeId>, Long> majorityNanos = new HashMap<>();
 
   private record Pair(NodeId one, NodeId other) {
     static Pair of(NodeId one, NodeId other) {
@@ -137,7 +143,12 @@ final class SimMembers {
         largest = found.size() > largest.size() ? found : largest;
       }
       left.removeAll(largest);
-      groups.add(new SimRecords.Group(largest.stream().map(SimHost::id).toList(), serves(largest)));
+      List<NodeId> members = largest.stream().map(SimHost::id).toList();
+      boolean isMajority = isMajority(largest);
+      groups.add(new SimRecords.Group(members, isMajority, isMajority || isSplitEnding(members)));
+      if (isMajority) {
+        majorityNanos.put(members, cluster.simulation().nowNanos());
+      }
     }
     return groups;
   }
@@ -153,8 +164,19 @@ final class SimMembers {
     return found;
   }
 
+  /** The group has stored on its own, and the nodes that it had declared dead have returned. */
+  private boolean isSplitEnding(List<NodeId> members) {
+    Long last = majorityNanos.get(members);
+    return last != null
+        && cluster.simulation().nowNanos() - last < GRACE_NANOS
+        && cluster.hosts().stream()
+            .filter(host -> members.contains(host.id()))
+            .noneMatch(
+                host -> host.scheduler().isPaused() || host.scheduler().resumedNanos() > last);
+  }
+
   /** A group without a majority of the nodes that are up may have been expelled. */
-  private boolean serves(List<SimHost> members) {
+  private boolean isMajority(List<SimHost> members) {
     long missing =
         cluster.hosts().stream()
             .filter(other -> !members.contains(other))

@@ -31,8 +31,11 @@ final class SimRecords {
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final int TRIES_MAX = 60;
 
-  /** Nodes that share a store. The store does not serve an expelled group. */
-  record Group(List<NodeId> members, boolean serves) {}
+  /**
+   * Nodes that share a store. The store does not serve an expelled group. It serves a side of a
+   * split for a short time after the heal, even if that side is no majority.
+   */
+  record Group(List<NodeId> members, boolean isMajority, boolean serves) {}
 
   private static final class Entry {
     private WorkerRecord latest;
@@ -166,6 +169,10 @@ final class SimRecords {
         .forEach(host -> host.scheduler().execute(host::repaired));
   }
 
+  boolean isInMajority(NodeId node) {
+    return group(node).filter(group -> group.getKey().isMajority()).isPresent();
+  }
+
   boolean serves(NodeId node) {
     return serves(groups, node);
   }
@@ -228,7 +235,7 @@ final class SimRecords {
 
   boolean isCutOff(NodeId node, NodeId by) {
     return group(by)
-        .filter(group -> group.getKey().serves() && !group.getKey().members().contains(node))
+        .filter(group -> group.getKey().isMajority() && !group.getKey().members().contains(node))
         .isPresent();
   }
 

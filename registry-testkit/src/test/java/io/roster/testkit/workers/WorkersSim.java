@@ -125,7 +125,7 @@ final class WorkersSim {
 
   /** Describes what has not converged yet. */
   private Optional<String> missing() {
-    if (!hosts.stream().allMatch(host -> records.serves(host.id()))) {
+    if (!hosts.stream().allMatch(host -> records.isInMajority(host.id()))) {
       return Optional.of("the merge of the store");
     }
     for (ProcessName worker : workers) {
