@@ -473,7 +473,7 @@ final class SimHost {
     if (claim != null && !claim.hasExited() && claim.epoch().compareTo(after) > 0) {
       scheduler.after(
           Duration.ofMillis(1), () -> worker.input(new WorkerInput.OwnerFound(claim.pid())));
-    } else {
+    } else if (worker.phase() == Phase.REPLACED) {
       wake(worker.name());
     }
   }

@@ -214,7 +214,8 @@ final class SimWorker {
       case WorkerEffect.AddBacklog(var messages) ->
           messages.forEach(message -> backlog.add(host.request(message.body())));
       case WorkerEffect.FindOwner(Epoch after) -> host.findOwner(this, after);
-      case WorkerEffect.Forward(Pid to, int skipped) -> forward(to, skipped);
+      case WorkerEffect.Forward(Pid to, int skipped, long uncertain) ->
+          forward(to, skipped, uncertain);
       case WorkerEffect.Event event -> host.learn(this, event);
       case WorkerEffect.Exit(ExitReason reason) -> end(reason);
     }
@@ -233,8 +234,8 @@ final class SimWorker {
             });
   }
 
-  private Stream<SimRequest> dropOutput() {
-    return output.drop().stream().map(message -> (SimRequest) message.body());
+  private Stream<SimRequest> dropOutput(long kept) {
+    return output.drop(kept).stream().map(message -> (SimRequest) message.body());
   }
 
   private void merge(List<Branch> branches) {
@@ -253,8 +254,11 @@ final class SimWorker {
     return messages.stream().map(request -> new HeldMessage(request.encoded(), 0)).toList();
   }
 
-  private void forward(Pid to, int skipped) {
-    dropOutput().forEach(request -> host.send(to, request));
+  private void forward(Pid to, int skipped, long uncertain) {
+    for (Signal.Message message : output.forget(uncertain)) {
+      host.answer((SimRequest) message.body(), new SimRequest.Answer.NoProcess());
+    }
+    dropOutput(uncertain).forEach(request -> host.send(to, request));
 
     var messages = new ArrayList<SimRequest>(backlog);
     messages.addAll(mailbox);
@@ -265,7 +269,7 @@ final class SimWorker {
 
   private void end(ExitReason reason) {
     hasExited = true;
-    dropOutput().forEach(request -> host.answer(request, new SimRequest.Answer.NoProcess()));
+    dropOutput(0).forEach(request -> host.answer(request, new SimRequest.Answer.NoProcess()));
     backlog.forEach(request -> host.answer(request, new SimRequest.Answer.NoProcess()));
     mailbox.forEach(request -> host.answer(request, new SimRequest.Answer.NoProcess()));
     host.ended(this, reason);

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.core.machine.Machine;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
@@ -105,6 +106,11 @@ final class FleetContext {
   boolean isUp(NodeId node) {
     var member = ports.membership().member(node.name());
     return member.filter(found -> found.id().equals(node) && found.isUp()).isPresent();
+  }
+
+  /** The link to a crashed node breaks before its names are released. */
+  boolean isReachable(Pid pid) {
+    return pid.node().equals(system.node()) || ports.transport().isLinked(pid.node());
   }
 
   /** False if this node lacks the worker's type. */

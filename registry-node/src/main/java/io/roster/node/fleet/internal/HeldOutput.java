@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal;
 
 import io.roster.core.signal.Signal;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -61,11 +62,20 @@ public final class HeldOutput implements Executor {
     return null;
   }
 
-  /** Drops the held output and returns the messages that caused it. */
-  public synchronized List<Signal.Message> drop() {
+  /** Removes and returns the unreleased messages among the first {@code count}. */
+  public List<Signal.Message> forget(long count) {
+    var messages = new ArrayList<Signal.Message>();
+    while (!handled.isEmpty() && handled.element().number <= count) {
+      messages.add(handled.remove().value);
+    }
+    return messages;
+  }
+
+  /** Drops the output of all but the first {@code kept} messages, and returns all messages. */
+  public synchronized List<Signal.Message> drop(long kept) {
     var messages = handled.stream().map(Numbered::value).toList();
     handled.clear();
-    sends.clear();
+    sends.removeIf(send -> send.number > kept);
     return messages;
   }
 

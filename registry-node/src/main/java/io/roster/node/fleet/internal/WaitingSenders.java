@@ -66,18 +66,13 @@ final class WaitingSenders {
   private Optional<CallResult<Pid>> lookUp(ProcessName name, Optional<Pid> gone) {
     Optional<Pid> owner =
         fleet.ports.names().whereis(name).filter(pid -> !pid.equals(gone.orElse(null)));
-    if (owner.filter(this::isReachable).isEmpty() && isWorker(name)) {
+    if (owner.filter(fleet::isReachable).isEmpty() && isWorker(name)) {
       return Optional.empty();
     }
     return Optional.of(
         owner.isPresent()
             ? new CallResult.Replied<>(owner.get())
             : CallResult.failed(new CallFailure.NoSuchName(name)));
-  }
-
-  /** The link to a crashed node breaks before its names are released. */
-  private boolean isReachable(Pid pid) {
-    return pid.node().equals(fleet.system.node()) || fleet.ports.transport().isLinked(pid.node());
   }
 
   private boolean isWorker(ProcessName name) {

@@ -33,6 +33,7 @@ import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
 import io.roster.node.internal.metrics.MessageMeter;
+import io.roster.node.names.claim.Claim;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -61,6 +62,8 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   static final ExitReason NOT_DESIRED = new ExitReason.Shutdown("no longer desired");
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
+  private static final ExitReason WRITE_UNCERTAIN =
+      new ExitReason.Shutdown("replaced during a write that may have been stored");
   private static final String MDC_KEY = "worker";
   private static final Duration WAKE_TIMEOUT = Duration.ofMillis(250);
   private static final long TIMER_MIN_NANOS = 1_000_000;
@@ -383,7 +386,8 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       }
       case WorkerEffect.AddBacklog(var messages) -> held.addBacklog(messages);
       case WorkerEffect.FindOwner(Epoch own) -> findOwner(own);
-      case WorkerEffect.Forward(Pid to, int skipped) -> forward(to, skipped);
+      case WorkerEffect.Forward(Pid to, int skipped, long uncertain) ->
+          forward(to, skipped, uncertain);
       case WorkerEffect.Exit(ExitReason reason) -> exitReason = reason;
       case Event event -> {
         LOG.debug("worker {} {}: {}", name, self.pid(), event);
@@ -481,19 +485,25 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   private void findOwner(Epoch own) {
     var later = fleet.ports.names().claim(name).filter(claim -> claim.isFencing(own.toText()));
     if (later.isPresent()) {
-      results.add(new WorkerInput.OwnerFound(later.get().owner()));
+      // Without a link, forwarded messages would be lost. The machine asks again.
+      later
+          .map(Claim::owner)
+          .filter(fleet::isReachable)
+          .map(WorkerInput.OwnerFound::new)
+          .ifPresent(results::add);
     } else if (!fleet.table.isDesired(name, desired.generation())) {
       results.add(new WorkerInput.Stop(NOT_DESIRED, true));
-    } else if (type.isPerId()) {
+    } else if (type.isPerId() && machine.phase() == Phase.REPLACED) {
       // The successor may be idle, and this process has messages for it.
       var _ = fleet.api.locate(name, Optional.of(self.pid()), WAKE_TIMEOUT);
     }
   }
 
-  private void forward(Pid to, int skipped) {
-    var messages = new ArrayList<>(output.drop());
-    messages.addAll(held.drain(skipped));
+  private void forward(Pid to, int skipped, long uncertain) {
     self.sendThrough(Runnable::run);
+    output.forget(uncertain).forEach(call -> self.refuse(call, WRITE_UNCERTAIN));
+    var messages = new ArrayList<>(output.drop(uncertain));
+    messages.addAll(held.drain(skipped));
     for (Signal.Message message : messages) {
       // A caller that timed out may already have retried the call on the new process.
       if (!system.dropIfExpired(message)

@@ -37,6 +37,19 @@ final class HeldOutputTest {
     assertThat(sent).containsExactly("result", "news");
   }
 
+  @Test
+  void the_output_of_an_uncertain_write_outlasts_the_rest() {
+    output.begin(1);
+    say("stored");
+    output.begin(2);
+    say("forwarded");
+
+    var _ = output.drop(1);
+    output.release(2);
+
+    assertThat(sent).containsExactly("stored");
+  }
+
   private void sayOnAnotherThread(String text) throws InterruptedException {
     Thread.ofVirtual().start(() -> say(text)).join();
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.record.Epoch;
+import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.StateChange;
 import io.roster.node.fleet.internal.record.WorkerRecord;
@@ -34,6 +35,12 @@ final class RecordKeeper {
   private @Nullable RecordOperation pending;
 
   private long retryNanos = NEVER;
+
+  /** When the last write or confirmation was first submitted. */
+  private long submittedNanos;
+
+  /** Whether the result of an attempt of the last write is unknown. */
+  private boolean hasUnknownAttempt;
 
   /** The server's first state, from the store or from {@code init}. */
   private Optional<ByteString> initial = Optional.empty();
@@ -138,7 +145,7 @@ final class RecordKeeper {
     writtenNanos = nowNanos;
     WorkerRecord known = record();
     if (known.state().equals(Optional.of(state)) && merged.isEmpty() && kept.isEmpty()) {
-      return confirm();
+      return confirm(nowNanos);
     }
     var change = StateChange.between(known.state().orElse(ByteString.EMPTY), state);
     var write =
@@ -147,15 +154,18 @@ final class RecordKeeper {
     next = known.written(state, merged, kept);
     merged = List.of();
     kept = List.of();
-    return cover(write);
+    return cover(write, nowNanos);
   }
 
-  RecordOperation confirm() {
+  RecordOperation confirm(long nowNanos) {
     WorkerRecord known = record();
-    return cover(new RecordOperation.Confirm(known.name(), known.epoch(), known.version()));
+    return cover(
+        new RecordOperation.Confirm(known.name(), known.epoch(), known.version()), nowNanos);
   }
 
-  private RecordOperation cover(RecordOperation operation) {
+  private RecordOperation cover(RecordOperation operation, long nowNanos) {
+    submittedNanos = nowNanos;
+    hasUnknownAttempt = false;
     covered = handled;
     needsCheck = false;
     return begin(operation);
@@ -194,7 +204,19 @@ final class RecordKeeper {
     return operation;
   }
 
-  void retryLater(RecordOperation operation, long nowNanos) {
+  /** Whether held output has waited for the store for longer than a working store needs. */
+  boolean isStalled(long nowNanos) {
+    return durability.holdsAnswers() && isWaiting() && nowNanos - submittedNanos >= RETRY_NANOS;
+  }
+
+  /** The number of handled messages whose write may have been stored; zero if none may have. */
+  long uncertain() {
+    boolean isInFlight = retryNanos == NEVER;
+    return isWaiting() && isWrite() && (isInFlight || hasUnknownAttempt) ? covered : 0;
+  }
+
+  void retryLater(RecordOperation operation, RecordAnswer answer, long nowNanos) {
+    hasUnknownAttempt |= answer instanceof RecordAnswer.Indeterminate;
     pending = operation;
     retryNanos = nowNanos + RETRY_NANOS;
   }

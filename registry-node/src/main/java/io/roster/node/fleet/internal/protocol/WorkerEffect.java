@@ -66,8 +66,11 @@ public sealed interface WorkerEffect {
   /**
    * Drop the unreleased output. Forward the messages that caused it, then the held messages except
    * the first {@code skipped}.
+   *
+   * @param uncertain the messages up to this number may have taken effect, so they are not
+   *     forwarded, and their calls fail. Their output stays held
    */
-  record Forward(Pid to, int skipped) implements WorkerEffect {}
+  record Forward(Pid to, int skipped, long uncertain) implements WorkerEffect {}
 
   /** After any exit but {@code Moved}, the node closes the last epoch that was submitted. */
   record Exit(ExitReason reason) implements WorkerEffect {}

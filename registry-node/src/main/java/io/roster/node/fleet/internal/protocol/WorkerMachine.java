@@ -39,6 +39,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   private final WorkerSetup setup;
   private final RecordKeeper keeper;
   private final Arrival arrival;
+  private final Departure departure;
   private List<WorkerEffect> out = new ArrayList<>();
   private Phase phase = Phase.OPENING;
   private long now;
@@ -50,12 +51,6 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private boolean isEncoding;
 
-  private @Nullable NodeId target;
-
-  private BacklogFrames backlog = new BacklogFrames();
-
-  private @Nullable Pid successor;
-
   private String abortReason = "";
 
   private WorkerInput.@Nullable Stop stop;
@@ -64,6 +59,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     this.setup = setup;
     this.keeper = new RecordKeeper(setup.durability());
     this.arrival = new Arrival(setup);
+    this.departure = new Departure(setup);
   }
 
   public Phase phase() {
@@ -118,7 +114,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       case WorkerInput.MoveTo(NodeId to) -> moveTo(to);
       case WorkerInput.FromPeer(var _, MoveMessage message) -> onPeerMessage(message);
       case WorkerInput.BacklogEncoded(var messages) -> {
-        backlog.fill(messages);
+        departure.fill(messages);
         sendBacklog();
       }
       case WorkerInput.Stop request -> stop(request);
@@ -162,7 +158,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       isEncoding = true;
       out.add(new WorkerEffect.Encode());
     } else {
-      submit(keeper.confirm());
+      submit(keeper.confirm(now));
     }
   }
 
@@ -194,7 +190,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
           keeper.stored(List.of());
         }
         // If the target already has the record, keep offering until it replies.
-        if (phase != Phase.FLUSHING || !isIncluded || !by.node().equals(target)) {
+        if (phase != Phase.FLUSHING || !isIncluded || !departure.isTo(by.node())) {
           onReplaced();
         }
       }
@@ -209,7 +205,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       }
       case RecordAnswer.Outdated() -> onReplaced();
       case RecordAnswer.Unavailable _, RecordAnswer.Indeterminate _ ->
-          keeper.retryLater(operation, now);
+          keeper.retryLater(operation, answer, now);
     }
   }
 
@@ -297,19 +293,18 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void onOwnerFound(Pid owner) {
     boolean isUp = owner.node().equals(setup.self().node()) || setup.isUp().test(owner.node());
-    if (phase == Phase.REPLACED && isUp && !keeper.isWaiting()) {
+    if (isUp && phase == Phase.RUNNING && keeper.isStalled(now)) {
+      onReplaced();
+    } else if (isUp && phase == Phase.REPLACED && (!keeper.isWaiting() || keeper.isStalled(now))) {
       forward(owner);
     }
   }
 
+  /** The process stays while the store may still confirm a write, in order to send its output. */
   private void forward(Pid to) {
-    out.add(new WorkerEffect.Forward(to, backlog.sent()));
-    NodeId failed = to.equals(successor) ? null : target;
-    if (failed != null && backlog.sent() > 0) {
-      // The failed target may never reply to the backlog, so fail those calls now.
-      finish(new ExitReason.NoConnection(failed.name()));
-    } else {
-      finish(new ExitReason.Moved(to));
+    out.add(new WorkerEffect.Forward(to, departure.sent(), keeper.uncertain()));
+    if (keeper.uncertain() == 0) {
+      finish(departure.exitReason(to));
     }
   }
 
@@ -345,6 +340,10 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       keeper.requestCheck();
       retryNanos = Math.min(retryNanos, now + RETRY_NANOS);
     }
+    // A node that the store has expelled learns of a later epoch from the name only.
+    if (phase == Phase.RUNNING && keeper.isStalled(now)) {
+      out.add(new WorkerEffect.FindOwner(keeper.record().epoch()));
+    }
   }
 
   private void run() {
@@ -375,24 +374,15 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void moveTo(NodeId to) {
     if (phase.isServing()) {
-      target = to;
-      backlog = new BacklogFrames();
+      departure.begin(to);
       enter(Phase.FLUSHING);
       out.add(new WorkerEffect.Suspend());
     }
   }
 
   private void offer() {
-    WorkerRecord own = keeper.record();
-    sendToTarget(
-        new Offer(setup.name(), own.epoch(), setup.generation(), own.version(), setup.self()));
-  }
-
-  private void sendToTarget(MoveMessage message) {
     retryNanos = now + RETRY_NANOS;
-    if (target != null) {
-      out.add(new WorkerEffect.Send(target, message));
-    }
+    out.add(departure.offer(keeper.record()));
   }
 
   private void onPeerMessage(MoveMessage message) {
@@ -409,7 +399,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       }
       case Backlog part -> onBacklog(part);
       case MoveMessage.ToSource answer -> {
-        if (target != null && answer.epoch().equals(keeper.record().epoch())) {
+        if (keeper.isOpen() && answer.epoch().equals(keeper.record().epoch())) {
           onTargetReply(answer);
         }
       }
@@ -420,7 +410,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     switch (answer) {
       case MoveMessage.Taken(var _, var _, Pid by) -> {
         if (phase == Phase.OFFERING) {
-          successor = by;
+          departure.taken(by);
           enter(Phase.HANDING_OVER);
           retryNanos = now + IN_TRANSIT_NANOS;
         }
@@ -431,11 +421,11 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   }
 
   private void onReceived(int next) {
-    if (phase == Phase.HANDING_OVER && backlog.received(next)) {
+    if (phase == Phase.HANDING_OVER && departure.received(next)) {
       sinceNanos = now;
-      if (backlog.isDone() && target != null && successor != null) {
-        out.add(new Event.Moved(target));
-        forward(successor);
+      if (departure.isDone()) {
+        out.add(new Event.Moved(departure.target()));
+        forward(departure.successor());
       } else {
         sendBacklog();
       }
@@ -444,7 +434,8 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void sendBacklog() {
     if (phase == Phase.HANDING_OVER) {
-      sendToTarget(backlog.current(setup.name(), keeper.record().epoch()));
+      retryNanos = now + RETRY_NANOS;
+      out.add(departure.backlog(keeper.record().epoch()));
     }
   }
 
@@ -453,7 +444,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     if (phase == Phase.FLUSHING) {
       abortReason = reason;
       stay();
-    } else if (phase == Phase.OFFERING || (phase == Phase.HANDING_OVER && backlog.sent() == 0)) {
+    } else if (phase == Phase.OFFERING || (phase == Phase.HANDING_OVER && departure.sent() == 0)) {
       resume(reason);
     } else if (phase == Phase.HANDING_OVER) {
       onReplaced();
@@ -528,7 +519,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
         arrival.offer().filter(offer -> offer.from().node().equals(node)).isPresent();
     if (phase == Phase.CATCHING_UP && isSource) {
       run();
-    } else if (node.equals(target)) {
+    } else if (departure.isTo(node)) {
       abortMove("node " + node + " has failed");
     }
   }
@@ -567,7 +558,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
         }
       }
       case FLUSHING -> abortMove("its state could not be stored in time");
-      case OFFERING, HANDING_OVER -> abortMove("node " + target + " did not reply");
+      case OFFERING, HANDING_OVER -> abortMove("node " + departure.target() + " did not reply");
       case STOPPING -> finish("stopped");
       case REPLACED -> finish("replaced by an unknown process");
       case OPENING, UNREACHABLE, LOADING, NAMING, RESUMING, EXITED -> {}
@@ -579,13 +570,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       case UNREACHABLE -> open(Optional.empty(), 0);
       case NAMING, RUNNING -> registerName();
       case OFFERING -> offer();
-      case HANDING_OVER -> {
-        if (backlog.isFilled()) {
-          sendBacklog();
-        } else {
-          out.add(new WorkerEffect.EncodeBacklog());
-        }
-      }
+      case HANDING_OVER -> sendBacklog();
       case REPLACED -> findOwner();
       case OPENING, LOADING, CATCHING_UP, IDLE, FLUSHING, RESUMING, STOPPING, EXITED -> {}
     }

@@ -256,7 +256,7 @@ class WorkerMachineTest extends WorkerMachineProbe {
 
       assertThat(effects)
           .containsExactly(
-              new WorkerEffect.Forward(OTHER, 0),
+              new WorkerEffect.Forward(OTHER, 0, 0),
               new WorkerEffect.Exit(new ExitReason.Moved(OTHER)));
     }
 

@@ -58,7 +58,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
       assertThat(effects)
           .containsExactly(
               new Event.Moved(THERE),
-              new WorkerEffect.Forward(OTHER, 1),
+              new WorkerEffect.Forward(OTHER, 1, 0),
               new WorkerEffect.Exit(new ExitReason.Moved(OTHER)));
     }
 
@@ -125,7 +125,7 @@ class WorkerMoveTest extends WorkerMachineProbe {
 
       assertThat(effects)
           .containsExactly(
-              new WorkerEffect.Forward(next, 1),
+              new WorkerEffect.Forward(next, 1, 0),
               new WorkerEffect.Exit(new ExitReason.NoConnection(THERE.name())));
     }
 

@@ -1,0 +1,117 @@
+package io.roster.node.fleet.internal.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
+import io.roster.node.fleet.internal.record.RecordAnswer;
+import io.roster.worker.Durability;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A later epoch takes the name while the old process cannot reach the store. */
+class ExpelledNodeTest extends WorkerMachineProbe {
+
+  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final WorkerInput REFUSED = answer(new RecordAnswer.Unavailable("expelled"));
+  private static final WorkerInput UNKNOWN = answer(new RecordAnswer.Indeterminate("no reply"));
+
+  private void write() {
+    run();
+    feed(new WorkerInput.Handled(2), new WorkerInput.Encoded(CHANGED));
+  }
+
+  private void loseName() {
+    feed(new WorkerInput.NameLost());
+    assertThat(effects).contains(new WorkerEffect.FindOwner(epoch()));
+    feed(new WorkerInput.OwnerFound(OTHER));
+    assertThat(events()).containsExactly(new Event.Replaced());
+    feed(new WorkerInput.OwnerFound(OTHER));
+  }
+
+  @Test
+  void messages_whose_write_was_refused_go_to_the_new_process() {
+    write();
+    feed(REFUSED);
+    advance(RETRY);
+    feed(REFUSED);
+
+    loseName();
+
+    assertThat(effects)
+        .containsExactly(
+            new WorkerEffect.Forward(OTHER, 0, 0),
+            new WorkerEffect.Exit(new ExitReason.Moved(OTHER)));
+  }
+
+  @Test
+  void messages_of_a_write_in_flight_are_not_handled_again_but_later_ones_are_forwarded() {
+    write();
+    feed(new WorkerInput.Handled(3));
+    nowNanos += RETRY.toNanos();
+
+    loseName();
+
+    assertThat(effects).contains(new WorkerEffect.Forward(OTHER, 0, 2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void the_output_of_a_write_in_flight_is_sent_only_if_it_was_stored(boolean isStored) {
+    write();
+    nowNanos += RETRY.toNanos();
+    loseName();
+
+    feed(answer(new RecordAnswer.Superseded(LATER, isStored)), new WorkerInput.OwnerFound(OTHER));
+
+    assertThat(effects.contains(new WorkerEffect.Release(2))).isEqualTo(isStored);
+    assertThat(effects).endsWith(new WorkerEffect.Exit(new ExitReason.Moved(OTHER)));
+  }
+
+  @Test
+  void a_refusal_does_not_undo_an_earlier_attempt_with_an_unknown_result() {
+    write();
+    feed(UNKNOWN);
+    advance(RETRY);
+    feed(REFUSED);
+
+    loseName();
+
+    assertThat(effects).contains(new WorkerEffect.Forward(OTHER, 0, 2));
+  }
+
+  @Test
+  void reads_are_always_forwarded() {
+    run();
+    feed(new WorkerInput.Handled(2), new WorkerInput.Encoded(STATE));
+    nowNanos += RETRY.toNanos();
+
+    loseName();
+
+    assertThat(effects).contains(new WorkerEffect.Forward(OTHER, 0, 0));
+  }
+
+  @Test
+  void a_store_that_may_still_reply_decides() {
+    write();
+
+    feed(new WorkerInput.NameLost(), new WorkerInput.OwnerFound(OTHER));
+
+    assertThat(effects).isEmpty();
+    assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
+  }
+
+  @Test
+  void a_process_that_replies_before_it_writes_waits_to_store_its_state() {
+    durability = new Durability.OnMove();
+    run();
+    feed(new WorkerInput.Handled(1), new WorkerInput.NameLost(), new WorkerInput.Encoded(CHANGED));
+    nowNanos += RETRY.toNanos();
+
+    feed(new WorkerInput.NameLost(), new WorkerInput.OwnerFound(OTHER));
+
+    assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
+  }
+}
