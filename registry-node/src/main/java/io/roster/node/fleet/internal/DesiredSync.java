@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.NodeName;
+import io.roster.node.fleet.internal.protocol.DesiredTable;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import java.time.Duration;
@@ -22,14 +23,22 @@ final class DesiredSync {
   /** While the table keeps changing, most differences are changes that are still in transit. */
   private static final Duration BUSY_DIGEST_INTERVAL = Duration.ofSeconds(10);
 
+  private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
   private static final long QUIET_MILLIS = 1_000;
 
   private final FleetContext fleet;
   private List<DesiredWorker> unsent = new ArrayList<>();
   private long digestNanos;
 
+  /** A node that joins pulls the whole table from one node, not from each. */
+  private long nextPullNanos;
+
+  private long expiryNanos;
+
   DesiredSync(FleetContext fleet) {
     this.fleet = fleet;
+    nextPullNanos = fleet.now();
+    expiryNanos = fleet.now();
   }
 
   /** Applies a local change and queues it for all nodes. Returns false if it is outdated. */
@@ -55,8 +64,11 @@ final class DesiredSync {
     boolean isQuiet = wallMillis - fleet.table.changedMillis() >= QUIET_MILLIS;
     if (fleet.now() - digestNanos >= (isQuiet ? DIGEST_INTERVAL : BUSY_DIGEST_INTERVAL).toNanos()) {
       digestNanos = fleet.now();
-      fleet.table.expireStopped(wallMillis);
       fleet.broadcast(digest());
+    }
+    if (fleet.now() - expiryNanos >= EXPIRY_INTERVAL.toNanos()) {
+      expiryNanos = fleet.now();
+      fleet.table.expireStopped(wallMillis);
     }
   }
 
@@ -67,7 +79,9 @@ final class DesiredSync {
   void onDigest(NodeName from, FleetMessage.Digest digest) {
     fleet.view.updateTypes(from, digest.types(), fleet.now());
     Set<Integer> differing = fleet.table.differing(digest.sums());
-    if (!differing.isEmpty()) {
+    if (!differing.isEmpty() && fleet.now() - nextPullNanos >= 0) {
+      boolean isAll = differing.size() == DesiredTable.BUCKETS;
+      nextPullNanos = fleet.now() + (isAll ? DIGEST_INTERVAL.toNanos() : 0);
       fleet.send(from, new FleetMessage.Pull(differing));
     }
   }

@@ -30,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -192,7 +193,7 @@ final class LocalWorkers {
       }
       case Event.Finished() -> onFinished(worker);
       case Event.Replaced() -> {
-        remove(worker, "replaced");
+        remove(worker, () -> "replaced");
         closeRecord(worker, false);
       }
       case Event.Moved _ -> {
@@ -205,7 +206,7 @@ final class LocalWorkers {
         worker.state = State.RUNNING;
         worker.notMovedReason = reason;
         retryLater(worker);
-        moves.abort(worker, "stayed: " + reason);
+        moves.abort(worker, () -> "stayed: " + reason);
       }
     }
     reconcile.accept(worker.name);
@@ -278,7 +279,7 @@ final class LocalWorkers {
     }
     boolean isPassivated = reason.equals(WorkerMachine.PASSIVATED);
     worker.isResident &= !isPassivated;
-    remove(worker, Words.of(reason));
+    remove(worker, () -> Words.of(reason));
     if (!(reason instanceof ExitReason.Moved)) {
       closeRecord(worker, isFinal);
     }
@@ -308,7 +309,7 @@ final class LocalWorkers {
     reconcile.accept(worker.name);
   }
 
-  private void remove(LocalWorker worker, String reason) {
+  private void remove(LocalWorker worker, Supplier<String> reason) {
     byName.remove(worker.name, worker);
     moves.abort(worker, reason);
     if (worker.isResident && fleet.view.isLeaving()) {

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Tracks and limits the moves to and from this node. Confined to the fleet's part. */
@@ -72,8 +73,9 @@ final class Moves {
     }
   }
 
-  void abort(LocalWorker worker, String reason) {
-    if (finish(leaving, worker, reason) || finish(arriving, worker, reason)) {
+  void abort(LocalWorker worker, Supplier<String> reason) {
+    var moves = leaving.containsKey(worker) ? leaving : arriving;
+    if (moves.containsKey(worker) && finish(moves, worker, reason.get())) {
       aborted++;
       fleet.meters.movesAborted.increment();
     }

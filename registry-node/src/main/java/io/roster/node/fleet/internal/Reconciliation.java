@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.supervisor.Restart;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
@@ -67,7 +68,9 @@ final class Reconciliation {
     view = fleet.view.snapshot(now);
     boolean mayDoMore =
         (view.mayStart() && !before.mayStart()) || (view.mayMove() && !before.mayMove());
-    if (mayDoMore || viewVersion != fleet.view.version() || now - allDueNanos >= 0) {
+    // A join changes the view several times before any worker may start or move.
+    boolean mayAct = view.mayStart() || view.mayMove() || view.isLeaving();
+    if (mayDoMore || (mayAct && viewVersion != fleet.view.version()) || now - allDueNanos >= 0) {
       viewVersion = fleet.view.version();
       reconcileAll();
     }
@@ -136,8 +139,11 @@ final class Reconciliation {
     // If a replaced local process owns the name, only this node knows that the worker is missing.
     boolean isReplaced =
         claim.filter(it -> it.isFenced() && it.owner().nodeName().equals(fleet.self)).isPresent();
+    // Most workers run elsewhere, and need no lookup on the ring.
+    Optional<NodeName> place =
+        claim.isPresent() ? Optional.empty() : fleet.view.place(desired.workerType(), name);
     return new Situation(
-        isReplaced ? Optional.of(fleet.self) : fleet.view.place(desired.workerType(), name),
+        isReplaced ? Optional.of(fleet.self) : place,
         claim.isPresent() && !isReplaced,
         local.map(worker -> worker.state.local).orElse(Local.NONE),
         local.map(worker -> worker.desired.generation()).orElse(0L),

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * What a node knows about one worker.
  *
- * @param belongsOn empty if no node can run it
+ * @param belongsOn empty if no node can run it, or if it runs on another node
  * @param isNamed whether a process owns its name
  * @param generation of the local process, or zero
  * @param isDue whether its back-off has expired
