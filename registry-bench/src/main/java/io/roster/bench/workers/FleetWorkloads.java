@@ -30,7 +30,8 @@ public final class FleetWorkloads {
   /** Long enough for background work to finish after the start. */
   private static final Duration SETTLING = Duration.ofSeconds(15);
 
-  private static final Duration REST = Duration.ofSeconds(20);
+  /** A whole period of the slowest background task, the scan of the names. */
+  private static final Duration REST = Duration.ofSeconds(60);
 
   private final BenchCluster cluster;
 
@@ -128,6 +129,7 @@ public final class FleetWorkloads {
     var _ = start(effort);
     // Warms up a node that has just joined, because it will take over workers.
     var _ = startAndStop(effort);
+    Thread.sleep(SETTLING.dividedBy(effort.divisor()));
     var killed = cluster.others().getFirst();
     long begun = System.nanoTime();
     killed.kill();
