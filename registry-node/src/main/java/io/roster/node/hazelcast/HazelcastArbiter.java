@@ -409,14 +409,19 @@ public final class HazelcastArbiter implements AutoCloseable {
   private void lifecycle(LifecycleEvent event) {
     switch (event.getState()) {
       case MERGING -> {
-        returned.onMerge();
-        records.save();
+        saveRecords();
         failover.merging(this::readyAddresses);
       }
       case MERGED, MERGE_FAILED -> repaired();
       case SHUTTING_DOWN, SHUTDOWN -> use(null);
       default -> {}
     }
+  }
+
+  /** Stops the writes of a split's side first, or the saved records could lack one. */
+  private void saveRecords() {
+    returned.onMerge();
+    records.save();
   }
 
   private void use(@Nullable HazelcastInstance next) {
@@ -471,8 +476,7 @@ public final class HazelcastArbiter implements AutoCloseable {
             hazelcast,
             views.expected());
         rebuilds.incrementAndGet();
-        returned.onMerge();
-        records.save();
+        saveRecords();
         drop();
       }
     }

@@ -33,7 +33,6 @@ import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
 import io.roster.node.internal.metrics.MessageMeter;
-import io.roster.node.names.claim.Claim;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -486,11 +485,9 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     var later = fleet.ports.names().claim(name).filter(claim -> claim.isFencing(own.toText()));
     if (later.isPresent()) {
       // Without a link, forwarded messages would be lost. The machine asks again.
-      later
-          .map(Claim::owner)
-          .filter(fleet::isReachable)
-          .map(WorkerInput.OwnerFound::new)
-          .ifPresent(results::add);
+      if (fleet.isReachable(later.get().owner())) {
+        results.add(new WorkerInput.OwnerFound(later.get().owner()));
+      }
     } else if (!fleet.table.isDesired(name, desired.generation())) {
       results.add(new WorkerInput.Stop(NOT_DESIRED, true));
     } else if (type.isPerId() && machine.phase() == Phase.REPLACED) {
