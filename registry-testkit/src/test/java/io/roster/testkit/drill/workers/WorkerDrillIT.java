@@ -25,7 +25,7 @@ class WorkerDrillIT {
             3,
             List.of(WorkerFault.PAUSE, WorkerFault.KILL, WorkerFault.DRAIN_KILL),
             Duration.ZERO,
-            Range.closed(Duration.ofSeconds(2), Duration.ofSeconds(6)),
+            Range.closed(Duration.ofMillis(500), Duration.ofSeconds(12)),
             1);
 
     var verdict = WorkerDrill.run(options, logs, System.err::println);

@@ -190,7 +190,9 @@ class PauseTest extends OneMachine {
 
     /** Every timer is {@code late}. */
     Duration measure(Duration late) {
-      return measure(late, Duration.ofMinutes(1));
+      var suspected = measure(late, Duration.ofMinutes(1));
+      assertThat(state(PEER)).isEqualTo(MemberState.DEAD);
+      return suspected;
     }
 
     private Duration measure(Duration late, Duration limit) {
