@@ -98,7 +98,7 @@ final class Nemesis {
       cluster.start(number);
       cluster.awaitReady(number);
     }
-    cluster.awaitShare(nodes.getLast());
+    cluster.awaitPlacement();
   }
 
   private void drainAndKill(int leaver, int victim) throws InterruptedException {
@@ -127,7 +127,7 @@ final class Nemesis {
       cluster.start(number);
       cluster.awaitReady(number);
       cluster.awaitRecovery();
-      cluster.awaitShare(number);
+      cluster.awaitPlacement();
     }
   }
 

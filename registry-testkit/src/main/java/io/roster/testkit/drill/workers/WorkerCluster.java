@@ -171,13 +171,18 @@ final class WorkerCluster implements AutoCloseable {
     await(this::findProblem);
   }
 
-  /** Waits until a node that has joined runs its share of the journals. */
-  void awaitShare(int number) throws InterruptedException {
-    await(
-        () ->
-            Boolean.parseBoolean(ask(number, "placed").word(1))
-                ? findProblem()
-                : Optional.of("n%d does not have its share".formatted(number)));
+  /** Also waits until every journal has moved to the node that it belongs on. */
+  void awaitPlacement() throws InterruptedException {
+    await(this::findMisplaced);
+  }
+
+  private Optional<String> findMisplaced() throws InterruptedException {
+    for (int number : running()) {
+      if (!Boolean.parseBoolean(ask(number, "placed").word(1))) {
+        return Optional.of("n%d sees journals that have yet to move".formatted(number));
+      }
+    }
+    return findProblem();
   }
 
   @FunctionalInterface

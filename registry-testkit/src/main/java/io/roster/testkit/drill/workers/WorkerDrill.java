@@ -59,6 +59,8 @@ public final class WorkerDrill {
     Thread.sleep(WARM_UP);
     try {
       injectFaults(nemesis);
+      // A journal has two processes while it moves, and the final count expects one.
+      cluster.awaitPlacement();
     } catch (IllegalStateException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
