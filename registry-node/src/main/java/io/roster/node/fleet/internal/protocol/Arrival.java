@@ -1,9 +1,7 @@
 package io.roster.node.fleet.internal.protocol;
 
-import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Backlog;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Offer;
-import io.roster.node.internal.text.Words;
 import java.util.Optional;
 
 /** The target's side of the move that started a process: its progress, and its replies. */
@@ -42,8 +40,9 @@ final class Arrival {
     return reply(new MoveMessage.Received(setup.name(), source().epoch(), expected));
   }
 
-  WorkerEffect refused(ExitReason reason) {
-    return reply(new MoveMessage.Refused(setup.name(), source().epoch(), Words.of(reason)));
+  static WorkerEffect refused(Offer offer, String reason) {
+    return new WorkerEffect.Send(
+        offer.from().node(), new MoveMessage.Refused(offer.name(), offer.epoch(), reason));
   }
 
   private WorkerEffect reply(MoveMessage message) {

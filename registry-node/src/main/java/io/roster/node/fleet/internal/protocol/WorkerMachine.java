@@ -13,6 +13,7 @@ import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.RecordOperation.Open;
 import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.node.internal.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -387,16 +388,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void onPeerMessage(MoveMessage message) {
     switch (message) {
-      case Offer offer -> {
-        // The source repeats the offer if the reply was lost.
-        boolean hasTaken = phase == Phase.CATCHING_UP || phase.isServing();
-        if (hasTaken && setup.isStartedBy(offer)) {
-          out.add(arrival.taken());
-        } else if (keeper.isOpen() && offer.epoch().compareTo(keeper.record().epoch()) > 0) {
-          // This process has been replaced, and must exit before the worker can move here.
-          keeper.requestCheck();
-        }
-      }
+      case Offer offer -> onOffer(offer);
       case Backlog part -> onBacklog(part);
       case MoveMessage.ToSource answer -> {
         if (keeper.isOpen() && answer.epoch().equals(keeper.record().epoch())) {
@@ -467,6 +459,21 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   // A move, at the target
 
+  private void onOffer(Offer offer) {
+    if (setup.isStartedBy(offer)) {
+      // The source repeats the offer if the reply was lost.
+      if (phase == Phase.CATCHING_UP || phase.isServing()) {
+        out.add(arrival.taken());
+      }
+    } else if (keeper.isOpen() && offer.epoch().compareTo(keeper.record().epoch()) > 0) {
+      // This process has been replaced, and must exit before the worker can move here.
+      keeper.requestCheck();
+    } else if (keeper.isOpen()) {
+      // The source has been replaced, and would hold its messages until its offer times out.
+      out.add(Arrival.refused(offer, "it already runs there"));
+    }
+  }
+
   /** Also accepts a backlog that arrives after the timeout. */
   private void onBacklog(Backlog part) {
     if (!setup.isStartedBy(part)) {
@@ -509,7 +516,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   }
 
   private void finish(ExitReason reason) {
-    arrival.offer().ifPresent(_ -> out.add(arrival.refused(reason)));
+    arrival.offer().ifPresent(offer -> out.add(Arrival.refused(offer, Words.of(reason))));
     enter(Phase.EXITED);
     out.add(new WorkerEffect.Exit(reason));
   }

@@ -231,6 +231,29 @@ class WorkerMoveTest extends WorkerMachineProbe {
       assertThat(machine.phase()).isEqualTo(Phase.EXITED);
     }
 
+    /** The source was paused during the move, and this node has started the worker meanwhile. */
+    @Test
+    void a_process_that_has_replaced_the_source_refuses_its_offer() {
+      run();
+
+      feed(new WorkerInput.FromPeer(THERE, first));
+
+      assertThat(effects)
+          .containsExactly(
+              new WorkerEffect.Send(THERE, new Refused(NAME, EARLIER, "it already runs there")));
+    }
+
+    @Test
+    void a_repeated_offer_is_not_refused_while_the_target_loads() {
+      offer = Optional.of(first);
+      machine = machine();
+      feed(new WorkerInput.Start(), answer(new Opened(record(STATE))));
+
+      feed(new WorkerInput.FromPeer(THERE, first));
+
+      assertThat(effects).isEmpty();
+    }
+
     private void arrive() {
       offer = Optional.of(first);
       machine = machine();
