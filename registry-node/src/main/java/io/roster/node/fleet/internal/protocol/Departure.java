@@ -24,6 +24,7 @@ final class Departure {
   private final List<List<HeldMessage>> frames = new ArrayList<>();
   private int index;
   private @Nullable NodeId target;
+  private boolean hasOffered;
   private @Nullable Pid successor;
 
   Departure(WorkerSetup setup) {
@@ -32,6 +33,7 @@ final class Departure {
 
   void begin(NodeId to) {
     target = to;
+    hasOffered = false;
     successor = null;
     frames.clear();
     index = 0;
@@ -45,7 +47,12 @@ final class Departure {
     return node.equals(target);
   }
 
+  boolean hasOffered() {
+    return hasOffered;
+  }
+
   WorkerEffect offer(WorkerRecord own) {
+    hasOffered = true;
     return new WorkerEffect.Send(
         target(),
         new MoveMessage.Offer(

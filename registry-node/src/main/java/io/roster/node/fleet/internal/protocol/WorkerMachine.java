@@ -294,7 +294,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void onOwnerFound(Pid owner) {
     boolean isUp = owner.node().equals(setup.self().node()) || setup.isUp().test(owner.node());
-    if (isUp && phase == Phase.RUNNING && keeper.isStalled(now)) {
+    if (isUp && isStalled()) {
       onReplaced();
     } else if (isUp && phase == Phase.REPLACED && (!keeper.isWaiting() || keeper.isStalled(now))) {
       forward(owner);
@@ -342,9 +342,15 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       retryNanos = Math.min(retryNanos, now + RETRY_NANOS);
     }
     // A node that the store has expelled learns of a later epoch from the name only.
-    if (phase == Phase.RUNNING && keeper.isStalled(now)) {
+    if (isStalled()) {
       out.add(new WorkerEffect.FindOwner(keeper.record().epoch()));
     }
+  }
+
+  /** After an offer, the later epoch may be the target's, which waits for the backlog. */
+  private boolean isStalled() {
+    boolean isBeforeOffer = phase == Phase.FLUSHING && !departure.hasOffered();
+    return (phase == Phase.RUNNING || isBeforeOffer) && keeper.isStalled(now);
   }
 
   private void run() {

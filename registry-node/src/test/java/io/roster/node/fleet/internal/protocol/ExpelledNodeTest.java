@@ -83,6 +83,29 @@ class ExpelledNodeTest extends WorkerMachineProbe {
   }
 
   @Test
+  void a_process_that_waits_for_its_last_write_before_a_move_forwards_too() {
+    write();
+    feed(new WorkerInput.MoveTo(THERE));
+    nowNanos += RETRY.toNanos();
+
+    loseName();
+
+    assertThat(effects).contains(new WorkerEffect.Forward(OTHER, 0, 2));
+  }
+
+  /** Forwarded messages would queue behind later ones of the same sender. */
+  @Test
+  void a_move_continues_if_its_target_may_wait_for_the_backlog() {
+    run();
+    feed(new WorkerInput.MoveTo(THERE), new WorkerInput.Repaired());
+    nowNanos += RETRY.toNanos();
+
+    feed(new WorkerInput.NameLost(), new WorkerInput.OwnerFound(OTHER));
+
+    assertThat(machine.phase()).isEqualTo(Phase.FLUSHING);
+  }
+
+  @Test
   void reads_are_always_forwarded() {
     run();
     feed(new WorkerInput.Handled(2), new WorkerInput.Encoded(STATE));
