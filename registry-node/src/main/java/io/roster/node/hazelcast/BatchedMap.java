@@ -45,7 +45,7 @@ final class BatchedMap<V, O, A> {
   private static final long ACKNOWLEDGED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** After a failure, a batch that takes longer counts as lost. */
-  private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Schema<V, O, A> schema;
   private final String name;
