@@ -22,6 +22,7 @@ public final class WorkerDrill {
   private static final Duration WARM_UP = Duration.ofSeconds(5);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(50);
+  private static final int STEAL_PERCENT_MIN = 3;
 
   private final WorkerDrillOptions options;
   private final WorkerCluster cluster;
@@ -96,10 +97,11 @@ public final class WorkerDrill {
         Collections.shuffle(order, random);
       }
       long beginNanos = System.nanoTime();
+      var cpu = CpuTimes.read();
       faults++;
       nemesis.inject(order.removeFirst());
       awaitAnswers();
-      progress.accept(summarySince(beginNanos));
+      progress.accept(summarySince(beginNanos) + stealSince(cpu));
     }
   }
 
@@ -126,6 +128,12 @@ public final class WorkerDrill {
             writes.size(),
             Duration.ofNanos(longest).toMillis(),
             incomplete == 0 ? "" : ", %d workers lack earlier writes".formatted(incomplete));
+  }
+
+  /** Explains late answers on a virtual machine. They still fail the drill. */
+  private static String stealSince(CpuTimes before) {
+    long percent = CpuTimes.read().percentStolenSince(before);
+    return percent < STEAL_PERCENT_MIN ? "" : " (CPU steal: %d %%)".formatted(percent);
   }
 
   private WorkerHistory finish(List<Step> steps) throws InterruptedException {
