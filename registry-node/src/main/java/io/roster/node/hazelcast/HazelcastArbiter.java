@@ -163,10 +163,12 @@ public final class HazelcastArbiter implements AutoCloseable {
   private @Nullable String recordsUnavailableReason() {
     String reason = recordsGuard.get();
     try {
+      if (running().filter(HazelcastInternals::isActive).isEmpty()) {
+        return reason == null ? "Hazelcast is merging" : reason;
+      }
       boolean isSplitEnding =
           reason != null
               && membership.isInContact()
-              && running().filter(HazelcastInternals::isActive).isPresent()
               && returned.isMostOfOthers(membership.members(), members());
       return isSplitEnding ? null : reason;
     } catch (HazelcastInstanceNotActiveException e) {

@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.instance.impl.Node;
@@ -103,7 +104,11 @@ record HazelcastInternals(HazelcastInstance instance) {
 
   /** A number that changes whenever other members get replicas of the partition. */
   int version(int partition) {
-    return node().getPartitionService().getPartition(partition).version();
+    try {
+      return node().getPartitionService().getPartition(partition).version();
+    } catch (HazelcastInstanceNotActiveException e) {
+      return -1; // an exception would leave the partition's queue blocked
+    }
   }
 
   int partition(String key) {

@@ -315,6 +315,17 @@ class HazelcastRecordStoreIT {
         .until(() -> ask(arbiters.get(2), write) instanceof RecordAnswer.Unavailable);
   }
 
+  /** A merge freezes the cluster and then saves its records, so it could miss a later write. */
+  @Test
+  void a_frozen_cluster_takes_no_write() {
+    var common = stored(new ProcessName("orders"), "a");
+
+    freeze("a#1");
+
+    assertThat(ask(arbiters.getFirst(), write(common, "a b")))
+        .isInstanceOf(RecordAnswer.Unavailable.class);
+  }
+
   /** Hazelcast stays split after gossip has healed. */
   @Test
   void a_part_without_most_nodes_answers_nothing_and_its_records_survive_its_restart() {
@@ -323,15 +334,7 @@ class HazelcastRecordStoreIT {
     split();
     var other = (RecordAnswer.Opened) retry(arbiters.get(2), over(common));
     retry(arbiters.get(2), write(other.record(), "a c"));
-    // A frozen member does not merge.
-    await()
-        .atMost(TIMEOUT)
-        .ignoreExceptionsInstanceOf(IllegalStateException.class)
-        .untilAsserted(
-            () ->
-                HazelcastMembers.memberOf("c#1")
-                    .getCluster()
-                    .changeClusterState(ClusterState.FROZEN));
+    freeze("c#1"); // a frozen member does not merge
 
     cluster.heal();
 
@@ -387,6 +390,15 @@ class HazelcastRecordStoreIT {
         .getCluster()
         .getLocalMember()
         .equals(member.getPartitionService().getPartition(name.value()).getOwner());
+  }
+
+  /** The state cannot change during migrations. */
+  private static void freeze(String node) {
+    var members = HazelcastMembers.memberOf(node).getCluster();
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptionsInstanceOf(IllegalStateException.class)
+        .untilAsserted(() -> members.changeClusterState(ClusterState.FROZEN));
   }
 
   /** Isolates the last node. */
