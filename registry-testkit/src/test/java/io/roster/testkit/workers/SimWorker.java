@@ -18,7 +18,6 @@ import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -249,9 +248,10 @@ final class SimWorker {
   }
 
   private List<HeldMessage> held() {
-    var messages = new ArrayList<SimRequest>(backlog);
-    messages.addAll(mailbox);
-    return messages.stream().map(request -> new HeldMessage(request.encoded(), 0)).toList();
+    while (!backlog.isEmpty()) {
+      mailbox.addFirst(backlog.removeLast());
+    }
+    return mailbox.stream().map(request -> new HeldMessage(request.encoded(), 0)).toList();
   }
 
   private void forward(Pid to, int skipped, long uncertain) {
@@ -260,9 +260,8 @@ final class SimWorker {
     }
     dropOutput(uncertain).forEach(request -> host.send(to, request));
 
-    var messages = new ArrayList<SimRequest>(backlog);
-    messages.addAll(mailbox);
-    messages.stream().skip(skipped).forEach(request -> host.send(to, request));
+    backlog.forEach(request -> host.send(to, request));
+    mailbox.stream().skip(skipped).forEach(request -> host.send(to, request));
     backlog.clear();
     mailbox.clear();
   }

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import com.google.common.collect.Iterables;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.Signal;
@@ -86,17 +87,14 @@ final class HeldMessages {
   }
 
   /**
-   * Removes everything. Returns the messages, even expired ones, after the first {@code skipped}.
+   * Removes everything. Returns the messages, even expired ones, except the first {@code skipped}
+   * of the last {@link #encode}. A backlog may have arrived since.
    */
   List<Signal.Message> drain(int skipped) {
     var messages = new ArrayList<>(backlog);
-    for (Object item : items) {
-      if (item instanceof Signal.Message message) {
-        messages.add(message);
-      }
-    }
+    Iterables.skip(Iterables.filter(items, Signal.Message.class), skipped).forEach(messages::add);
     backlog.clear();
     items.clear();
-    return messages.subList(Math.min(skipped, messages.size()), messages.size());
+    return messages;
   }
 }
