@@ -285,7 +285,9 @@ final class LocalWorkers {
     }
     switch (worker.state) {
       case STARTING, UNREACHABLE -> {
-        LOG.warn("worker {}: cannot start: {}", worker.name, reason);
+        if (!reason.isRelinquished()) { // a node that stops may be starting thousands
+          LOG.warn("worker {}: cannot start: {}", worker.name, reason);
+        }
         retryLater(worker);
         if (hasNeverRun) {
           onNotStarted(worker, Optional.of(reason.toString()));
