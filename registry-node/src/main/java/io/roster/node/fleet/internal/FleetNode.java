@@ -333,6 +333,8 @@ public final class FleetNode implements Fleet {
     try {
       switch (FleetWire.decode(frame.payload())) {
         case MoveMessage.Offer offer -> fleet.execute(() -> workers.onOffer(from, offer));
+        case MoveMessage.Backlog part when workers.find(part.name()).isEmpty() ->
+            fleet.send(from.name(), part.refused());
         case MoveMessage move -> workers.send(move.name(), new WorkerInput.FromPeer(from, move));
         case FleetMessage.Digest digest -> enqueue(() -> sync.onDigest(from.name(), digest));
         case FleetMessage.Pull(var buckets) -> enqueue(() -> sync.onPull(from.name(), buckets));

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -276,6 +277,31 @@ final class FleetFaultIT {
     await().atMost(TIMEOUT).until(() -> !home.processes.isAlive(worker));
     assertThat(cluster.records.read(name).orElseThrow().branches()).isEmpty();
     assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
+  }
+
+  @Test
+  void a_node_refuses_the_backlog_of_a_process_that_has_exited() {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    ProcessName name = tallies.startAll(a, 1).getFirst();
+    Node source = a.names.whereis(name).orElseThrow().node().equals(a.id) ? a : b;
+    Node target = source == a ? b : a;
+    long movedIn = target.fleet.stats().movedIn();
+    cluster.loses = (_, frame) -> contains(frame, MoveMessage.Backlog.class);
+    var _ = source.fleet.drain();
+    await().atMost(TIMEOUT).until(() -> target.fleet.stats().movedIn() > movedIn);
+    Pid arrived = target.names.whereis(name).orElseThrow();
+    target.fleet.stop(name);
+    await().atMost(TIMEOUT).until(() -> !target.processes.isAlive(arrived));
+    var isRefused = new AtomicBoolean();
+
+    cluster.loses =
+        (_, frame) -> {
+          isRefused.compareAndSet(false, contains(frame, MoveMessage.Refused.class));
+          return false;
+        };
+
+    await().atMost(TIMEOUT).untilTrue(isRefused);
   }
 
   private String describe() {

@@ -1,8 +1,10 @@
 package io.roster.node.fleet.internal.protocol;
 
+import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Backlog;
 import io.roster.node.fleet.internal.protocol.MoveMessage.Offer;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The target's side of the move that started a process: its progress, and its replies. */
 final class Arrival {
@@ -19,6 +21,10 @@ final class Arrival {
   /** Empty if no move has started the process, or once it handles messages. */
   Optional<Offer> offer() {
     return setup.offer().filter(_ -> !isOver);
+  }
+
+  boolean isFrom(Predicate<NodeId> source) {
+    return offer().filter(offer -> source.test(offer.from().node())).isPresent();
   }
 
   void finish() {

@@ -26,7 +26,13 @@ public sealed interface MoveMessage extends FleetMessage {
   /** Messages that the old process has not handled. Frames are numbered from zero. */
   record Backlog(
       ProcessName name, Epoch epoch, int index, List<HeldMessage> messages, boolean isLast)
-      implements MoveMessage {}
+      implements MoveMessage {
+
+    /** The reply if the process is gone. Without it, the source would wait for its timeout. */
+    public Refused refused() {
+      return new Refused(name, epoch, "its new process has exited");
+    }
+  }
 
   /** The new process has opened the record and owns the name. */
   record Taken(ProcessName name, Epoch epoch, Pid by) implements ToSource {}

@@ -204,15 +204,24 @@ final class RecordKeeper {
     return operation;
   }
 
-  /** Whether held output has waited for the store for longer than a working store needs. */
+  /**
+   * Whether held output has waited for the store for longer than a working store needs. A restore
+   * does not count: it may carry the only copy of acknowledged writes.
+   */
   boolean isStalled(long nowNanos) {
-    return durability.holdsAnswers() && isWaiting() && nowNanos - submittedNanos >= RETRY_NANOS;
+    return durability.holdsAnswers()
+        && isWaiting()
+        && !(pending instanceof RecordOperation.Restore)
+        && nowNanos - submittedNanos >= RETRY_NANOS;
   }
 
-  /** The number of handled messages whose write may have been stored; zero if none may have. */
+  /**
+   * The number of handled messages whose write may have been stored; zero if none may have. A
+   * record that lacks the write proves nothing after an unknown result: a merge may still add it.
+   */
   long uncertain() {
-    boolean isInFlight = retryNanos == NEVER;
-    return isWaiting() && isWrite() && (isInFlight || hasUnknownAttempt) ? covered : 0;
+    boolean isInFlight = isWaiting() && retryNanos == NEVER;
+    return isWrite() && (isInFlight || hasUnknownAttempt) ? covered : 0;
   }
 
   void retryLater(RecordOperation operation, RecordAnswer answer, long nowNanos) {

@@ -113,7 +113,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       }
       case WorkerInput.Merged(var merged, var kept) -> keeper.merged(merged, kept);
       case WorkerInput.MoveTo(NodeId to) -> moveTo(to);
-      case WorkerInput.FromPeer(var _, MoveMessage message) -> onPeerMessage(message);
+      case WorkerInput.FromPeer(NodeId from, MoveMessage message) -> onPeerMessage(from, message);
       case WorkerInput.BacklogEncoded(var messages) -> {
         departure.fill(messages);
         sendBacklog();
@@ -304,7 +304,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   /** The process stays while the store may still confirm a write, in order to send its output. */
   private void forward(Pid to) {
     out.add(new WorkerEffect.Forward(to, departure.sent(), keeper.uncertain()));
-    if (keeper.uncertain() == 0) {
+    if (keeper.uncertain() == 0 || !keeper.isWaiting()) {
       finish(departure.exitReason(to));
     }
   }
@@ -327,7 +327,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     if (phase != Phase.NAMING) {
       return;
     }
-    if (arrival.offer().filter(offer -> setup.isUp().test(offer.from().node())).isPresent()) {
+    if (arrival.isFrom(setup.isUp())) {
       enter(Phase.CATCHING_UP);
       out.add(arrival.taken());
     } else {
@@ -383,6 +383,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     if (phase.isServing()) {
       departure.begin(to);
       enter(Phase.FLUSHING);
+      retryNanos = now + RETRY_NANOS;
       out.add(new WorkerEffect.Suspend());
     }
   }
@@ -392,10 +393,11 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     out.add(departure.offer(keeper.record()));
   }
 
-  private void onPeerMessage(MoveMessage message) {
+  private void onPeerMessage(NodeId from, MoveMessage message) {
     switch (message) {
       case Offer offer -> onOffer(offer);
-      case Backlog part -> onBacklog(part);
+      case Backlog part when setup.isStartedBy(part) -> onBacklog(part);
+      case Backlog part -> out.add(new WorkerEffect.Send(from, part.refused()));
       case MoveMessage.ToSource answer -> {
         if (keeper.isOpen() && answer.epoch().equals(keeper.record().epoch())) {
           onTargetReply(answer);
@@ -482,9 +484,6 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   /** Also accepts a backlog that arrives after the timeout. */
   private void onBacklog(Backlog part) {
-    if (!setup.isStartedBy(part)) {
-      return;
-    }
     if (arrival.accept(part)) {
       sinceNanos = now;
       out.add(new WorkerEffect.AddBacklog(part.messages()));
@@ -528,9 +527,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   }
 
   private void onNodeDown(NodeId node) {
-    boolean isSource =
-        arrival.offer().filter(offer -> offer.from().node().equals(node)).isPresent();
-    if (phase == Phase.CATCHING_UP && isSource) {
+    if (phase == Phase.CATCHING_UP && arrival.isFrom(node::equals)) {
       run();
     } else if (departure.isTo(node)) {
       abortMove("node " + node + " has failed");
@@ -584,8 +581,8 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       case NAMING, RUNNING -> registerName();
       case OFFERING -> offer();
       case HANDING_OVER -> sendBacklog();
-      case REPLACED -> findOwner();
-      case OPENING, LOADING, CATCHING_UP, IDLE, FLUSHING, RESUMING, STOPPING, EXITED -> {}
+      case FLUSHING, REPLACED -> findOwner();
+      case OPENING, LOADING, CATCHING_UP, IDLE, RESUMING, STOPPING, EXITED -> {}
     }
   }
 

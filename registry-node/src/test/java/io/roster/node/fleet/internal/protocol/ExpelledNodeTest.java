@@ -82,13 +82,40 @@ class ExpelledNodeTest extends WorkerMachineProbe {
     assertThat(effects).contains(new WorkerEffect.Forward(OTHER, 0, 2));
   }
 
+  /** The write may be on this node's side of a split, whose records have yet to be merged. */
+  @Test
+  void a_record_that_lacks_a_write_with_an_unknown_result_does_not_prove_that_it_failed() {
+    write();
+    feed(UNKNOWN);
+    advance(RETRY);
+
+    feed(answer(new RecordAnswer.Superseded(LATER, false)), new WorkerInput.OwnerFound(OTHER));
+
+    assertThat(effects)
+        .endsWith(
+            new WorkerEffect.Forward(OTHER, 0, 2),
+            new WorkerEffect.Exit(new ExitReason.Moved(OTHER)));
+  }
+
+  @Test
+  void a_process_with_the_only_copy_of_acknowledged_writes_waits_to_restore_them() {
+    run();
+    feed(new WorkerInput.Repaired(), answer(new RecordAnswer.Lost()), REFUSED);
+    advance(RETRY);
+
+    feed(new WorkerInput.NameLost(), new WorkerInput.OwnerFound(OTHER));
+
+    assertThat(machine.phase()).isEqualTo(Phase.RUNNING);
+  }
+
   @Test
   void a_process_that_waits_for_its_last_write_before_a_move_forwards_too() {
     write();
-    feed(new WorkerInput.MoveTo(THERE));
-    nowNanos += RETRY.toNanos();
+    feed(new WorkerInput.NameLost(), new WorkerInput.MoveTo(THERE));
 
-    loseName();
+    advance(Duration.ofMillis(250));
+    assertThat(effects).contains(new WorkerEffect.FindOwner(epoch()));
+    feed(new WorkerInput.OwnerFound(OTHER), new WorkerInput.OwnerFound(OTHER));
 
     assertThat(effects).contains(new WorkerEffect.Forward(OTHER, 0, 2));
   }

@@ -244,6 +244,15 @@ class WorkerMoveTest extends WorkerMachineProbe {
     }
 
     @Test
+    void a_backlog_for_an_earlier_process_is_refused() {
+      run();
+
+      feed(new WorkerInput.FromPeer(THERE, new Backlog(NAME, EARLIER, 0, List.of(MESSAGE), true)));
+
+      assertThat(sent()).containsExactly(new Refused(NAME, EARLIER, "its new process has exited"));
+    }
+
+    @Test
     void a_repeated_offer_is_not_refused_while_the_target_loads() {
       offer = Optional.of(first);
       machine = machine();
