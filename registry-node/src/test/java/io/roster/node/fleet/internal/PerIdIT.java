@@ -10,6 +10,7 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.supervisor.Restart;
 import io.roster.core.time.SystemTimers;
+import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.worker.Durability;
@@ -67,6 +68,16 @@ final class PerIdIT {
     return caller.names.await(name, TIMEOUT).orElseThrow().node().equals(a.id) ? a : b;
   }
 
+  /** Returns the other node that runs workers. */
+  private Node killNodeOf(String name) {
+    Node failed = nodeOf(name);
+    // A node repeats a worker's first start until it hears that the worker has run. Changes arrive
+    // in order, so all nodes have heard that when they know of this later start.
+    fleet.startAll(failed, 1);
+    fleet.cluster.kill(failed);
+    return failed.equals(a) ? b : a;
+  }
+
   @Test
   void first_messages_from_all_nodes_at_once_start_one_worker_for_each_id() {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -113,13 +124,14 @@ final class PerIdIT {
   @Test
   void after_a_crash_only_a_message_restarts_the_worker() {
     add(caller, CART, "ada", 7);
-    Node failed = nodeOf("cart/ada");
-    Node survivor = failed.equals(a) ? b : a;
 
-    fleet.cluster.kill(failed);
-    // A declared worker shows that the survivor has handled the failure.
-    fleet.startAll(caller, 1);
-    assertThat(survivor.userProcesses()).hasSize(1);
+    Node survivor = killNodeOf("cart/ada");
+    // This start shows that the survivor has handled the failure.
+    assertThat(caller.fleet.start("witness", Tally.type(), ""))
+        .isInstanceOf(WorkerStart.Started.class);
+    assertThat(survivor.userProcesses().stream().map(survivor::labelOf))
+        .contains("tally (witness)")
+        .noneMatch(label -> label.startsWith("cart"));
 
     assertThat(numbers(CART, "ada")).containsExactly(7L);
   }
@@ -127,8 +139,7 @@ final class PerIdIT {
   @Test
   void an_idle_worker_whose_state_is_lost_does_not_start_empty() {
     add(caller, CART, "ada", 7);
-    Node failed = nodeOf("cart/ada");
-    fleet.cluster.kill(failed);
+    var _ = killNodeOf("cart/ada");
     fleet.cluster.lose(caller, CART.nameOf("ada"));
 
     assertThatThrownBy(() -> numbers(CART, "ada"))

@@ -141,7 +141,8 @@ final class WorkerProcessIT {
   void messages_whose_output_is_not_sent_yet_count_against_the_limit_of_the_mailbox() {
     cluster.delays = (_, operation) -> operation instanceof RecordOperation.Write;
     for (int i = 0; i < MAILBOX_MAX; i++) {
-      assertThat(meter().cast(new Cast(1))).isEqualTo(SendResult.delivered());
+      // A result of the store briefly takes a place too.
+      await().atMost(TIMEOUT).until(() -> meter().cast(new Cast(1)).equals(SendResult.delivered()));
       long sum = i + 1L;
       await().atMost(TIMEOUT).until(() -> Optional.of((Object) sum).equals(state()));
     }
