@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.protocol.DesiredTable;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
@@ -76,13 +77,13 @@ final class DesiredSync {
     return new FleetMessage.Digest(fleet.runnableTypes(), fleet.table.sums());
   }
 
-  void onDigest(NodeName from, FleetMessage.Digest digest) {
+  void onDigest(NodeId from, FleetMessage.Digest digest) {
     fleet.view.updateTypes(from, digest.types(), fleet.now());
     Set<Integer> differing = fleet.table.differing(digest.sums());
     if (!differing.isEmpty() && fleet.now() - nextPullNanos >= 0) {
       boolean isAll = differing.size() == DesiredTable.BUCKETS;
       nextPullNanos = fleet.now() + (isAll ? DIGEST_INTERVAL.toNanos() : 0);
-      fleet.send(from, new FleetMessage.Pull(differing));
+      fleet.send(from.name(), new FleetMessage.Pull(differing));
     }
   }
 

@@ -115,7 +115,7 @@ public final class FleetNode implements Fleet {
     }
     fleet.execute(
         () -> {
-          fleet.view.updateTypes(fleet.self, types(), fleet.now());
+          fleet.view.updateTypes(fleet.system.node(), types(), fleet.now());
           fleet.broadcast(sync.digest());
           reconciliation.reconcileAll();
         });
@@ -336,7 +336,7 @@ public final class FleetNode implements Fleet {
         case MoveMessage.Backlog part when workers.find(part.name()).isEmpty() ->
             fleet.send(from.name(), part.refused());
         case MoveMessage move -> workers.send(move.name(), new WorkerInput.FromPeer(from, move));
-        case FleetMessage.Digest digest -> enqueue(() -> sync.onDigest(from.name(), digest));
+        case FleetMessage.Digest digest -> enqueue(() -> sync.onDigest(from, digest));
         case FleetMessage.Pull(var buckets) -> enqueue(() -> sync.onPull(from.name(), buckets));
         case FleetMessage.Update(var entries) -> enqueue(() -> entries.forEach(this::onUpdate));
         case FleetMessage.Wake(var called) -> enqueue(() -> called.forEach(reconciliation::wake));

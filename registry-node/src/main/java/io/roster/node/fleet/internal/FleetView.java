@@ -25,7 +25,10 @@ final class FleetView {
   private final NodeName self;
   private final FleetOptions options;
   private final Map<NodeName, Member> members = new HashMap<>();
-  private final Map<NodeName, Set<String>> typesOf = new HashMap<>();
+
+  /** A node's types may arrive before gossip reports the node. */
+  private final Map<NodeId, Set<String>> typesOf = new HashMap<>();
+
   private final Map<NodeName, Long> upSinceNanos = new HashMap<>();
   private final Predicate<NodeId> isCutOff;
 
@@ -59,8 +62,8 @@ final class FleetView {
     boolean isNewIncarnation = known == null || !known.id().equals(member.id());
     if (!member.isUp() || isNewIncarnation) {
       upSinceNanos.remove(name);
-      if (!name.equals(self)) {
-        typesOf.remove(name);
+      if (known != null && !name.equals(self)) {
+        typesOf.remove(known.id());
       }
     }
     if (member.isUp()) {
@@ -108,7 +111,7 @@ final class FleetView {
     grownNanos = isGrown ? nowNanos : grownNanos;
   }
 
-  void updateTypes(NodeName node, Set<String> types, long nowNanos) {
+  void updateTypes(NodeId node, Set<String> types, long nowNanos) {
     if (!types.equals(typesOf.put(node, types)) && updateRings()) {
       changed(true, nowNanos);
     }
@@ -150,7 +153,7 @@ final class FleetView {
       boolean leaves = name.equals(self) ? isLeaving : member.metadata().leaving();
       // A node needs the store to open records.
       boolean isReady = member.metadata().arbiterReady() && !cutOff.contains(name) && !leaves;
-      if (isReady && typesOf.getOrDefault(name, Set.of()).contains(type)) {
+      if (isReady && typesOf.getOrDefault(member.id(), Set.of()).contains(type)) {
         weights.put(name, member.metadata().weight());
       }
     }
@@ -178,8 +181,7 @@ final class FleetView {
   }
 
   Situation.View snapshot(long nowNanos) {
-    boolean areTypesKnown =
-        members.keySet().stream().allMatch(node -> hasAnnounced(node, nowNanos));
+    boolean areTypesKnown = members.values().stream().allMatch(it -> hasAnnounced(it, nowNanos));
     boolean mayStart = areTypesKnown && nowNanos - grownNanos >= options.startDelay().toNanos();
     boolean mayMove =
         areTypesKnown
@@ -195,10 +197,11 @@ final class FleetView {
         : member.state() != MemberState.SUSPECT;
   }
 
-  private boolean hasAnnounced(NodeName node, long nowNanos) {
+  private boolean hasAnnounced(Member member, long nowNanos) {
+    NodeName node = member.id().name();
     return node.equals(self)
         || cutOff.contains(node)
-        || typesOf.containsKey(node)
+        || typesOf.containsKey(member.id())
         || nowNanos - upSinceNanos.getOrDefault(node, nowNanos) > TYPES_TIMEOUT.toNanos();
   }
 }

@@ -36,15 +36,15 @@ final class FleetViewTest {
           0);
 
   FleetViewTest() {
-    view.updateTypes(new NodeName("a"), ROOM, 0);
+    view.updateTypes(id("a", 1), ROOM, 0);
   }
 
   @Test
   void workers_belong_on_nodes_that_are_up_and_know_their_type() {
     view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
     view.updateMember(member("c", 1, MemberState.ALIVE, false), 0);
-    view.updateTypes(new NodeName("b"), ROOM, 0);
-    view.updateTypes(new NodeName("c"), Set.of("lobby"), 0);
+    view.updateTypes(id("b", 1), ROOM, 0);
+    view.updateTypes(id("c", 1), Set.of("lobby"), 0);
     assertThat(places()).containsExactlyInAnyOrder("a", "b");
 
     view.updateMember(member("b", 1, MemberState.DEAD, false), 0);
@@ -55,7 +55,7 @@ final class FleetViewTest {
   @Test
   void no_worker_is_placed_on_a_leaving_node() {
     view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
-    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateTypes(id("b", 1), ROOM, 0);
     view.updateMember(member("b", 1, MemberState.ALIVE, true), 0);
     assertThat(places()).containsExactly("a");
 
@@ -67,13 +67,23 @@ final class FleetViewTest {
   @Test
   void a_restarted_node_must_announce_its_types_again() {
     view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
-    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateTypes(id("b", 1), ROOM, 0);
 
     view.updateMember(member("b", 2, MemberState.ALIVE, false), 0);
     assertThat(places()).containsExactly("a");
     view.updateMember(member("b", 1, MemberState.DEAD, false), 0);
-    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateTypes(id("b", 2), ROOM, 0);
     assertThat(places()).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void types_that_arrive_before_gossip_reports_their_node_are_kept() {
+    view.updateTypes(id("b", 1), ROOM, 0);
+
+    view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
+
+    assertThat(places()).containsExactlyInAnyOrder("a", "b");
+    assertThat(view.snapshot(SECOND).mayStart()).isTrue();
   }
 
   @Test
@@ -84,7 +94,7 @@ final class FleetViewTest {
     assertThat(view.snapshot(2 * SECOND).mayMove()).isTrue();
 
     view.updateMember(member("b", 1, MemberState.ALIVE, false), 3 * SECOND);
-    view.updateTypes(new NodeName("b"), ROOM, 3 * SECOND);
+    view.updateTypes(id("b", 1), ROOM, 3 * SECOND);
     assertThat(view.snapshot(3 * SECOND).mayStart()).isFalse();
     assertThat(view.snapshot(4 * SECOND).mayStart()).isTrue();
   }
@@ -92,7 +102,7 @@ final class FleetViewTest {
   @Test
   void workers_of_a_dead_node_start_without_delay() {
     view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
-    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateTypes(id("b", 1), ROOM, 0);
 
     view.updateMember(member("b", 1, MemberState.DEAD, false), 9 * SECOND);
 
@@ -108,7 +118,7 @@ final class FleetViewTest {
         new Member(
             ready.id(), ready.gossipAddress(), ready.state(), 1, READY.withArbiterReady(false)),
         0);
-    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateTypes(id("b", 1), ROOM, 0);
     assertThat(places()).containsExactly("a");
 
     view.updateMember(ready, 0);
@@ -118,13 +128,13 @@ final class FleetViewTest {
   @Test
   void workers_of_an_expelled_node_start_without_delay_and_return_when_it_rejoins() {
     view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
-    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateTypes(id("b", 1), ROOM, 0);
     view.updateMember(member("b", 1, MemberState.DEAD, false), 9 * SECOND);
     cutOff.add("b");
 
     view.updateMember(member("b", 1, MemberState.ALIVE, false), 9 * SECOND);
     assertThat(view.snapshot(9 * SECOND).mayStart()).isTrue();
-    view.updateTypes(new NodeName("b"), ROOM, 9 * SECOND);
+    view.updateTypes(id("b", 1), ROOM, 9 * SECOND);
     assertThat(places()).containsExactly("a");
     assertThat(view.updateCutOff(10 * SECOND)).isTrue();
 
@@ -137,7 +147,7 @@ final class FleetViewTest {
   @Test
   void a_suspicion_delays_moves_but_not_starts() {
     view.updateMember(member("b", 1, MemberState.ALIVE, false), 0);
-    view.updateTypes(new NodeName("b"), ROOM, 0);
+    view.updateTypes(id("b", 1), ROOM, 0);
     view.updateMember(member("b", 1, MemberState.SUSPECT, false), 0);
     assertThat(view.snapshot(10 * SECOND).mayMove()).isFalse();
     assertThat(view.snapshot(10 * SECOND).mayStart()).isTrue();
@@ -161,9 +171,13 @@ final class FleetViewTest {
         .collect(Collectors.toSet());
   }
 
+  private static NodeId id(String name, long start) {
+    return new NodeId(new NodeName(name), start);
+  }
+
   private static Member member(String name, long start, MemberState state, boolean leaving) {
     return new Member(
-        new NodeId(new NodeName(name), start),
+        id(name, start),
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
         state,
         1,
