@@ -372,6 +372,7 @@ final class SimHost {
           .filter(_ -> nowNanos() - declaredNanos.getOrDefault(desired.name(), 0L) < START_NANOS)
           .flatMap(our -> our.above(desired))
           .ifPresent(this::publish);
+      table.find(desired.name()).ifPresent(this::reconcile);
     }
   }
 
@@ -530,10 +531,12 @@ final class SimHost {
       Optional<DesiredWorker> desired =
           table.find(offer.name()).filter(known -> known.continues(offer.generation()));
       if (isLeaving || desired.isEmpty()) {
-        tell(from, new MoveMessage.Refused(offer.name(), offer.epoch(), "cannot run it now"));
+        tell(from, offer.refused("cannot run it now"));
       } else {
         start(desired.get(), Optional.of(offer));
       }
+    } else if (message instanceof MoveMessage.Backlog && isFree(message.name())) {
+      tell(from, message.refused(MoveMessage.Backlog.NO_PROCESS));
     } else {
       sendToWorker(message.name(), new WorkerInput.FromPeer(from, message));
     }
