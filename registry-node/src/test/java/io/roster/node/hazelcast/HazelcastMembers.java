@@ -1,7 +1,9 @@
 package io.roster.node.hazelcast;
 
 import static java.util.Objects.requireNonNull;
+import static org.awaitility.Awaitility.await;
 
+import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
@@ -72,6 +74,15 @@ final class HazelcastMembers {
       ((InternalPartitionServiceImpl) partitions).setMigrationInterceptor(interceptor);
     }
     return pause;
+  }
+
+  /** Freezes the node's cluster, once its migrations have ended. */
+  static void freeze(String node) {
+    var cluster = memberOf(node).getCluster();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptionsInstanceOf(IllegalStateException.class)
+        .untilAsserted(() -> cluster.changeClusterState(ClusterState.FROZEN));
   }
 
   static HazelcastInstance memberOf(String node) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.partition.Partition;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.record.RecordAnswer;
@@ -320,7 +319,7 @@ class HazelcastRecordStoreIT {
   void a_frozen_cluster_takes_no_write() {
     var common = stored(new ProcessName("orders"), "a");
 
-    freeze("a#1");
+    HazelcastMembers.freeze("a#1");
 
     assertThat(ask(arbiters.getFirst(), write(common, "a b")))
         .isInstanceOf(RecordAnswer.Unavailable.class);
@@ -334,7 +333,7 @@ class HazelcastRecordStoreIT {
     split();
     var other = (RecordAnswer.Opened) retry(arbiters.get(2), over(common));
     retry(arbiters.get(2), write(other.record(), "a c"));
-    freeze("c#1"); // a frozen member does not merge
+    HazelcastMembers.freeze("c#1"); // a frozen member does not merge
 
     cluster.heal();
 
@@ -390,15 +389,6 @@ class HazelcastRecordStoreIT {
         .getCluster()
         .getLocalMember()
         .equals(member.getPartitionService().getPartition(name.value()).getOwner());
-  }
-
-  /** The state cannot change during migrations. */
-  private static void freeze(String node) {
-    var members = HazelcastMembers.memberOf(node).getCluster();
-    await()
-        .atMost(TIMEOUT)
-        .ignoreExceptionsInstanceOf(IllegalStateException.class)
-        .untilAsserted(() -> members.changeClusterState(ClusterState.FROZEN));
   }
 
   /** Isolates the last node. */

@@ -3,7 +3,6 @@ package io.roster.node.hazelcast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.cluster.ClusterState;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.hazelcast.port.Protection;
@@ -77,12 +76,7 @@ class HazelcastRepairIT {
     await().atMost(TIMEOUT).until(() -> arbiters.get(2).members().equals(List.of("c#1")));
     await().atMost(TIMEOUT).until(() -> arbiters.get(0).members().size() == 2);
     var stuck = HazelcastMembers.memberOf("c#1");
-    // A frozen member does not merge.
-    await()
-        .atMost(TIMEOUT)
-        // The state cannot change during migrations.
-        .ignoreExceptionsInstanceOf(IllegalStateException.class)
-        .untilAsserted(() -> stuck.getCluster().changeClusterState(ClusterState.FROZEN));
+    HazelcastMembers.freeze("c#1"); // a frozen member does not merge
 
     cluster.heal();
     await().atMost(TIMEOUT).until(() -> !arbiters.get(2).disagreement().isZero());

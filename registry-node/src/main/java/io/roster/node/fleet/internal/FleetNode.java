@@ -334,7 +334,7 @@ public final class FleetNode implements Fleet {
       switch (FleetWire.decode(frame.payload())) {
         case MoveMessage.Offer offer -> fleet.execute(() -> workers.onOffer(from, offer));
         case MoveMessage.Backlog part when workers.find(part.name()).isEmpty() ->
-            fleet.send(from.name(), part.refused());
+            fleet.send(from.name(), part.refused(MoveMessage.Backlog.NO_PROCESS));
         case MoveMessage move -> workers.send(move.name(), new WorkerInput.FromPeer(from, move));
         case FleetMessage.Digest digest -> enqueue(() -> sync.onDigest(from, digest));
         case FleetMessage.Pull(var buckets) -> enqueue(() -> sync.onPull(from.name(), buckets));

@@ -156,8 +156,7 @@ final class LocalWorkers {
     var desired = fleet.table.find(offer.name()).filter(it -> it.continues(offer.generation()));
     WorkerType<?, ?, ?> type = desired.map(it -> fleet.types.get(it.workerType())).orElse(null);
     if (type == null || fleet.view.isLeaving()) {
-      String reason = "node " + fleet.self + " cannot run it now";
-      fleet.send(from.name(), new MoveMessage.Refused(offer.name(), offer.epoch(), reason));
+      fleet.send(from.name(), offer.refused("node " + fleet.self + " cannot run it now"));
     } else {
       moves.accept(spawn(desired.get(), type, Optional.of(offer)), from);
     }

@@ -126,7 +126,6 @@ final class Nemesis {
       step(Kind.JOIN, "n%d starts".formatted(number));
       cluster.start(number);
       cluster.awaitReady(number);
-      cluster.awaitRecovery();
       cluster.awaitPlacement();
     }
   }

@@ -47,8 +47,7 @@ final class Arrival {
   }
 
   static WorkerEffect refused(Offer offer, String reason) {
-    return new WorkerEffect.Send(
-        offer.from().node(), new MoveMessage.Refused(offer.name(), offer.epoch(), reason));
+    return new WorkerEffect.Send(offer.from().node(), offer.refused(reason));
   }
 
   private WorkerEffect reply(MoveMessage message) {

@@ -14,6 +14,11 @@ public sealed interface MoveMessage extends FleetMessage {
   /** The epoch of the old process. Together with the name, it identifies the move. */
   Epoch epoch();
 
+  /** The reply that ends this move. Without one, the source would wait for its timeout. */
+  default Refused refused(String reason) {
+    return new Refused(name(), epoch(), reason);
+  }
+
   sealed interface ToSource extends MoveMessage {}
 
   /**
@@ -28,10 +33,8 @@ public sealed interface MoveMessage extends FleetMessage {
       ProcessName name, Epoch epoch, int index, List<HeldMessage> messages, boolean isLast)
       implements MoveMessage {
 
-    /** The reply if the process is gone. Without it, the source would wait for its timeout. */
-    public Refused refused() {
-      return new Refused(name, epoch, "its new process has exited");
-    }
+    /** The reason to refuse a backlog whose receiver is gone. */
+    public static final String NO_PROCESS = "its new process has exited";
   }
 
   /** The new process has opened the record and owns the name. */

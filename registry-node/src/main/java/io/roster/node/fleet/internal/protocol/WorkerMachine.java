@@ -397,7 +397,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
     switch (message) {
       case Offer offer -> onOffer(offer);
       case Backlog part when setup.isStartedBy(part) -> onBacklog(part);
-      case Backlog part -> out.add(new WorkerEffect.Send(from, part.refused()));
+      case Backlog part -> out.add(new WorkerEffect.Send(from, part.refused(Backlog.NO_PROCESS)));
       case MoveMessage.ToSource answer -> {
         if (keeper.isOpen() && answer.epoch().equals(keeper.record().epoch())) {
           onTargetReply(answer);
