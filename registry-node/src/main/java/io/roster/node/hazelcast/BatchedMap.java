@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 final class BatchedMap<V, O, A> {
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchedMap.class);
-  private static final int BATCH_MAX = 2_000;
   private static final long BATCH_BYTES_MAX = 4 << 20;
 
   /** How long an operation may wait for its partition. */
@@ -122,6 +121,8 @@ final class BatchedMap<V, O, A> {
         running.whenCompleteAsync(
             (answers, failure) -> {
               if (flight.end()) {
+                boolean isFast = System.nanoTime() - flight.sinceNanos <= LOST_NANOS;
+                queue.onBatch(sent.size(), isFast && answers != null);
                 returned(sent, answers, failure);
                 sendNext(partition, queue);
               }
@@ -229,6 +230,7 @@ final class BatchedMap<V, O, A> {
               flight.version != current.version(partition) || flight.sinceNanos - cutNanos < 0;
           if (now - flight.sinceNanos > (mayBeLost ? ACKNOWLEDGED_NANOS : LOST_NANOS)
               && flight.end()) {
+            queue.onBatch(flight.sent.size(), false);
             flight.sent.forEach(
                 one -> one.complete(schema.indeterminate().apply("a member has failed")));
             sendNext(partition, queue);
@@ -258,6 +260,7 @@ final class BatchedMap<V, O, A> {
   /** The unsent operations of one partition. */
   private static final class PartitionQueue<O, A> {
     private final ArrayDeque<Waiting<O, A>> waiting = new ArrayDeque<>();
+    private final BatchLimit limit = new BatchLimit();
     private boolean isBusy;
 
     private volatile @Nullable Flight<O, A> flight;
@@ -274,13 +277,17 @@ final class BatchedMap<V, O, A> {
     synchronized List<Waiting<O, A>> next(Schema<?, O, A> schema) {
       var batch = new ArrayList<Waiting<O, A>>();
       long bytes = 0;
-      while (!waiting.isEmpty() && batch.size() < BATCH_MAX && bytes < BATCH_BYTES_MAX) {
+      while (!waiting.isEmpty() && batch.size() < limit.get() && bytes < BATCH_BYTES_MAX) {
         var one = waiting.remove();
         bytes += schema.size().applyAsLong(one.operation);
         batch.add(one);
       }
       isBusy = !batch.isEmpty();
       return batch;
+    }
+
+    synchronized void onBatch(int size, boolean wasFast) {
+      limit.onBatch(size, wasFast);
     }
 
     synchronized List<Waiting<O, A>> overdue(long now) {

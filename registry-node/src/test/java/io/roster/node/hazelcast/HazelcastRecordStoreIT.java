@@ -176,6 +176,27 @@ class HazelcastRecordStoreIT {
   }
 
   @Test
+  void a_partition_that_times_out_is_not_sent_everything_that_waits() {
+    var name = new ProcessName("orders");
+    var write = write(open(arbiters.get(0), name), "a");
+    var released = new CountDownLatch(1);
+    var answers = new ConcurrentLinkedQueue<RecordAnswer>();
+    try {
+      HazelcastMembers.blockBackups(name.value(), released);
+
+      for (int i = 0; i < 1_000; i++) {
+        arbiters.get(0).records().submit(write, answers::add);
+      }
+
+      await().atMost(TIMEOUT).until(() -> answers.size() == 1_000);
+    } finally {
+      released.countDown();
+    }
+    long unsent = answers.stream().filter(RecordAnswer.Unavailable.class::isInstance).count();
+    assertThat(unsent).isGreaterThan(500);
+  }
+
+  @Test
   void no_write_waits_for_a_former_backup() throws Exception {
     awaitPartitions(3);
     // Hazelcast itself fails the operations on partitions of the failed member.
