@@ -62,8 +62,8 @@ final class FleetView {
     boolean isNewIncarnation = known == null || !known.id().equals(member.id());
     if (!member.isUp() || isNewIncarnation) {
       upSinceNanos.remove(name);
-      if (known != null && !name.equals(self)) {
-        typesOf.remove(known.id());
+      if (!name.equals(self)) {
+        typesOf.keySet().removeIf(node -> hasEnded(node, member));
       }
     }
     if (member.isUp()) {
@@ -77,6 +77,12 @@ final class FleetView {
     if (isChanged) {
       changed(member.isUp() && !cutOff.contains(name), nowNanos);
     }
+  }
+
+  private static boolean hasEnded(NodeId node, Member latest) {
+    return node.equals(latest.id())
+        ? !latest.isUp()
+        : node.name().equals(latest.id().name()) && node.incarnation() < latest.id().incarnation();
   }
 
   /** Returns whether the store has expelled any member. */
