@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import com.google.common.annotations.VisibleForTesting;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -225,6 +226,11 @@ public final class FleetNode implements Fleet {
   @Override
   public boolean isDesired(ProcessName name) {
     return fleet.table.find(name).filter(DesiredWorker::isDesired).isPresent();
+  }
+
+  @VisibleForTesting
+  boolean hasNew() {
+    return fleet.table.all().stream().anyMatch(DesiredWorker::isNew);
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.RemoteRouter;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Part;
-import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
@@ -255,10 +254,6 @@ final class FleetCluster implements AutoCloseable {
           .filter(pid -> !pid.equals(root))
           .filter(pid -> processes.info(pid).filter(it -> it.ancestors().isEmpty()).isPresent())
           .toList();
-    }
-
-    String labelOf(Pid pid) {
-      return processes.info(pid).map(ProcessInfo::label).orElse("");
     }
 
     private void join() {

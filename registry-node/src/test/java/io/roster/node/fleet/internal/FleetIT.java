@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Via;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.PendingReply;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
@@ -19,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -238,6 +242,31 @@ final class FleetIT {
             });
     assertThat(expected).isNotEmpty();
     await().atMost(TIMEOUT).until(() -> ends.equals(expected));
+  }
+
+  @Test
+  void a_monitor_of_a_name_fires_when_the_worker_ends_and_not_when_it_moves() {
+    Node a = cluster.start("a");
+    List<ProcessName> names = tallies.startAll(a, 20);
+    var isMonitoring = new CompletableFuture<Boolean>();
+    var reasons = new CopyOnWriteArrayList<ExitReason>();
+    a.processes.spawn(
+        self -> {
+          names.forEach(name -> self.monitor(new Via(a.names, name)));
+          isMonitoring.complete(true);
+          while (self.receive() instanceof Signal.Down down) {
+            reasons.add(down.reason());
+          }
+        });
+    assertThat(isMonitoring).succeedsWithin(TIMEOUT);
+    Node b = cluster.start("b");
+    await().atMost(TIMEOUT).until(() -> b.fleet.stats().movedIn() > 0);
+    tallies.awaitPlaced(a, names);
+
+    names.forEach(name -> TallyLoad.server(a, name).cast(new Tally.Finish()));
+
+    await().atMost(TIMEOUT).until(() -> reasons.size() >= names.size());
+    assertThat(reasons).containsOnly(ExitReason.normal());
   }
 
   @Test

@@ -63,6 +63,7 @@ final class LostStateIT {
             .filter(worker -> home(worker) != c)
             .findFirst()
             .orElseThrow();
+    tallies.awaitStartsKnown();
     cluster.delays = (node, _) -> node == c;
     cluster.cut(c);
     cluster.lose(c, name);
@@ -95,9 +96,12 @@ final class LostStateIT {
   }
 
   private void loseWithItsNode(ProcessName name) {
+    tallies.awaitStartsKnown();
     Node home = home(name);
+    cluster.delays = (_, _) -> true; // or the worker could restore its record
     cluster.lose(home, name);
     cluster.kill(home);
+    cluster.delays = (_, _) -> false;
   }
 
   private Node home(ProcessName name) {

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Alias;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallException;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.supervisor.Restart;
 import io.roster.core.time.SystemTimers;
-import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.worker.Durability;
@@ -68,14 +68,8 @@ final class PerIdIT {
     return caller.names.await(name, TIMEOUT).orElseThrow().node().equals(a.id) ? a : b;
   }
 
-  /** Returns the other node that runs workers. */
-  private Node killNodeOf(String name) {
-    Node failed = nodeOf(name);
-    // A node repeats a worker's first start until it hears that the worker has run. Changes arrive
-    // in order, so all nodes have heard that when they know of this later start.
-    fleet.startAll(failed, 1);
-    fleet.cluster.kill(failed);
-    return failed.equals(a) ? b : a;
+  private static boolean runsOn(Node node, ProcessName name) {
+    return node.names.whereis(name).filter(pid -> pid.node().equals(node.id)).isPresent();
   }
 
   @Test
@@ -124,14 +118,17 @@ final class PerIdIT {
   @Test
   void after_a_crash_only_a_message_restarts_the_worker() {
     add(caller, CART, "ada", 7);
+    Node failed = nodeOf("cart/ada");
+    Node survivor = failed.equals(a) ? b : a;
+    List<ProcessName> declared = fleet.startAll(caller, 10);
+    assertThat(declared).anyMatch(name -> nodeOf(name.value()).equals(failed));
+    fleet.awaitStartsKnown();
 
-    Node survivor = killNodeOf("cart/ada");
-    // This start shows that the survivor has handled the failure.
-    assertThat(caller.fleet.start("witness", Tally.type(), ""))
-        .isInstanceOf(WorkerStart.Started.class);
-    assertThat(survivor.userProcesses().stream().map(survivor::labelOf))
-        .contains("tally (witness)")
-        .noneMatch(label -> label.startsWith("cart"));
+    fleet.cluster.kill(failed);
+
+    // The declared workers show that the survivor has handled the failure.
+    await().atMost(TIMEOUT).until(() -> declared.stream().allMatch(name -> runsOn(survivor, name)));
+    assertThat(survivor.userProcesses()).hasSameSizeAs(declared);
 
     assertThat(numbers(CART, "ada")).containsExactly(7L);
   }
@@ -139,7 +136,8 @@ final class PerIdIT {
   @Test
   void an_idle_worker_whose_state_is_lost_does_not_start_empty() {
     add(caller, CART, "ada", 7);
-    var _ = killNodeOf("cart/ada");
+    fleet.awaitStartsKnown();
+    fleet.cluster.kill(nodeOf("cart/ada"));
     fleet.cluster.lose(caller, CART.nameOf("ada"));
 
     assertThatThrownBy(() -> numbers(CART, "ada"))

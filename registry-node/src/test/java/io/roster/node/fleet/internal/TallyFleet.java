@@ -62,6 +62,13 @@ final class TallyFleet implements AutoCloseable {
     return names;
   }
 
+  /** A node takes a worker's next start for its first, until it hears that the worker has run. */
+  void awaitStartsKnown() {
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> cluster.nodes().stream().noneMatch(node -> ((FleetNode) node.fleet).hasNew()));
+  }
+
   /** Waits until {@code node} sees every one of {@code names} where it belongs. */
   void awaitPlaced(Node node, List<ProcessName> names) {
     await()
