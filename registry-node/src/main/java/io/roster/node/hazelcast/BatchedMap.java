@@ -43,7 +43,7 @@ final class BatchedMap<V, O, A> {
   /** A live backup replies within this time, unless the cluster is overloaded. */
   private static final long ACKNOWLEDGED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** After a failure, a batch that takes longer counts as lost. */
+  /** A batch that takes longer counts as slow, and after a failure as lost. */
   private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Schema<V, O, A> schema;

@@ -25,6 +25,9 @@ final class HazelcastConfigs {
   /** Members without it run an older version that cannot wait for backups of names. */
   static final String REPLICATES_ATTRIBUTE = "roster.replicates";
 
+  /** Members without it run an older version that cannot apply a write with several ranges. */
+  static final String RANGES_ATTRIBUTE = "roster.ranges";
+
   private static final String LOGGING = "hazelcast.logging.type";
 
   /**
@@ -97,7 +100,8 @@ final class HazelcastConfigs {
     config
         .getMemberAttributeConfig()
         .setAttribute(NODE_ATTRIBUTE, self.toString())
-        .setAttribute(REPLICATES_ATTRIBUTE, "true");
+        .setAttribute(REPLICATES_ATTRIBUTE, "true")
+        .setAttribute(RANGES_ATTRIBUTE, "true");
     network(config.getAdvancedNetworkConfig(), address, discovery);
     config
         .getSerializationConfig()

@@ -128,7 +128,8 @@ record HazelcastInternals(HazelcastInstance instance) {
     batch.keys().forEach(key -> keys.add(serialization.toData(key)));
     // During an upgrade, names work without waiting for their backup.
     var operation =
-        batch.getClassId() == Serializables.NAME_BATCH && hasEarlierMembers()
+        batch.getClassId() == Serializables.NAME_BATCH
+                && !doAllHave(HazelcastConfigs.REPLICATES_ATTRIBUTE)
             ? new MultipleEntryOperation(map, keys, batch)
             : new ReplicatedBatch(map, keys, batch);
     InvocationFuture<MapEntries> future =
@@ -267,9 +268,9 @@ record HazelcastInternals(HazelcastInstance instance) {
         .toList();
   }
 
-  private boolean hasEarlierMembers() {
+  boolean doAllHave(String attribute) {
     return instance.getCluster().getMembers().stream()
-        .anyMatch(member -> member.getAttribute(HazelcastConfigs.REPLICATES_ATTRIBUTE) == null);
+        .allMatch(member -> member.getAttribute(attribute) != null);
   }
 
   private Node node() {

@@ -162,6 +162,17 @@ final class HazelcastRecordStore implements RecordStore {
   }
 
   @Override
+  public boolean acceptsRanges() {
+    var current = instance;
+    try {
+      return current != null
+          && new HazelcastInternals(current).doAllHave(HazelcastConfigs.RANGES_ATTRIBUTE);
+    } catch (HazelcastInstanceNotActiveException e) {
+      return false;
+    }
+  }
+
+  @Override
   public boolean isRebalancing() {
     return migrations.areRunning();
   }

@@ -104,7 +104,7 @@ record Schema<V, O, A>(
 
   private static long estimateSize(RecordOperation operation) {
     return switch (operation) {
-      case RecordOperation.Write write -> write.change().inserted().size();
+      case RecordOperation.Write write -> write.change().insertedBytes();
       case RecordOperation.Restore(WorkerRecord record) ->
           record.state().map(state -> (long) state.size()).orElse(0L);
       case RecordOperation.Open _,

@@ -27,6 +27,7 @@ class ForeignMembersIT {
 
       assertThat(internals.members()).containsExactly("a#7");
       assertThat(internals.foreignMembers()).containsExactly("127.0.0.1:" + address.getPort());
+      assertThat(internals.doAllHave(HazelcastConfigs.NODE_ATTRIBUTE)).isFalse();
     } finally {
       plain.getLifecycleService().terminate();
       ours.getLifecycleService().terminate();

@@ -192,8 +192,13 @@ class HazelcastRecordStoreIT {
     } finally {
       released.countDown();
     }
-    long unsent = answers.stream().filter(RecordAnswer.Unavailable.class::isInstance).count();
-    assertThat(unsent).isGreaterThan(500);
+    long sent = answers.stream().filter(RecordAnswer.Indeterminate.class::isInstance).count();
+    assertThat(sent).isBetween(1L, 500L);
+  }
+
+  @Test
+  void members_of_this_version_accept_writes_with_several_ranges() {
+    await().atMost(TIMEOUT).until(arbiters.get(0).records()::acceptsRanges);
   }
 
   @Test

@@ -302,6 +302,7 @@ final class SimHost {
             cluster.idleTimeout(),
             epochs,
             this::canOtherStore,
+            () -> true,
             offer);
     var worker = new SimWorker(this, setup);
     workers.put(desired.name(), worker);
@@ -321,7 +322,6 @@ final class SimHost {
     if (known.filter(DesiredWorker::isDesired).isPresent()) {
       return false;
     }
-
     ByteString encoded = ByteString.copyFrom(ByteBuffer.allocate(4).putInt(0, args));
     declaredNanos.put(name, nowNanos());
     publish(table.nextGeneration(name, id.name(), "", encoded));

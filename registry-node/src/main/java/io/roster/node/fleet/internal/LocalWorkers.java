@@ -124,6 +124,7 @@ final class LocalWorkers {
                 type.idleTimeout(),
                 epochs,
                 this::canPeerStore,
+                fleet.ports.records()::acceptsRanges,
                 offer);
     BiConsumer<Pid, Event> listener =
         (pid, event) -> execute(name, pid, worker -> onEvent(worker, event));

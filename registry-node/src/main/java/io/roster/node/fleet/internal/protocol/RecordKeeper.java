@@ -13,6 +13,7 @@ import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
 import io.roster.worker.Durability;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class RecordKeeper {
   private static final long RETRY_NANOS = 100_000_000;
 
   private final Durability durability;
+  private final BooleanSupplier mayWriteRanges;
 
   /** What the store is known to hold; null until the record is open. */
   private @Nullable WorkerRecord record;
@@ -60,8 +62,9 @@ final class RecordKeeper {
 
   private List<Epoch> kept = List.of();
 
-  RecordKeeper(Durability durability) {
-    this.durability = durability;
+  RecordKeeper(WorkerSetup setup) {
+    durability = setup.durability();
+    mayWriteRanges = setup.mayWriteRanges();
   }
 
   boolean isOpen() {
@@ -147,7 +150,11 @@ final class RecordKeeper {
     if (known.state().equals(Optional.of(state)) && merged.isEmpty() && kept.isEmpty()) {
       return confirm(nowNanos);
     }
-    var change = StateChange.between(known.state().orElse(ByteString.EMPTY), state);
+    ByteString before = known.state().orElse(ByteString.EMPTY);
+    var change = StateChange.between(before, state);
+    if (change.ranges().size() > 1 && !mayWriteRanges.getAsBoolean()) {
+      change = StateChange.covering(before, state);
+    }
     var write =
         new RecordOperation.Write(
             known.name(), known.epoch(), known.version() + 1, change, merged, kept);

@@ -58,7 +58,7 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   public WorkerMachine(WorkerSetup setup) {
     this.setup = setup;
-    this.keeper = new RecordKeeper(setup.durability());
+    this.keeper = new RecordKeeper(setup);
     this.arrival = new Arrival(setup);
     this.departure = new Departure(setup);
   }

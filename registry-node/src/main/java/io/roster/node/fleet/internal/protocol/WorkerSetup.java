@@ -10,6 +10,7 @@ import io.roster.worker.Durability;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
  * @param idleTimeout empty if the worker is never passivated
  * @param isUp whether an incarnation of another node is up and can use the store; false for this
  *     node
+ * @param mayWriteRanges whether the store accepts a write with several ranges
  * @param offer the move that brings the worker here, if any
  */
 public record WorkerSetup(
@@ -27,6 +29,7 @@ public record WorkerSetup(
     Optional<Duration> idleTimeout,
     Epochs epochs,
     Predicate<NodeId> isUp,
+    BooleanSupplier mayWriteRanges,
     Optional<MoveMessage.Offer> offer) {
 
   /** Creates unique epochs, each greater than {@code previous}. */

@@ -31,6 +31,11 @@ public interface RecordStore extends AutoCloseable {
     return false;
   }
 
+  /** False while the store has a node of a version whose writes have only one range. */
+  default boolean acceptsRanges() {
+    return true;
+  }
+
   /** Whether the store is copying records between nodes, which makes moves slow. */
   default boolean isRebalancing() {
     return false;

@@ -54,13 +54,12 @@ public final class StoreWire {
               var change,
               var merged,
               var kept) -> {
-        var out = builder.getWriteBuilder().setName(name).setEpoch(toProto(epoch));
-        out.setVersion(version)
-            .setChange(
-                io.roster.proto.records.StateChange.newBuilder()
-                    .setOffset(change.offset())
-                    .setRemoved(change.removed())
-                    .setInserted(change.inserted()));
+        var out =
+            change.ranges().size() == 1
+                ? builder.getWriteBuilder()
+                : builder.getWriteRangesBuilder();
+        out.setName(name).setEpoch(toProto(epoch)).setVersion(version);
+        change.ranges().forEach(range -> out.addChanges(toProto(range)));
         merged.forEach(branch -> out.addMerged(toProto(branch)));
         kept.forEach(branch -> out.addKept(toProto(branch)));
       }
@@ -81,6 +80,7 @@ public final class StoreWire {
       return switch (operation.getKindCase()) {
         case OPEN -> open(operation.getOpen());
         case WRITE -> write(operation.getWrite());
+        case WRITE_RANGES -> write(operation.getWriteRanges());
         case CONFIRM ->
             new RecordOperation.Confirm(
                 IdentityWire.processName(operation.getConfirm().getName()),
@@ -114,14 +114,25 @@ public final class StoreWire {
   }
 
   private static RecordOperation.Write write(Write write) throws WireException {
-    var change = write.getChange();
     return new RecordOperation.Write(
         IdentityWire.processName(write.getName()),
         fromProto(write.getEpoch()),
         write.getVersion(),
-        new StateChange(change.getOffset(), change.getRemoved(), change.getInserted()),
+        new StateChange(decodeAll(write.getChangesList(), StoreWire::fromProto)),
         decodeAll(write.getMergedList(), StoreWire::fromProto),
         decodeAll(write.getKeptList(), StoreWire::fromProto));
+  }
+
+  private static io.roster.proto.records.StateChange toProto(StateChange.Range range) {
+    return io.roster.proto.records.StateChange.newBuilder()
+        .setOffset(range.offset())
+        .setRemoved(range.removed())
+        .setInserted(range.inserted())
+        .build();
+  }
+
+  private static StateChange.Range fromProto(io.roster.proto.records.StateChange range) {
+    return new StateChange.Range(range.getOffset(), range.getRemoved(), range.getInserted());
   }
 
   public static byte[] encode(RecordAnswer answer) {

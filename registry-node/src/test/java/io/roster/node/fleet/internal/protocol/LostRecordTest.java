@@ -48,6 +48,7 @@ class LostRecordTest {
             Optional.empty(),
             _ -> EPOCH,
             THERE::equals,
+            () -> true,
             offer));
   }
 

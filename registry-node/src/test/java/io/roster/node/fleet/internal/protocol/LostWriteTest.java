@@ -51,7 +51,14 @@ class LostWriteTest extends WorkerMachineProbe {
     var offered = Optional.of((Offer) sent().getFirst());
     var setup =
         new WorkerSetup(
-            STARTED, OTHER, durability, Optional.empty(), _ -> LATER, HERE::equals, offered);
+            STARTED,
+            OTHER,
+            durability,
+            Optional.empty(),
+            _ -> LATER,
+            HERE::equals,
+            () -> true,
+            offered);
     feedWithStore(new WorkerMachine(setup), new WorkerInput.Start());
   }
 

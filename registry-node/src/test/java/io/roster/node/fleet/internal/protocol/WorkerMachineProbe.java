@@ -43,6 +43,7 @@ abstract class WorkerMachineProbe {
   Durability durability = new Durability.EachAnswer();
   Optional<Duration> idleTimeout = Optional.empty();
   Optional<Offer> offer = Optional.empty();
+  boolean acceptsRanges = true;
   WorkerMachine machine = machine();
   long attempts;
   long nowNanos;
@@ -53,7 +54,14 @@ abstract class WorkerMachineProbe {
   WorkerMachine machine() {
     return new WorkerMachine(
         new WorkerSetup(
-            STARTED, SELF, durability, idleTimeout, this::next, Set.of(THERE)::contains, offer));
+            STARTED,
+            SELF,
+            durability,
+            idleTimeout,
+            this::next,
+            Set.of(THERE)::contains,
+            () -> acceptsRanges,
+            offer));
   }
 
   Epoch next(Optional<Epoch> previous) {

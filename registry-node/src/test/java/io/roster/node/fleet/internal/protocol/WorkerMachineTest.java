@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.protocol;
 
+import static io.roster.node.fleet.internal.record.Records.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WorkerMachineTest extends WorkerMachineProbe {
 
@@ -122,6 +125,20 @@ class WorkerMachineTest extends WorkerMachineProbe {
 
       feed(answer(new Stored(2, List.of())));
       assertThat(effects).contains(new WorkerEffect.Release(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2", "false, 1"})
+    void a_write_has_several_ranges_only_if_the_store_accepts_them(boolean accepts, int ranges) {
+      acceptsRanges = accepts;
+      String middle = "x".repeat(1_000);
+      run();
+      feed(new WorkerInput.Handled(1), new WorkerInput.Encoded(state("a" + middle + "a")));
+      feed(answer(new Stored(2, List.of())));
+
+      feed(new WorkerInput.Handled(2), new WorkerInput.Encoded(state("b" + middle + "b")));
+
+      assertThat(((RecordOperation.Write) operation()).change().ranges()).hasSize(ranges);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.record.RecordAnswer;
 import io.roster.node.fleet.internal.record.RecordOperation;
 import io.roster.node.fleet.internal.record.Records;
+import io.roster.node.fleet.internal.record.StateChange;
 import io.roster.node.fleet.internal.record.WorkerRecord;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +26,19 @@ class RecordFuzzTest {
       WorkerRecord.join(
           written(stored("a"), "b"), written(Records.after(stored("a"), over(1, 2)), "c"));
 
+  private static final StateChange TWO_RANGES =
+      new StateChange(
+          List.of(
+              new StateChange.Range(0, 1, Records.state("a")),
+              new StateChange.Range(7, 0, Records.state("b"))));
+
   private static final List<RecordOperation> OPERATIONS =
       List.of(
           first(1),
           new RecordOperation.Open(NAME, 1, false, Optional.of(epoch(1)), 7, epoch(2)),
           over(1, 2),
           write(JOINED, "d", epoch(1)),
+          new RecordOperation.Write(NAME, epoch(1), 2, TWO_RANGES, List.of(), List.of()),
           new RecordOperation.Confirm(NAME, epoch(1), 3),
           new RecordOperation.Restore(JOINED),
           new RecordOperation.Close(NAME, epoch(1), true),
