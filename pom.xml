@@ -338,7 +338,7 @@
           </configuration>
           <executions>
             <execution>
-              <id>sizes</id>
+              <id>rules</id>
               <phase>verify</phase>
               <goals>
                 <goal>check</goal>

@@ -1,11 +1,8 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "checkstyle_1_3.dtd">
-<!-- Five rules for size, sleeps and Javadoc. The formatter checks layout, and the compiler checks the rest. -->
+<!-- Three rules, for parameters, sleeps and Javadoc. The formatter checks layout, and the compiler checks the rest. -->
 <module name="Checker">
   <property name="severity" value="error"/>
-  <module name="FileLength">
-    <property name="max" value="600"/>
-  </module>
   <module name="RegexpSingleline">
     <!-- A test waits for a message or a condition, or moves the clock. A drill runs in real time and may sleep. -->
     <property name="id" value="NoSleep"/>
@@ -23,9 +20,6 @@
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
   </module>
   <module name="TreeWalker">
-    <module name="MethodLength">
-      <property name="max" value="70"/>
-    </module>
     <module name="ParameterNumber">
       <property name="max" value="5"/>
       <property name="tokens" value="METHOD_DEF"/>

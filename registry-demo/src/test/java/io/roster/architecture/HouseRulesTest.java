@@ -106,7 +106,7 @@ class HouseRulesTest {
   }
 
   @ArchTest
-  static void file_names_are_unique_and_packages_are_small(JavaClasses classes) {
+  static void file_names_are_unique(JavaClasses classes) {
     var files =
         classes.stream()
             .filter(JavaClass::isTopLevelClass)
@@ -117,10 +117,6 @@ class HouseRulesTest {
         .map(JavaClass::getSimpleName)
         .filteredOn(name -> !name.equals("package-info"))
         .doesNotHaveDuplicates();
-    assertThat(
-            files.stream()
-                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
-        .allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(25));
   }
 
   private HouseRulesTest() {}

@@ -134,7 +134,6 @@ class MessageTypesTest {
     return types.decode(encoded.type(), encoded.value(), alias -> ReplyTo.of(SYSTEM, alias));
   }
 
-  @SuppressWarnings("MethodLength") // a table
   static Stream<Object> messages() {
     return Stream.concat(plainValues(), records());
   }
