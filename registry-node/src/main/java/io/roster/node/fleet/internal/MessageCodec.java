@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal;
 
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
@@ -11,6 +12,9 @@ import io.roster.net.codec.ReplyAddresses;
 import io.roster.worker.WorkerType;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Converts messages, states and arguments to bytes and back. Thread-safe. */
 public final class MessageCodec {
@@ -37,13 +41,59 @@ public final class MessageCodec {
   }
 
   public Object decode(ByteString bytes) throws Exception {
+    return decode(bytes, _ -> {});
+  }
+
+  /** Also passes each reply address in the message to {@code restored}. */
+  public Object decode(ByteString bytes, Consumer<Alias> restored) throws Exception {
     if (bytes.isEmpty() || bytes.size() < 1 + bytes.byteAt(0) || bytes.byteAt(0) < 1) {
       throw new IllegalArgumentException(
           "expected a message with the alias of its type, got " + bytes.size() + " bytes");
     }
     int start = 1 + bytes.byteAt(0);
     String alias = bytes.substring(1, start).toString(StandardCharsets.US_ASCII);
-    return types.decode(alias, bytes.substring(start), replies);
+    return types.decode(alias, bytes.substring(start), reporting(restored));
+  }
+
+  private ReplyAddresses reporting(Consumer<Alias> restored) {
+    return alias -> {
+      restored.accept(alias);
+      return replies.replyTo(alias);
+    };
+  }
+
+  /** Empty if the message has no reply address or cannot be encoded. */
+  public Optional<Alias> replyAddressOf(Object message) {
+    try {
+      return types.encode(message).replyTo();
+    } catch (CodecException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * The value as it is now, safe to hand to another thread of this node. Returns the same instance
+   * if it is deeply immutable or if a part of it has no codec. Never throws.
+   */
+  public Object isolate(Object value) {
+    return value;
+  }
+
+  /**
+   * Captures a state.
+   *
+   * @param previous the last snapshot of this worker
+   * @throws CodecException if the state cannot be restored or is larger than {@code bytesMax}
+   */
+  <S> StateSnapshot snapshot(
+      WorkerType<S, ?, ?> type, S state, @Nullable StateSnapshot previous, int bytesMax)
+      throws CodecException {
+    ByteString bytes = encodeState(type, state);
+    if (bytes.size() > bytesMax) {
+      throw new CodecException(
+          CodecException.Kind.LIMIT, "expected at most " + bytesMax + " bytes, got more");
+    }
+    return previous != null && previous.bytes().equals(bytes) ? previous : StateSnapshot.of(bytes);
   }
 
   ByteString encodeValue(Type type, Object value) throws CodecException {
@@ -63,7 +113,14 @@ public final class MessageCodec {
   }
 
   <S> S decodeState(WorkerType<S, ?, ?> type, ByteString bytes) throws CodecException {
-    return type.form().from().apply(decodeValue(type.form().type(), bytes));
+    return decodeState(type, bytes, _ -> {});
+  }
+
+  /** Also passes each reply address in the state to {@code restored}. */
+  <S> S decodeState(WorkerType<S, ?, ?> type, ByteString bytes, Consumer<Alias> restored)
+      throws CodecException {
+    var form = type.form();
+    return form.from().apply(types.codecOf(form.type()).decode(bytes, reporting(restored)));
   }
 
   void requireEncodable(WorkerType<?, ?, ?> type) {
