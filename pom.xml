@@ -45,6 +45,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <japicmp.version>0.26.5</japicmp.version>
     <javalin.version>7.2.3</javalin.version>
     <jctools.version>4.0.7</jctools.version>
     <jmh.version>1.37</jmh.version>
@@ -81,8 +82,8 @@
       -XX:MaxHeapFreeRatio=100
       -XX:+ExitOnOutOfMemoryError
     </roster.jvm.node>
-    <!-- Tests tagged "slow" run in the profile of that name. -->
-    <excludedGroups>slow</excludedGroups>
+    <!-- Tests tagged "slow" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
+    <excludedGroups>slow,compatibility</excludedGroups>
     <!-- The phases of a module's own steps that only tests need. -DskipTests turns them off. -->
     <roster.phase.beforeTests>process-test-classes</roster.phase.beforeTests>
     <roster.phase.test>test</roster.phase.test>

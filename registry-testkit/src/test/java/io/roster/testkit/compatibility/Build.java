@@ -1,0 +1,55 @@
+package io.roster.testkit.compatibility;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** A source tree in which Maven has packaged all modules. */
+record Build(String label, Path root) {
+
+  /** Maven runs the tests in the folder of their module. */
+  static Build current() {
+    return new Build("new", Path.of("..").toAbsolutePath().normalize());
+  }
+
+  static Build released() {
+    var root = System.getProperty("roster.released");
+    if (root == null) {
+      throw new IllegalStateException(
+          "expected the property roster.released, got: nothing. Run bash .ci/compatibility.");
+    }
+    return new Build("old", Path.of(root));
+  }
+
+  /** The artifacts that the BOM manages. */
+  List<String> artifacts() throws IOException {
+    return inBom("<dependency>.*?<artifactId>(.*?)</artifactId>");
+  }
+
+  Path jar(String artifact) throws IOException {
+    var version = inBom("<version>(.*?)</version>").getFirst();
+    return root.resolve(artifact, "target", artifact + "-" + version + ".jar");
+  }
+
+  /** The class path of {@code ./roster}. */
+  List<String> classPath() throws IOException {
+    return List.of(
+        Files.readString(root.resolve("launcher/target/classpath")).split(File.pathSeparator));
+  }
+
+  /** The argument file with the JVM options of {@code ./roster}. */
+  Path jvmArguments() {
+    return root.resolve("launcher/target/jvm.args");
+  }
+
+  private List<String> inBom(String regex) throws IOException {
+    return Pattern.compile(regex, Pattern.DOTALL)
+        .matcher(Files.readString(root.resolve("registry-bom/pom.xml")))
+        .results()
+        .map(found -> found.group(1))
+        .toList();
+  }
+}

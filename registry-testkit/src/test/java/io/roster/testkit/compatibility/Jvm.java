@@ -1,0 +1,32 @@
+package io.roster.testkit.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A child JVM, with the files of its standard output and its standard error. */
+record Jvm(Process process, Path out, Path log) {
+
+  /** The complete lines that it has printed so far. */
+  List<String> lines() throws IOException {
+    var text = new String(Files.readAllBytes(out), StandardCharsets.UTF_8);
+    return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+  }
+
+  /** Waits for the exit code 0, and returns all lines. */
+  List<String> awaitSuccess() throws IOException, InterruptedException {
+    assertThat(process.waitFor(Lab.DEADLINE)).as("has exited, see %s", log).isTrue();
+    assertThat(process.exitValue()).as("exit code, see %s", log).isZero();
+    return lines();
+  }
+
+  /** Sends SIGTERM, and then does the same as {@link #awaitSuccess}. */
+  List<String> stop() throws IOException, InterruptedException {
+    process.destroy();
+    return awaitSuccess();
+  }
+}

@@ -1,0 +1,179 @@
+package io.roster.testkit.compatibility;
+
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.roster.testkit.cluster.ChildProcesses;
+import io.roster.testkit.cluster.JvmLaunch;
+import io.roster.testkit.cluster.ReadyLine;
+import io.roster.testkit.compatibility.program.AdminPort;
+import java.io.File;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * Runs nodes and the classes of the package {@code program} in JVMs on the jars of either build.
+ * The program is always compiled against the released jars.
+ */
+final class Lab implements AutoCloseable {
+
+  /** Only ends a wait that would never end. No test depends on how long a step takes. */
+  static final Duration DEADLINE = Duration.ofMinutes(3);
+
+  private static final Path PROGRAM =
+      Path.of("src/test/java", AdminPort.class.getPackageName().split("\\."));
+
+  /** On a busy machine, the defaults could take a slow node for a failed one. */
+  private static final String PATIENT_OPTIONS =
+      "roster { cluster.preset = lan, stop.drain = 80s, stop.rest = 80s }";
+
+  private final Path folder;
+  private final Path program;
+  private final Path options;
+  private final ChildProcesses children = ChildProcesses.open();
+  private final Map<String, Integer> ports = new HashMap<>();
+  private int started;
+
+  /** A started {@code roster node}. */
+  record Node(Jvm jvm, AdminPort admin) {
+
+    /** Returns the line that the node prints when it is ready. */
+    JsonObject awaitReady() throws IOException {
+      patiently("the ready line in " + jvm.out())
+          .failFast("the node has exited, see " + jvm.log(), () -> !jvm.process().isAlive())
+          .until(() -> jvm.lines().stream().anyMatch(ReadyLine::is));
+      return JsonParser.parseString(jvm.lines().getFirst()).getAsJsonObject();
+    }
+  }
+
+  /** Its files stay in {@code target/compatibility}, for a look after a failure. */
+  Lab(String name) throws IOException {
+    var parent = Files.createDirectories(Path.of("target/compatibility").toAbsolutePath());
+    folder = Files.createTempDirectory(parent, name + "-");
+    options = Files.writeString(folder.resolve("node.conf"), PATIENT_OPTIONS);
+    try (var files = Files.list(PROGRAM)) {
+      var sources = files.filter(file -> !file.endsWith("package-info.java")).toList();
+      program =
+          Jars.compile(sources, withAwaitility(Build.released()), folder.resolve("program.jar"));
+    }
+  }
+
+  static ConditionFactory patiently(String what) {
+    return await(what).atMost(DEADLINE).pollInterval(Duration.ofMillis(200));
+  }
+
+  /** Starts a node with the program as its module. A name keeps its ports and data directory. */
+  Node node(Build build, String name, String... seeds) throws IOException {
+    var arguments =
+        new ArrayList<>(
+            List.of(
+                "io.roster.node.cli.Main",
+                "node",
+                "--json",
+                "--ready-within=0",
+                "--name=" + name,
+                "--port=" + port(name),
+                "--config=" + options,
+                "--data-dir=" + dataDirectory(name),
+                "--module=" + program));
+    for (var seed : seeds) {
+      arguments.add("--seeds=" + gossipAddress(seed));
+    }
+    var jvm = start(build, name, build.classPath(), arguments);
+    return new Node(jvm, new AdminPort("127.0.0.1:" + (port(name) + 200)));
+  }
+
+  Jvm run(Build build, Class<?> main, List<String> arguments) throws IOException {
+    var classPath = withAwaitility(build);
+    classPath.add(program.toString());
+    var command = Stream.concat(Stream.of(main.getName()), arguments.stream()).toList();
+    return start(build, main.getSimpleName(), classPath, command);
+  }
+
+  String gossipAddress(String node) {
+    return "127.0.0.1:" + port(node);
+  }
+
+  String linkAddress(String node) {
+    return "127.0.0.1:" + (port(node) + 100);
+  }
+
+  Path dataDirectory(String node) {
+    return folder.resolve("data-" + node);
+  }
+
+  @Override
+  public void close() {
+    children.close();
+  }
+
+  private Jvm start(Build build, String name, List<String> classPath, List<String> arguments)
+      throws IOException {
+    var command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@" + build.jvmArguments(),
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                JvmLaunch.NODE_LOGGING,
+                "-Duser.home=" + folder,
+                "-cp",
+                String.join(File.pathSeparator, classPath)));
+    command.addAll(arguments);
+    var file = "%02d-%s-%s".formatted(++started, build.label(), name);
+    var out = folder.resolve(file + ".out");
+    var log = folder.resolve(file + ".log");
+    var builder =
+        new ProcessBuilder(command)
+            .directory(folder.toFile())
+            .redirectOutput(out.toFile())
+            .redirectError(log.toFile());
+    builder.environment().keySet().removeIf(variable -> variable.startsWith("ROSTER_"));
+    return new Jvm(children.start(builder), out, log);
+  }
+
+  private static List<String> withAwaitility(Build build) throws IOException {
+    var classPath = new ArrayList<>(build.classPath());
+    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(entry -> entry.matches(".*/(awaitility|hamcrest)-[^/]*\\.jar"))
+        .forEach(classPath::add);
+    return classPath;
+  }
+
+  /** Below the ephemeral ports, so that no connection takes a port while its node restarts. */
+  private int port(String node) {
+    while (!ports.containsKey(node)) {
+      int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
+      if (ports.values().stream().allMatch(other -> other % 100 != port % 100)
+          && Stream.of(0, 100, 200, 300).allMatch(offset -> isFree(port + offset))) {
+        ports.put(node, port);
+      }
+    }
+    return ports.get(node);
+  }
+
+  private static boolean isFree(int port) {
+    var loopback = InetAddress.getLoopbackAddress();
+    try (var _ = new ServerSocket(port, 1, loopback);
+        var _ = new DatagramSocket(port, loopback)) {
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.roster.testkit.compatibility;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.roster.testkit.compatibility.program.JsonKeys;
+import io.roster.testkit.compatibility.program.NameSurvey;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+
+/** Commands, flags, routes, JSON keys, option keys and metrics may be added, but not removed. */
+@Tag("compatibility")
+@Timeout(value = 15, unit = MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PublicNamesIT {
+
+  private static final Path RECORDED = Path.of("src/test/resources/released-names.txt");
+
+  /** Deleting a line of the list therefore cannot hide a break. */
+  @Test
+  @Order(1)
+  void the_recorded_names_are_those_of_the_release() throws Exception {
+    var released = survey(Build.released());
+    if (System.getProperty("names.update") != null) {
+      Files.write(RECORDED, released);
+    }
+
+    assertThat(Files.readAllLines(RECORDED)).containsExactlyElementsOf(released);
+  }
+
+  @Test
+  @Order(2)
+  void every_recorded_name_still_exists() throws Exception {
+    var missing = new TreeSet<>(Files.readAllLines(RECORDED));
+
+    missing.removeAll(survey(Build.current()));
+
+    assertThat(missing).as("names that were removed or renamed").isEmpty();
+  }
+
+  private static SortedSet<String> survey(Build build) throws IOException, InterruptedException {
+    try (var lab = new Lab("names")) {
+      var node = lab.node(build, "b");
+      node.awaitReady();
+      var survey = lab.run(build, NameSurvey.class, List.of(lab.gossipAddress("b")));
+      var names = new TreeSet<>(survey.awaitSuccess());
+      for (var line : node.jvm().stop()) {
+        var json = JsonParser.parseString(line).getAsJsonObject();
+        names.addAll(JsonKeys.of("roster node " + json.get("event").getAsString(), json));
+      }
+      names.addAll(springProperties(build));
+      return names;
+    }
+  }
+
+  private static List<String> springProperties(Build build) throws IOException {
+    try (var jar = FileSystems.newFileSystem(build.jar("registry-spring-boot-starter"))) {
+      var metadata = Files.readString(jar.getPath("META-INF/spring-configuration-metadata.json"));
+      return JsonParser.parseString(metadata)
+          .getAsJsonObject()
+          .getAsJsonArray("properties")
+          .asList()
+          .stream()
+          .map(property -> "spring " + property.getAsJsonObject().get("name").getAsString())
+          .toList();
+    }
+  }
+}
