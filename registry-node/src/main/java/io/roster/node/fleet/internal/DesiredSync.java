@@ -42,7 +42,12 @@ final class DesiredSync {
     expiryNanos = fleet.now();
   }
 
-  /** Applies a local change and queues it for all nodes. Returns false if it is outdated. */
+  /**
+   * Applies a local change and queues it for all nodes. Returns false if it is outdated.
+   *
+   * <p>A stop is sent with its arguments, although the table drops them: an older node recognises
+   * the stop of its own pending start by them.
+   */
   boolean publish(DesiredWorker desired) {
     if (!fleet.table.join(desired, System.currentTimeMillis())) {
       return false;
@@ -88,6 +93,8 @@ final class DesiredSync {
   }
 
   void onPull(NodeName from, Set<Integer> buckets) {
+    flush(); // a stop must arrive before its compacted entry
+
     inBatches(fleet.table.in(buckets), batch -> fleet.send(from, batch));
   }
 

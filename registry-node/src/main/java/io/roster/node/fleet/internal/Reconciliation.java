@@ -103,6 +103,10 @@ final class Reconciliation {
 
   private void reconcile(DesiredWorker desired, long now) {
     ProcessName name = desired.name();
+    if (!desired.isDesired()) {
+      workers.backOff.succeeded(name);
+      workers.restarts.forget(name);
+    }
     // While the name has an owner, senders do not ask for the worker, even if that owner is stuck.
     boolean isIdle =
         fleet.startsOnDemand(desired)
@@ -122,7 +126,10 @@ final class Reconciliation {
         case START -> workers.start(desired);
         case STOP -> local.orElseThrow().stop(WorkerProcess.NOT_DESIRED, true);
         case MOVE -> moveQueue.add(name);
-        case MARK_STOPPED -> sync.publish(desired.with(Status.STOPPED));
+        case MARK_STOPPED -> {
+          sync.publish(desired.with(Status.STOPPED));
+          workers.cleanUpStopped(name);
+        }
       }
     }
     if (desired.status() == Status.STARTED && starts.contains(name)) {

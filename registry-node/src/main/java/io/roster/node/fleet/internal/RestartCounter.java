@@ -22,6 +22,10 @@ final class RestartCounter {
     failed.add(worker);
   }
 
+  void forget(ProcessName worker) {
+    failed.remove(worker);
+  }
+
   void onStart(ProcessName worker) {
     fleet.meters.starts.increment();
     if (failed.remove(worker)) {

@@ -44,7 +44,8 @@ public final class DesiredTable {
   /**
    * Stores the entry and returns true if it is greater than the known one. Takes wall-clock time.
    */
-  public boolean join(DesiredWorker entry, long nowMillis) {
+  public boolean join(DesiredWorker update, long nowMillis) {
+    DesiredWorker entry = update.compacted();
     DesiredWorker known = entries.get(entry.name());
     boolean isOld =
         known == null

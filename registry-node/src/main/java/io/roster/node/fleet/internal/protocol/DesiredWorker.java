@@ -39,6 +39,12 @@ public record DesiredWorker(
     STOPPED
   }
 
+  /** Longer than any varint, so it sorts above every encoded value. */
+  private static final ByteString DIGEST_PREFIX = ByteString.fromHex("ff".repeat(11));
+
+  /** The longest arguments that a stopped entry keeps. A digest is shorter. */
+  private static final int STOPPED_ARGS_BYTES_MAX = 64;
+
   static final Comparator<DesiredWorker> ORDER =
       Comparator.comparingLong(DesiredWorker::generation)
           .thenComparing(DesiredWorker::status)
@@ -71,6 +77,20 @@ public record DesiredWorker(
     return new DesiredWorker(name, generation, next, writer, workerType, args, stoppedMillis);
   }
 
+  /**
+   * Replaces the long arguments of a stopped entry with their digest. The result is greater than
+   * the original. So a node that does not compact entries adopts it, and the checksums of all nodes
+   * become equal.
+   */
+  DesiredWorker compacted() {
+    if (isDesired() || args.size() <= STOPPED_ARGS_BYTES_MAX) {
+      return this;
+    }
+    byte[] hash = Hashing.murmur3_128().hashBytes(args.asReadOnlyByteBuffer()).asBytes();
+    ByteString digest = DIGEST_PREFIX.concat(ByteString.copyFrom(hash));
+    return new DesiredWorker(name, generation, status, writer, workerType, digest, stoppedMillis);
+  }
+
   DesiredWorker withStopTime(long nowMillis) {
     return isDesired() || stoppedMillis > 0
         ? this
@@ -85,7 +105,7 @@ public record DesiredWorker(
     boolean isEarlier =
         status == Status.NEW
             && !stopped.isDesired()
-            && ORDER.compare(stopped, with(Status.STOPPED)) != 0;
+            && ORDER.compare(stopped.compacted(), with(Status.STOPPED).compacted()) != 0;
     return isEarlier ? Optional.of(withGeneration(stopped.generation + 1)) : Optional.empty();
   }
 

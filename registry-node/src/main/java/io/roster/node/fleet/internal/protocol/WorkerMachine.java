@@ -91,8 +91,14 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
 
   private void dispatch(WorkerInput input) {
     switch (input) {
-      case WorkerInput.Start() ->
-          open(arrival.offer().map(Offer::epoch), arrival.offer().map(Offer::version).orElse(0L));
+      case WorkerInput.Start() -> {
+        open(arrival.offer().map(Offer::epoch), arrival.offer().map(Offer::version).orElse(0L));
+        if (!setup
+            .desired()
+            .isDesired()) { // it starts only to end its record, and has no arguments
+          stop(new WorkerInput.Stop(new ExitReason.Shutdown("no longer desired"), true));
+        }
+      }
       case WorkerInput.Answered(var answer) ->
           keeper.answered().ifPresent(operation -> onAnswered(operation, answer));
       case WorkerInput.Loaded(var state) -> onLoaded(state);

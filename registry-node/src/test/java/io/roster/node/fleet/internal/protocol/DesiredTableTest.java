@@ -68,6 +68,34 @@ final class DesiredTableTest {
     assertThat(start.above(start.with(Status.STOPPED))).isEmpty();
   }
 
+  @Test
+  void a_stopped_entry_drops_long_arguments_and_outranks_the_original() {
+    DesiredWorker stopped = withArguments("x".repeat(10_000)).with(Status.STOPPED);
+    table.join(stopped, 0);
+    DesiredWorker kept = table.find(stopped.name()).orElseThrow();
+    var other = new DesiredTable();
+    other.join(kept, 0);
+
+    assertThat(kept.args().size()).isLessThan(64);
+    assertThat(DesiredWorker.ORDER.compare(kept, stopped)).isPositive();
+    assertThat(table.join(stopped, 0)).isFalse();
+    assertThat(other.sums()).isEqualTo(table.sums()).contains(kept.hash());
+  }
+
+  @Test
+  void a_start_recognises_its_own_stop_without_the_arguments() {
+    DesiredWorker start = withArguments("x".repeat(10_000));
+    DesiredWorker earlier = withArguments("y".repeat(10_000));
+
+    assertThat(start.above(start.with(Status.STOPPED).compacted())).isEmpty();
+    assertThat(start.above(earlier.with(Status.STOPPED).compacted())).isPresent();
+  }
+
+  private static DesiredWorker withArguments(String text) {
+    return new DesiredWorker(
+        new ProcessName("w"), 1, Status.NEW, A, "type", ByteString.copyFromUtf8(text), 0);
+  }
+
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 42})
   void reordered_and_duplicated_updates_give_the_same_table(long seed) {
