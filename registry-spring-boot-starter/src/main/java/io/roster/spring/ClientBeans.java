@@ -1,5 +1,6 @@
 package io.roster.spring;
 
+import com.google.common.primitives.Ints;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.roster.net.client.RosterClient;
@@ -19,12 +20,14 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.util.unit.DataSize;
 
 /** The beans of an application that calls a cluster from outside. */
 @Configuration(proxyBeanMethods = false)
 final class ClientBeans {
 
   private static final String SECRET = "roster.cluster.client-secret";
+  private static final String MESSAGE_MAX = "roster.message-max";
 
   /** Does not wait for a connection, so that the application may start before the cluster. */
   @Bean
@@ -36,12 +39,14 @@ final class ClientBeans {
           "expected roster.name for a node or roster.client.addresses for a client, got: both");
     }
     settings.refuseUnknownKeys(
-        List.of("roster.cluster.name", "roster.cluster.certs", SECRET, SECRET + "-file"));
+        List.of(
+            "roster.cluster.name", "roster.cluster.certs", SECRET, SECRET + "-file", MESSAGE_MAX));
     var installed = modules.orderedStream().toList();
     try {
       var builder =
           builder(settings).addresses(String.join(",", settings.list(RosterSettings.ADDRESSES)));
       installed.forEach(builder::module);
+      settings.text(MESSAGE_MAX).map(ClientBeans::bytes).ifPresent(builder::messageBytesMax);
       return builder.open();
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new RosterStartupException(e);
@@ -55,6 +60,11 @@ final class ClientBeans {
       return RosterClient.builder(cluster, Path.of(certs.get()));
     }
     return RosterClient.builder(cluster, secret(settings).orElse(Cookie.DEVELOPMENT));
+  }
+
+  /** Accepts the units of a node's option, such as 32MiB, which Spring spells 32MB. */
+  private static int bytes(String size) {
+    return Ints.saturatedCast(DataSize.parse(size.replace("iB", "B")).toBytes());
   }
 
   private static Optional<String> secret(RosterSettings settings) {

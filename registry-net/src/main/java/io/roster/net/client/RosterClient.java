@@ -1,5 +1,7 @@
 package io.roster.net.client;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
 import io.roster.core.identity.Alias;
@@ -247,7 +249,7 @@ public final class RosterClient implements Workers, AutoCloseable {
   /** Configures a client. Not thread-safe. */
   public static final class Builder {
 
-    private final LinkOptions options;
+    private LinkOptions options;
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     private final List<RosterModule> modules = new ArrayList<>();
     private Optional<MessageTypes> types = Optional.empty();
@@ -303,6 +305,19 @@ public final class RosterClient implements Workers, AutoCloseable {
      */
     public Builder withoutDiscovery() {
       discovers = false;
+      return this;
+    }
+
+    /**
+     * Sets the size limit of requests and replies: 1 KiB to 1 GiB. Default: 16 MiB. The limits of
+     * the nodes apply too.
+     */
+    public Builder messageBytesMax(int bytesMax) {
+      checkArgument(
+          bytesMax >= 1 << 10 && bytesMax <= 1 << 30,
+          "expected a message limit from 1 KiB to 1 GiB, got: %s bytes",
+          bytesMax);
+      options = options.withLimits(options.limits().withFrameBytesMax(bytesMax));
       return this;
     }
 

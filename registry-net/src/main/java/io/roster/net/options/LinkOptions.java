@@ -67,6 +67,8 @@ public record LinkOptions(
    * Size limits.
    *
    * @param dataLanes the connections of a link for user traffic
+   * @param frameBytesMax the largest message, with its addresses. The lower limit of the two ends
+   *     of a connection applies
    * @param bufferBytesMax how much one connection buffers before it refuses senders
    */
   public record Limits(int dataLanes, int frameBytesMax, long bufferBytesMax) {
@@ -79,6 +81,11 @@ public record LinkOptions(
           frameBytesMax >= 1024 && frameBytesMax <= 1 << 30,
           "frameBytesMax must be 1 KiB to 1 GiB");
       checkArgument(bufferBytesMax >= frameBytesMax, "the buffer must hold the largest frame");
+    }
+
+    /** Sets the largest frame, and enlarges the buffer if it would not hold two. */
+    public Limits withFrameBytesMax(int bytesMax) {
+      return new Limits(dataLanes, bytesMax, Math.max(bufferBytesMax, 2L * bytesMax));
     }
   }
 }

@@ -53,7 +53,7 @@ public final class ExitReasonWire {
     }
   }
 
-  private static String bounded(String text) {
+  static String bounded(String text) {
     return text.length() <= TEXT_MAX
         ? text
         : text.substring(0, TEXT_MAX) + "… (" + (text.length() - TEXT_MAX) + " characters cut)";

@@ -15,10 +15,11 @@ public sealed interface LinkMessage {
       Dialler dialler,
       LaneInfo laneInfo,
       ByteString nonce,
-      Route route)
+      Route route,
+      int frameBytesMax)
       implements LinkMessage {
 
-    /** A hello on a direct connection. */
+    /** A hello on a direct connection that states no size limit. */
     public Hello(
         int protocolMin,
         int protocolMax,
@@ -26,12 +27,18 @@ public sealed interface LinkMessage {
         Dialler dialler,
         LaneInfo laneInfo,
         ByteString nonce) {
-      this(protocolMin, protocolMax, cluster, dialler, laneInfo, nonce, new Route.Direct());
+      this(protocolMin, protocolMax, cluster, dialler, laneInfo, nonce, new Route.Direct(), 0);
     }
   }
 
-  record Challenge(int protocol, String cluster, NodeId node, ByteString nonce)
-      implements LinkMessage {}
+  record Challenge(int protocol, String cluster, NodeId node, ByteString nonce, int frameBytesMax)
+      implements LinkMessage {
+
+    /** A challenge that states no size limit. */
+    public Challenge(int protocol, String cluster, NodeId node, ByteString nonce) {
+      this(protocol, cluster, node, nonce, 0);
+    }
+  }
 
   record Proof(ByteString mac) implements LinkMessage {}
 

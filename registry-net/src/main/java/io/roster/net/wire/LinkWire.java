@@ -41,13 +41,14 @@ public final class LinkWire {
     var frame = LinkFrame.newBuilder();
     switch (message) {
       case Hello hello -> frame.setHello(encode(hello));
-      case Challenge(int protocol, String cluster, var node, ByteString nonce) ->
+      case Challenge(int protocol, String cluster, var node, ByteString nonce, int bytesMax) ->
           frame
               .getChallengeBuilder()
               .setProtocol(protocol)
               .setCluster(cluster)
               .setNode(IdentityWire.toProto(node))
-              .setNonce(nonce);
+              .setNonce(nonce)
+              .setFrameBytesMax(bytesMax);
       case Proof(ByteString mac) -> frame.getProofBuilder().setMac(mac);
       case Accepted(ByteString mac) -> frame.getAcceptedBuilder().setMac(mac);
       case Refused(RefusalCode code, String detail) ->
@@ -73,7 +74,8 @@ public final class LinkWire {
             .setLane(laneInfo.lane())
             .setLanes(laneInfo.lanes())
             .setLostLink(laneInfo.lostLink().orElse(0L))
-            .setNonce(hello.nonce());
+            .setNonce(hello.nonce())
+            .setFrameBytesMax(hello.frameBytesMax());
     switch (hello.dialler()) {
       case Dialler.Node(var id) -> proto.setRole(Role.ROLE_NODE).setNode(IdentityWire.toProto(id));
       case Dialler.Client(String label) -> proto.setRole(Role.ROLE_CLIENT).setClient(label);
@@ -138,7 +140,8 @@ public final class LinkWire {
             challenge.getProtocol(),
             challenge.getCluster(),
             IdentityWire.fromProto(challenge.getNode()),
-            challenge.getNonce());
+            challenge.getNonce(),
+            challenge.getFrameBytesMax());
       }
       case PROOF -> new Proof(message.getProof().getMac());
       case ACCEPTED -> new Accepted(message.getAccepted().getMac());
@@ -183,7 +186,8 @@ public final class LinkWire {
             hello.getLanes(),
             Optional.of(hello.getLostLink()).filter(lost -> lost != 0)),
         hello.getNonce(),
-        route(hello));
+        route(hello),
+        hello.getFrameBytesMax());
   }
 
   private static Route route(io.roster.proto.link.Hello hello) throws WireException {

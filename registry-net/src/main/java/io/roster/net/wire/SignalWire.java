@@ -98,7 +98,8 @@ public final class SignalWire {
     var proto = Refusal.newBuilder().setType(refusal.type()).setAnswer(refusal.isReply());
     refusal.replyTo().ifPresent(alias -> proto.setReplyTo(IdentityWire.toProto(alias)));
     switch (refusal.why()) {
-      case SendResult.NotEncodable(String detail) -> proto.setNotDecodable(detail);
+      case SendResult.NotEncodable(String detail) ->
+          proto.setNotDecodable(ExitReasonWire.bounded(detail));
       case SendResult.Overloaded(Pid pid, long queued) ->
           proto.setOverloaded(queued).setFullPid(IdentityWire.toProto(pid));
       case SendResult.Overloaded(Named name, long queued) ->

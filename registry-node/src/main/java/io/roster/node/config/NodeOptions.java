@@ -56,6 +56,7 @@ public final class NodeOptions {
     Duration stopTimeout = Duration.ofSeconds(10);
     Duration rebuildAfter = Duration.ofSeconds(30);
     Limits limits = Limits.DEFAULT;
+    int messageBytesMax = 16 << 20;
     NamesOptions names = NamesOptions.DEFAULT;
 
     Values copy() {
@@ -242,6 +243,19 @@ public final class NodeOptions {
     return with(next -> next.limits = limits);
   }
 
+  /**
+   * Sets the size limit of a message or reply to or from another node or a client ({@code
+   * roster.message-max}): 8 MiB to 1 GiB. The lower limit of the two sides applies.
+   */
+  public NodeOptions withMessageBytesMax(long bytesMax) {
+    // The nodes' own messages, such as batches of names, need the minimum.
+    checkArgument(
+        bytesMax >= 8 << 20 && bytesMax <= 1 << 30,
+        "expected a message limit from 8 MiB to 1 GiB, got: %s bytes",
+        bytesMax);
+    return with(next -> next.messageBytesMax = (int) bytesMax);
+  }
+
   /** Sets the options of global names, such as the conflict resolver. Use the same on all nodes. */
   public NodeOptions withNames(NamesOptions names) {
     return with(next -> next.names = names);
@@ -353,6 +367,10 @@ public final class NodeOptions {
 
   public Limits limits() {
     return values.limits;
+  }
+
+  public int messageBytesMax() {
+    return values.messageBytesMax;
   }
 
   public NamesOptions names() {

@@ -109,6 +109,7 @@ public final class OptionsReader {
     options = duration("roster.stop.rest", options::withStopTimeout);
     options = duration("roster.arbiter.rebuild-after", options::withRebuildAfter);
     options = options.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax));
+    options = size("roster.message-max", options::withMessageBytesMax);
     return withAddresses(options);
   }
 
@@ -226,6 +227,10 @@ public final class OptionsReader {
 
   private <T> T number(String key, Function<Integer, T> parser) {
     return read(key, "a whole number", parser.compose(config::getInt));
+  }
+
+  private <T> T size(String key, Function<Long, T> parser) {
+    return read(key, "a size such as 16MiB", parser.compose(config::getBytes));
   }
 
   private <T> T duration(String key, Function<Duration, T> parser) {

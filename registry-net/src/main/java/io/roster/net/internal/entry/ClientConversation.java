@@ -1,5 +1,6 @@
 package io.roster.net.internal.entry;
 
+import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
@@ -29,6 +30,12 @@ final class ClientConversation {
   private static final int PENDING_MAX = 65_536;
   private static final long BUDGET_MILLIS_MAX = Duration.ofHours(1).toMillis();
 
+  /** Fits into the smallest frame that a client can ask for. */
+  private static final int SHORT_TEXT_CHARS_MAX = 250;
+
+  /** A few replies of this size fill the send buffer although the client reads them promptly. */
+  private static final int LARGE_REPLY_BYTES = 1 << 20;
+
   private final ClientSession session;
   private final ClientAcceptor node;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
@@ -44,7 +51,11 @@ final class ClientConversation {
   }
 
   void send(ByteString frame) {
-    if (session.send(frame) instanceof Sent.Overloaded(long bufferedBytes)) {
+    closeIfSlow(session.send(frame));
+  }
+
+  private void closeIfSlow(Sent sent) {
+    if (sent instanceof Sent.Overloaded(long bufferedBytes)) {
       session.close("client is too slow: " + bufferedBytes + " bytes are buffered");
     }
   }
@@ -133,6 +144,24 @@ final class ClientConversation {
       done.expiry.cancel();
       result.endSpan(done.delivery.span);
     }
-    send(ClientWire.encode(new Response(id, result)));
+    ByteString frame = ClientWire.encode(new Response(id, result));
+    Sent sent = session.send(frame);
+    if (sent instanceof Sent.TooLarge
+        || (sent instanceof Sent.Overloaded && frame.size() >= LARGE_REPLY_BYTES)) {
+      send(ClientWire.encode(new Response(id, new Result.Failure(substitute(result, sent)))));
+    } else {
+      closeIfSlow(sent);
+    }
+  }
+
+  /** A short failure in place of a result that cannot be sent. */
+  private static CallFailure substitute(Result result, Sent why) {
+    if (!(result instanceof Result.Failure(CallFailure failure))) {
+      return new CallFailure.Unknown("the call ran, but its reply cannot be sent: " + why);
+    }
+    String text = Ascii.truncate(failure.toString(), SHORT_TEXT_CHARS_MAX, "…");
+    return failure.certainlyNotRun()
+        ? new CallFailure.NotSent(text)
+        : new CallFailure.Unknown(text);
   }
 }

@@ -240,10 +240,16 @@ public final class RemoteSignals implements RemoteRouter {
         full.refused(overloaded);
       }
       system.report(new RemoteReport.MessageRefused(peer, refusal.type(), refusal.why()));
-    } else if (refusal.isReply()) {
-      gateway.replyLost(refusal.replyTo().get(), "the reply cannot be sent: " + refusal.why());
     } else {
-      var _ = gateway.refuse(refusal.replyTo().get(), refusal.why());
+      failCall(refusal.replyTo().get(), refusal.why(), refusal.isReply());
+    }
+  }
+
+  private void failCall(Alias caller, SendResult why, boolean hasRun) {
+    if (hasRun) {
+      gateway.replyLost(caller, "the reply cannot be sent: " + why);
+    } else {
+      var _ = gateway.refuse(caller, why);
     }
   }
 
@@ -303,10 +309,15 @@ public final class RemoteSignals implements RemoteRouter {
       gateway.replyLost(alias, "the reply was refused: " + why);
       return;
     }
+    // A server that has passed its caller's reply handle on has already run the call.
+    boolean hasRun =
+        body.replyTo().isPresent()
+            && body.monitor() != CallMonitor.BEGINS
+            && body.budgetMillis() == 0;
     // The caller may be on a third node.
     var node = body.replyTo().map(Alias::nodeName).orElse(from.nodeName());
     if (node.equals(system.node().name())) {
-      body.replyTo().ifPresent(waiting -> gateway.refuse(waiting, why));
+      body.replyTo().ifPresent(waiting -> failCall(waiting, why, hasRun));
       return;
     }
     // The refusal of a cast may be dropped: a flood of casts must not close the link.
@@ -316,7 +327,7 @@ public final class RemoteSignals implements RemoteRouter {
             Pid.outside(system.node()),
             node,
             Optional.empty(),
-            new Content.Refusal(body.replyTo(), why, body.type(), false),
+            new Content.Refusal(body.replyTo(), why, body.type(), hasRun),
             orBreak);
   }
 }

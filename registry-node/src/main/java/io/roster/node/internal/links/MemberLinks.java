@@ -50,6 +50,7 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
     if (security.clientSecret().isPresent()) {
       links = links.withClientCookie(Cookie.of(security.clientSecret().get().text()));
     }
+    links = links.withLimits(links.limits().withFrameBytesMax(options.messageBytesMax()));
     links = security.certificates().map(links::withCertificates).orElse(links);
     return NettyTransport.bind(
         id, new InetSocketAddress(options.bind(), options.linkPort()), links);

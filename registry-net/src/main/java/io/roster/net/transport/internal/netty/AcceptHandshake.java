@@ -56,7 +56,13 @@ final class AcceptHandshake extends Handshake {
       hello = received;
       helloBytes = frame;
       challengeBytes =
-          LinkWire.encode(new Challenge(protocol(received), options.cluster(), self, nonce()));
+          LinkWire.encode(
+              new Challenge(
+                  protocol(received),
+                  options.cluster(),
+                  self,
+                  nonce(),
+                  options.limits().frameBytesMax()));
       write(channel, challengeBytes);
     } else if (hello != null && message instanceof Proof(ByteString mac)) {
       onProof(channel, hello, mac);
@@ -90,7 +96,7 @@ final class AcceptHandshake extends Handshake {
     verify(mac, cookie, DIALLER, isNode ? "the cluster's secret" : "the secret for clients");
     finish();
     ownProof = prove(cookie, DIALLED);
-    var lane = new LaneConnection(channel, options.limits(), protocol(hello));
+    var lane = new LaneConnection(channel, limitsFor(hello.frameBytesMax()), protocol(hello));
     if (isNode && hello.laneInfo().isData()) {
       channel.config().setAutoRead(false);
       CarrierLoop.adopt(channel, () -> onAuthenticated.accept(hello, lane));

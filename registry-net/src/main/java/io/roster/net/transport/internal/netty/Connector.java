@@ -156,7 +156,7 @@ final class Connector {
 
   private ChannelHandler handshake(
       LaneInfo info, Route route, @Nullable NodeId expected, Callbacks callbacks) {
-    var hello = Handshake.hello(options.cluster(), self, info, route);
+    var hello = Handshake.hello(options, self, info, route);
     return new DialHandshake(options, hello, expected, callbacks);
   }
 

@@ -71,7 +71,8 @@ final class DialHandshake extends Handshake {
     } else if (challenge != null && message instanceof Accepted(ByteString mac)) {
       verify(mac, options.cookie(), DIALLED, "the same secret");
       finish();
-      open(new LaneConnection(channel, options.limits(), challenge.protocol()), challenge.node());
+      var limits = limitsFor(challenge.frameBytesMax());
+      open(new LaneConnection(channel, limits, challenge.protocol()), challenge.node());
     } else if (message instanceof Refused(RefusalCode code, String detail)) {
       finish();
       onFailure(channel, code, detail);

@@ -36,6 +36,11 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
   static final int PROTOCOL_MAX = 2;
   static final String DIALLER = "roster-dialler";
   static final String DIALLED = "roster-dialled";
+
+  /** The size limit of a peer whose version does not state one. */
+  private static final int UNSTATED_BYTES_MAX = 16 << 20;
+
+  private static final int FRAME_BYTES_MIN = 1024;
   private static final int NONCE_BYTES = 32;
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -70,8 +75,20 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
     return ByteString.copyFrom(bytes);
   }
 
-  static Hello hello(String cluster, Dialler self, LaneInfo info, Route route) {
-    return new Hello(PROTOCOL_MIN, PROTOCOL_MAX, cluster, self, info, nonce(), route);
+  static Hello hello(LinkOptions options, Dialler self, LaneInfo info, Route route) {
+    int bytesMax = options.limits().frameBytesMax();
+    return new Hello(
+        PROTOCOL_MIN, PROTOCOL_MAX, options.cluster(), self, info, nonce(), route, bytesMax);
+  }
+
+  /**
+   * The limits for sending to a peer, which would close the connection on a frame above its own.
+   */
+  final LinkOptions.Limits limitsFor(int peerBytesMax) {
+    var own = options.limits();
+    int accepted = peerBytesMax == 0 ? UNSTATED_BYTES_MAX : peerBytesMax;
+    int bytesMax = Math.clamp(accepted, FRAME_BYTES_MIN, own.frameBytesMax());
+    return new LinkOptions.Limits(own.dataLanes(), bytesMax, own.bufferBytesMax());
   }
 
   @Override
