@@ -175,10 +175,11 @@ abstract class ToolboxContract {
 
           here.groups().join("elsewhere", self.pid());
           scope.join("new", self.pid());
+          assertThat(next(self)).isEqualTo(new GroupEvent.Joined("watched", "new", me));
+          scope.join("queued", self.pid());
           scope.demonitorScope(self.pid());
           scope.join("late", self.pid());
 
-          assertThat(next(self)).isEqualTo(new GroupEvent.Joined("watched", "new", me));
           assertThat(self.receive(Duration.ZERO)).isEmpty();
         });
   }

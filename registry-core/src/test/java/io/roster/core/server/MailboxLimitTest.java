@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.Request;
 import io.roster.core.partition.PartitionSupervisor;
+import io.roster.core.process.PlainProcess;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions;
 import io.roster.core.supervisor.ChildSpec;
@@ -13,6 +14,7 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -96,6 +98,56 @@ class MailboxLimitTest {
 
     assertThat(hasRoom.orElseThrow()).isTrue();
     assertThat(result).isEqualTo(new SendResult.Overloaded(pid, 3));
+  }
+
+  @Test
+  void a_plain_process_has_the_limit_of_its_start_options() {
+    Pid pid =
+        node.system()
+            .start(
+                PlainProcess.of(self -> self.receive(Void.class)),
+                StartOptions.DEFAULT.withMailboxMax(1));
+
+    assertThat(second(pid)).isEqualTo(new SendResult.Overloaded(pid, 1));
+  }
+
+  @Test
+  void messages_that_a_selective_receive_skips_count_against_the_limit() {
+    Pid pid =
+        node.system()
+            .start(
+                PlainProcess.of(self -> self.receive(Void.class)),
+                StartOptions.DEFAULT.withMailboxMax(100));
+
+    long taken =
+        IntStream.range(0, 100_000)
+            .filter(i -> node.system().send(pid, i) instanceof SendResult.Delivered)
+            .count();
+
+    assertThat(taken).isEqualTo(100);
+    assertThat(node.system().info(pid).orElseThrow().mailboxLength()).isEqualTo(100);
+  }
+
+  @Test
+  void a_skipped_message_makes_room_when_it_is_received() {
+    var seen = new Probe<Object>();
+    Pid pid =
+        node.system()
+            .start(
+                PlainProcess.of(
+                    self -> {
+                      while (true) {
+                        var _ = self.receive(String.class);
+                        seen.put(self.receive());
+                      }
+                    }),
+                StartOptions.DEFAULT.withMailboxMax(2));
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(node.system().send(pid, i)).isEqualTo(SendResult.delivered());
+      assertThat(node.system().send(pid, "go")).isEqualTo(SendResult.delivered());
+      assertThat(seen.next()).isEqualTo(i);
+    }
   }
 
   private CallResult<Boolean> postpone(ServerRef<Tape.Message> server, int messages) {

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.MonitorEvent;
 import io.roster.core.internal.process.Request;
 import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessSystem;
@@ -12,11 +13,13 @@ import io.roster.core.process.SendResult;
 import io.roster.net.transport.Transport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The nodes that this node has a link to. Thread-safe.
@@ -46,7 +49,9 @@ public final class Nodes {
 
   // Guarded by this, so that a monitor misses no event after its first list.
   private final Set<NodeId> connected = new TreeSet<>();
-  private final Set<Pid> monitors = new HashSet<>();
+
+  /** Each flag is true until its monitor is removed. */
+  private final Map<Pid, AtomicBoolean> monitors = new HashMap<>();
 
   private Nodes(ProcessSystem system, Network network) {
     this.system = system;
@@ -73,13 +78,17 @@ public final class Nodes {
   public synchronized List<NodeId> monitor(Pid pid) {
     system.requireHere(pid);
     if (system.onExit(pid, exitHook)) {
-      monitors.add(pid);
+      monitors.putIfAbsent(pid, new AtomicBoolean(true));
     }
     return list();
   }
 
+  /** Removes the monitor, and its events that {@code pid} has not yet received. */
   public synchronized void demonitor(Pid pid) {
-    monitors.remove(pid);
+    AtomicBoolean isActive = monitors.remove(pid);
+    if (isActive != null) {
+      isActive.set(false);
+    }
   }
 
   /** Sends a message to {@code node} and waits for the reply. */
@@ -128,11 +137,15 @@ public final class Nodes {
 
   private synchronized void up(NodeId node) {
     connected.add(node);
-    monitors.forEach(pid -> system.inform(pid, new NodeEvent.Up(node)));
+    inform(new NodeEvent.Up(node));
   }
 
   private synchronized void down(NodeId node) {
     connected.remove(node);
-    monitors.forEach(pid -> system.inform(pid, new NodeEvent.Down(node)));
+    inform(new NodeEvent.Down(node));
+  }
+
+  private void inform(NodeEvent event) {
+    monitors.forEach((pid, isActive) -> system.inform(pid, new MonitorEvent(event, isActive::get)));
   }
 }

@@ -1,12 +1,13 @@
 package io.roster.node.groups;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Table;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.HeldKeys;
+import io.roster.core.internal.process.MonitorEvent;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
@@ -20,8 +21,11 @@ import io.roster.node.groups.GroupMachine.GroupId;
 import io.roster.node.groups.wire.GroupChange;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +46,10 @@ final class GroupHost implements Scheduler {
   private final GroupMachine machine;
   private final HeldKeys<GroupId> joined;
   private final HeldKeys<Watched> watched;
-  private final SetMultimap<Watched, Pid> monitors = HashMultimap.create();
+
+  /** Each flag is true until its monitor is removed. */
+  private final Table<Watched, Pid, AtomicBoolean> monitors = HashBasedTable.create();
+
   private final Part part;
   private final Host<GroupMachine.Input, GroupMachine.Effect> host;
 
@@ -93,15 +100,18 @@ final class GroupHost implements Scheduler {
   /** Adds a monitor, and runs {@code query} before the first event. */
   synchronized <T> T monitor(Watched what, Pid pid, Function<GroupMachine, T> query) {
     system.requireHere(pid);
-    if (watched.add(what, pid)) {
-      monitors.put(what, pid);
+    if (watched.add(what, pid) && !monitors.contains(what, pid)) {
+      monitors.put(what, pid, new AtomicBoolean(true));
     }
     return query.apply(machine);
   }
 
   synchronized void demonitor(Watched what, Pid pid) {
     watched.remove(what, pid);
-    monitors.remove(what, pid);
+    AtomicBoolean isActive = monitors.remove(what, pid);
+    if (isActive != null) {
+      isActive.set(false);
+    }
   }
 
   synchronized void handle(GroupMachine.Input input) {
@@ -158,9 +168,12 @@ final class GroupHost implements Scheduler {
         change.isLeave()
             ? new GroupEvent.Left(scope, group, pids)
             : new GroupEvent.Joined(scope, group, pids);
-    Sets.union(
-            monitors.get(new Watched(change.scope(), Optional.of(change.group()))),
-            monitors.get(new Watched(change.scope(), Optional.empty())))
-        .forEach(pid -> system.inform(pid, event));
+    var ofGroup = monitors.row(new Watched(change.scope(), Optional.of(change.group())));
+    var ofScope = monitors.row(new Watched(change.scope(), Optional.empty()));
+    for (Pid pid : Sets.union(ofGroup.keySet(), ofScope.keySet())) {
+      var causes = Stream.of(ofGroup.get(pid), ofScope.get(pid)).filter(Objects::nonNull).toList();
+      system.inform(
+          pid, new MonitorEvent(event, () -> causes.stream().anyMatch(AtomicBoolean::get)));
+    }
   }
 }

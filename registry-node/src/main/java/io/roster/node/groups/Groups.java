@@ -99,10 +99,12 @@ public final class Groups {
         table -> Maps.toMap(names(table.keys()), group -> table.members(key(group))));
   }
 
+  /** Removes the monitor, and its events that {@code pid} has not yet received. */
   public void demonitor(String group, Pid pid) {
     host.demonitor(watched(group), pid);
   }
 
+  /** Like {@link #demonitor}, for the monitor of {@link #monitorScope}. */
   public void demonitorScope(Pid pid) {
     host.demonitor(new Watched(scope, Optional.empty()), pid);
   }

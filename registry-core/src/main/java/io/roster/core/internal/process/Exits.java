@@ -236,7 +236,7 @@ final class Exits {
     for (Object item : queued) {
       switch (item) {
         case Request request -> request.follow(to);
-        case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _ -> {}
+        case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _, MonitorEvent _ -> {}
         // The monitor ends with this process; the caller then monitors the new one.
         case Signal.Message call -> system.sender.sendNow(cell.pid(), to, call.withMonitor(null));
         default -> system.sender.sendNow(cell.pid(), to, item);

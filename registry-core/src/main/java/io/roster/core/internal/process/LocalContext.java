@@ -208,7 +208,7 @@ record LocalContext(ProcessCell cell) implements ProcessContext {
   @Override
   public boolean postponed(int messages) {
     cell.requireAlive();
-    cell.mailbox().postpone(messages);
+    cell.mailbox().postpone(messages + cell.runner().savedLength());
     return cell.mailbox().hasRoom();
   }
 

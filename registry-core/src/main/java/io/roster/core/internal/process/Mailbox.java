@@ -49,6 +49,8 @@ final class Mailbox {
       fieldVarHandle(lookup(), "tail", VarHandle.class, Mailbox.class, Node.class);
   private static final VarHandle HEAD =
       fieldVarHandle(lookup(), "head", VarHandle.class, Mailbox.class, Node.class);
+  private static final VarHandle RELEASED =
+      fieldVarHandle(lookup(), "released", VarHandle.class, Mailbox.class, int.class);
   private static final VarHandle NEXT =
       fieldVarHandle(lookup(), "next", VarHandle.class, Node.class, Node.class);
 
@@ -59,11 +61,11 @@ final class Mailbox {
 
   private final int lengthMax;
 
-  /** Messages that the process has taken and deferred. Producers may read a stale value. */
-  private int postponed;
-
-  /** A possibly stale copy of {@code head.index}. Saves most offers a cache miss. */
-  private int polled;
+  /**
+   * The number of messages that no longer count against the limit: {@code head.index}, less those
+   * that the process has taken and deferred. Only the consumer writes it.
+   */
+  private volatile int released;
 
   Mailbox(int lengthMax) {
     this.lengthMax = lengthMax;
@@ -79,15 +81,21 @@ final class Mailbox {
 
   /** Appends a user message unless the mailbox is full. */
   Offer offerBounded(Object body) {
-    return append(body, Math.max(0, lengthMax - postponed));
+    return append(body, lengthMax);
   }
 
   int lengthMax() {
     return lengthMax;
   }
 
+  /** Sets the number of polled messages that still count against the limit. */
   void postpone(int count) {
-    postponed = count;
+    RELEASED.setRelease(this, head.index - count);
+  }
+
+  /** Stops counting one message of {@link #take}. */
+  void release() {
+    RELEASED.setRelease(this, released + 1);
   }
 
   boolean hasRoom() {
@@ -101,13 +109,8 @@ final class Mailbox {
       if (last.body == CLOSED) {
         return Offer.CLOSED;
       }
-      // Unsigned, so that a very stale index appears to be far behind, not ahead.
-      if (Integer.compareUnsigned(last.index - polled, max) >= 0) {
-        int now = head.index;
-        polled = now;
-        if (last.index - now >= max) {
-          return Offer.FULL;
-        }
+      if (last.index - released >= max) {
+        return Offer.FULL;
       }
       node.index = last.index + 1;
       if (TAIL.compareAndSet(this, last, node)) {
@@ -127,6 +130,15 @@ final class Mailbox {
   }
 
   @Nullable Object poll() {
+    Object body = take();
+    if (body != null) {
+      release();
+    }
+    return body;
+  }
+
+  /** Like {@link #poll}, but the message counts against the limit until {@link #release}. */
+  @Nullable Object take() {
     Node last = head;
     Node first = last.next;
     if (first == null) {
@@ -150,7 +162,7 @@ final class Mailbox {
   }
 
   int length() {
-    int length = tail.index - head.index + postponed;
+    int length = tail.index - released;
     return tail.body == CLOSED ? length - 1 : length;
   }
 

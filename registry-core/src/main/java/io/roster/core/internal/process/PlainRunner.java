@@ -70,7 +70,7 @@ final class PlainRunner implements Runner {
       Consumer<ProcessCell> prepare) {
     var start = new StartPromise<Pid>(system);
     var named = new NamedBody(body, options.name(), start);
-    ProcessCell cell = system.createPlain(named, system.currentCell(), options.relations());
+    ProcessCell cell = system.createPlain(named, options);
     start.of(cell.pid(), options);
     ExitWatch exit = system.watchExit(cell.pid());
     exit.whenExited(reason -> start.complete(new StartResult.Failed<>(reason)));
@@ -151,7 +151,7 @@ final class PlainRunner implements Runner {
 
   /** Takes the oldest matching message. Returns empty on timeout. */
   Optional<Object> receive(ProcessCell cell, Predicate<Object> wanted, long nanos) {
-    Optional<Object> kept = takeSaved(wanted);
+    Optional<Object> kept = takeSaved(cell, wanted);
     if (kept.isPresent()) {
       return kept;
     }
@@ -170,9 +170,20 @@ final class PlainRunner implements Runner {
         park(cell, deadline);
         continue;
       }
+      Object message = select(cell, item, wanted);
+      if (message != null) {
+        return Optional.of(message);
+      }
+    }
+  }
+
+  /** Returns the message if it is wanted. A skipped one still counts against the mailbox limit. */
+  private @Nullable Object select(ProcessCell cell, Object item, Predicate<Object> wanted) {
+    boolean isSaved = false;
+    try {
       Object message = unwrap(cell, item);
       if (message == null) {
-        continue;
+        return null;
       }
       handled++;
       mayHaveMore = true;
@@ -180,14 +191,20 @@ final class PlainRunner implements Runner {
         cell.trace(new TraceEvent.Took(cell.pid(), message));
       }
       if (wanted.test(message)) {
-        return Optional.of(message);
+        return message;
       }
-      save(message);
+      save(item instanceof MonitorEvent ? item : message);
+      isSaved = true;
+      return null;
+    } finally {
+      if (!isSaved) {
+        cell.mailbox().release();
+      }
     }
   }
 
   private static @Nullable Object next(ProcessCell cell) {
-    return cell.isSuspended() ? null : cell.mailbox().poll();
+    return cell.isSuspended() ? null : cell.mailbox().take();
   }
 
   private static @Nullable Object unwrap(ProcessCell cell, Object item) {
@@ -199,6 +216,7 @@ final class PlainRunner implements Runner {
         yield request.body();
       }
       case Signal.Message call -> cell.system().dropIfExpired(call) ? null : call.body();
+      case MonitorEvent event -> event.isFlushed() ? null : event.body();
       case SystemTask task -> {
         task.run();
         yield null;
@@ -229,13 +247,13 @@ final class PlainRunner implements Runner {
     queue.add(message);
   }
 
-  private Optional<Object> takeSaved(Predicate<Object> wanted) {
+  private Optional<Object> takeSaved(ProcessCell cell, Predicate<Object> wanted) {
     SaveQueue queue = saved;
-    return queue == null ? Optional.empty() : queue.take(wanted);
+    return queue == null ? Optional.empty() : queue.take(cell.mailbox(), wanted);
   }
 
   boolean drop(ProcessCell cell, Predicate<Object> unwanted) {
-    return takeSaved(unwanted).isPresent() || cell.mailbox().remove(unwanted);
+    return takeSaved(cell, unwanted).isPresent() || cell.mailbox().remove(unwanted);
   }
 
   /** Messages that selective receives have skipped. Other threads read only the length. */
@@ -248,13 +266,19 @@ final class PlainRunner implements Runner {
       length = messages.size();
     }
 
-    Optional<Object> take(Predicate<Object> wanted) {
+    Optional<Object> take(Mailbox mailbox, Predicate<Object> wanted) {
       for (Iterator<Object> each = messages.iterator(); each.hasNext(); ) {
         Object message = each.next();
-        if (wanted.test(message)) {
+        if (message instanceof MonitorEvent event) {
+          message = event.isFlushed() ? null : event.body();
+        }
+        if (message == null || wanted.test(message)) {
           each.remove();
           length = messages.size();
-          return Optional.of(message);
+          mailbox.release();
+          if (message != null) {
+            return Optional.of(message);
+          }
         }
       }
       return Optional.empty();

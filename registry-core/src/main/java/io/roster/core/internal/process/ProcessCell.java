@@ -466,7 +466,7 @@ final class ProcessCell implements Schedulable {
   }
 
   int mailboxLength() {
-    return Math.max(0, mailbox.length() + runner.savedLength());
+    return Math.max(0, mailbox.length());
   }
 
   ProcessInfo info() {

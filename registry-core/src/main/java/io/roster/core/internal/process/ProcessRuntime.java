@@ -147,8 +147,7 @@ public final class ProcessRuntime implements ProcessSystem {
           "expected a start with a link inside a process, got: " + Thread.currentThread());
     }
     var runner = new ReactorRunner(reactor, options.runsOn(), options.relations());
-    int mailboxMax = options.mailboxMax() == 0 ? limits.mailboxMax() : options.mailboxMax();
-    ProcessCell cell = create(runner, starter, mailboxMax, options.relations());
+    ProcessCell cell = create(runner, starter, mailboxMax(options), options.relations());
     runner.schedule(cell, false);
     return cell.pid();
   }
@@ -169,6 +168,14 @@ public final class ProcessRuntime implements ProcessSystem {
   ProcessCell createPlain(
       ProcessBody body, @Nullable ProcessCell starter, StartRelations relations) {
     return create(new PlainRunner(body), starter, limits.mailboxMax(), relations);
+  }
+
+  ProcessCell createPlain(ProcessBody body, StartOptions options) {
+    return create(new PlainRunner(body), currentCell(), mailboxMax(options), options.relations());
+  }
+
+  private int mailboxMax(StartOptions options) {
+    return options.mailboxMax() == 0 ? limits.mailboxMax() : options.mailboxMax();
   }
 
   Pid runPlain(ProcessCell cell) {

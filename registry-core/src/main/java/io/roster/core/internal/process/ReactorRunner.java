@@ -246,6 +246,8 @@ final class ReactorRunner implements Runner {
       case Signal.Exit exit when cell.isParent(exit.from()) || exit.from().equals(partner) ->
           perform(cell, () -> new Reaction.Stop(exit.reason()));
       case Signal.Stop(Pid _, ExitReason reason) -> perform(cell, () -> new Reaction.Stop(reason));
+      case MonitorEvent event ->
+          event.isFlushed() || perform(cell, () -> react(cell, event.body()));
       case SystemTask task -> {
         task.run();
         yield true;
