@@ -14,6 +14,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.internal.NodeServices;
+import io.roster.node.internal.StopThread;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
@@ -207,9 +208,13 @@ public final class TestCluster implements AutoCloseable {
 
   private synchronized void crash(TestNode node) {
     if (!isClosed) {
-      idle.awaitFirst();
-      remove(node, State.KILLED);
-      runProtocols();
+      StopThread.run(
+          node.name().value(),
+          () -> {
+            idle.awaitFirst();
+            remove(node, State.KILLED);
+            runProtocols();
+          });
     }
   }
 
@@ -223,6 +228,11 @@ public final class TestCluster implements AutoCloseable {
       crash(node);
       return;
     }
+    Set<Pid> callers = services.callers();
+    StopThread.run(node.name().value(), () -> moveWorkersAndLeave(node, services, callers));
+  }
+
+  private void moveWorkersAndLeave(TestNode node, NodeServices services, Set<Pid> callers) {
     idle.awaitFirst();
     var drained = services.fleet().drainToLeave();
     runProtocols(
@@ -232,7 +242,7 @@ public final class TestCluster implements AutoCloseable {
                 : Optional.of(
                     "node %s to move its workers, got: %s"
                         .formatted(node.name(), services.fleet().moves())));
-    services.stopProcesses(node.options.stopTimeout());
+    services.stopProcesses(node.options.stopTimeout(), callers);
     idle.await();
     remove(node, State.LEFT);
     runProtocols();
@@ -421,6 +431,10 @@ public final class TestCluster implements AutoCloseable {
       return;
     }
     isClosed = true;
+    StopThread.run("test-cluster", this::stopNodes);
+  }
+
+  private void stopNodes() {
     topology.nodes().forEach(node -> node.inbox.close());
     try (loop;
         topology) {

@@ -1,6 +1,7 @@
 package io.roster.node;
 
 import com.google.common.base.Throwables;
+import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.node.config.BadOption;
 import io.roster.worker.RosterModule;
 import java.io.IOException;
@@ -34,9 +35,7 @@ final class ModuleLoader {
       var loader =
           new URLClassLoader(
               "module " + jar, new URL[] {url(jar)}, RosterModule.class.getClassLoader());
-      var listed =
-          load(loader).stream().filter(m -> loader.equals(m.getClass().getClassLoader())).toList();
-      var found = listed.isEmpty() ? scan(jar, loader) : listed;
+      var found = fromJar(jar, loader);
       if (found.isEmpty()) {
         throw new BadOption(
             "roster.modules",
@@ -46,6 +45,24 @@ final class ModuleLoader {
       modules.addAll(found);
     }
     return modules;
+  }
+
+  private static List<RosterModule> fromJar(Path jar, ClassLoader loader) {
+    try (var _ = new ContextLoader(loader).enter()) {
+      var listed =
+          load(loader).stream().filter(m -> loader.equals(m.getClass().getClassLoader())).toList();
+      return listed.isEmpty() ? scan(jar, loader) : listed;
+    }
+  }
+
+  /** The loaders of the jars that {@link #fromJars} found these modules in. */
+  static List<URLClassLoader> loadersOf(List<RosterModule> modules) {
+    return modules.stream()
+        .map(module -> module.getClass().getClassLoader())
+        .filter(URLClassLoader.class::isInstance)
+        .map(URLClassLoader.class::cast)
+        .distinct()
+        .toList();
   }
 
   /** Instantiates the module classes of a jar that lists none in {@code META-INF/services}. */

@@ -2,6 +2,7 @@ package io.roster.node;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -24,6 +25,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.NodeStopper;
 import io.roster.node.internal.StopStack;
+import io.roster.node.internal.StopThread;
 import io.roster.node.internal.links.Admission;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.locks.Locks;
@@ -34,6 +36,7 @@ import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +98,7 @@ public final class RosterNode implements Workers, AutoCloseable {
         options,
         parts.services(),
         stopper::drainAndLeave,
-        stops::stopAll,
+        stopper::crash,
         new Network(parts, admin, stopper));
   }
 
@@ -147,6 +150,7 @@ public final class RosterNode implements Workers, AutoCloseable {
   public static final class Builder {
     private final NodeOptions options;
     private final List<RosterModule> modules = new ArrayList<>();
+    private final List<URLClassLoader> jars = new ArrayList<>();
     private boolean leavesOnShutdown = true;
 
     private Builder(NodeOptions options) {
@@ -161,7 +165,9 @@ public final class RosterNode implements Workers, AutoCloseable {
     /** Adds the modules on the class path and in the jars of {@link NodeOptions#modules}. */
     public Builder withModulesFound() {
       modules.addAll(ModuleLoader.fromClassPath());
-      modules.addAll(ModuleLoader.fromJars(options.modules()));
+      List<RosterModule> inJars = ModuleLoader.fromJars(options.modules());
+      modules.addAll(inJars);
+      jars.addAll(ModuleLoader.loadersOf(inJars));
       return this;
     }
 
@@ -175,11 +181,20 @@ public final class RosterNode implements Workers, AutoCloseable {
     }
 
     /**
-     * Starts all parts. The node becomes ready later: see {@link RosterNode#awaitReady}.
+     * Starts all parts. The node becomes ready later: see {@link RosterNode#awaitReady}. All code
+     * that it runs gets the context class loader of the calling thread, extended by the module
+     * jars.
      *
      * @throws NodeStartException for example if a port is in use; nothing is left running
      */
     public RosterNode start() throws NodeStartException {
+      ClassLoader application = Thread.currentThread().getContextClassLoader();
+      try (var _ = new ContextLoader(ModulesClassLoader.of(application, jars)).enter()) {
+        return startParts();
+      }
+    }
+
+    private RosterNode startParts() throws NodeStartException {
       var stops = new StopStack();
       RosterNode node = null;
       try {
@@ -199,7 +214,7 @@ public final class RosterNode implements Workers, AutoCloseable {
         return node;
       } catch (Exception e) {
         if (node == null) {
-          stops.stopAll();
+          StopThread.run(options.name().value(), stops::stopAll);
         } else {
           node.crash();
           node.stopped.join(); // the shutdown hook may already be stopping the node
@@ -340,7 +355,7 @@ public final class RosterNode implements Workers, AutoCloseable {
   /**
    * Moves the workers to other nodes, leaves the cluster and stops. Blocks for at most the drain
    * and stop timeouts of {@link NodeOptions}. Later calls wait for the first and return the same
-   * report.
+   * report. An interrupt does not shorten it, and the thread stays interrupted.
    */
   public LeaveReport leave() {
     stopOnce(leave);

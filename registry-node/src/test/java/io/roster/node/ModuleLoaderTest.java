@@ -7,7 +7,9 @@ import io.roster.worker.RosterModule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +47,21 @@ final class ModuleLoaderTest {
     assertThat(ModuleLoader.fromJars(List.of(jar)))
         .map(RosterModule::name)
         .containsExactly("shop.Shop");
+  }
+
+  @Test
+  void the_context_loader_of_a_node_finds_the_classes_and_resources_of_all_jars() throws Exception {
+    var shop =
+        Files.move(jarOf(MODULE.formatted("public class Shop", "")), folder.resolve("first.jar"));
+    var other = jarOf(MODULE.formatted("public class Shop", "public record Item() {}"));
+    var jars = ModuleLoader.loadersOf(ModuleLoader.fromJars(List.of(shop, other)));
+
+    var loader = Objects.requireNonNull(ModulesClassLoader.of(getClass().getClassLoader(), jars));
+
+    assertThat(loader.loadClass("shop.Shop").getClassLoader()).isSameAs(jars.get(0));
+    assertThat(loader.loadClass("shop.Shop$Item").getClassLoader()).isSameAs(jars.get(1));
+    assertThat(loader.getResource("shop/Shop$Item.class")).isNotNull();
+    assertThat(Collections.list(loader.getResources("shop/Shop.class"))).hasSize(2);
   }
 
   @Test

@@ -69,6 +69,8 @@ public final class Part implements Scheduler, AutoCloseable {
       var executor =
           new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
       executor.setRemoveOnCancelPolicy(true);
+      // Now, so that the thread inherits the class loader of the thread that starts the node.
+      executor.prestartCoreThread();
       return new OwnThread(executor);
     }
 

@@ -167,7 +167,11 @@ final class ServerReactor<S, M> implements Reactor {
   /** Iterative, because a server may continue indefinitely. A kill stops it between steps. */
   private Reaction continueWith(Object first) throws Exception {
     Object message = first;
-    while (context().system().isAlive(context().pid())) {
+    while (true) {
+      Thread.interrupted(); // the previous step may have left the flag set
+      if (!context().system().isAlive(context().pid())) {
+        return Reaction.CONTINUE;
+      }
       Next<S> next = server.handle(message(message), currentState());
       if (!(next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more)))) {
         return apply(next, "handle", message);
@@ -175,7 +179,6 @@ final class ServerReactor<S, M> implements Reactor {
       state = after;
       message = more;
     }
-    return Reaction.CONTINUE;
   }
 
   @Override

@@ -11,10 +11,17 @@ public final class SystemTimers implements Timers, AutoCloseable {
 
   private final ScheduledThreadPoolExecutor executor;
 
+  /** Actions run with the context class loader of the thread that calls this constructor. */
   public SystemTimers(String threadName) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
     executor =
         new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name(threadName).daemon(true).factory());
+            1,
+            task -> {
+              Thread thread = Thread.ofPlatform().name(threadName).daemon(true).unstarted(task);
+              thread.setContextClassLoader(loader);
+              return thread;
+            });
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     // Silently drop timers after close().

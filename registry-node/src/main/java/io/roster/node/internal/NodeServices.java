@@ -1,5 +1,6 @@
 package io.roster.node.internal;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
@@ -23,6 +24,7 @@ import io.roster.node.names.GlobalNames;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Set;
 
 /** What applications use of a node. It is the same in production and in a test cluster. */
 public record NodeServices(
@@ -80,9 +82,17 @@ public record NodeServices(
         .orElse(FleetOptions.DEFAULT);
   }
 
-  /** Stops the application's processes. Blocks for at most {@code timeout}. */
-  public void stopProcesses(Duration timeout) {
+  /** The top-level processes that wait for the current thread. */
+  public Set<Pid> callers() {
+    return OrderlyStop.callers(ports.system());
+  }
+
+  /**
+   * Stops the application's processes, except {@code callers}. Blocks for at most {@code timeout}.
+   */
+  public void stopProcesses(Duration timeout, Set<Pid> callers) {
     var spared = new HashSet<>(toolbox.locks().holders());
+    spared.addAll(callers);
     spared.add(Part.supervisor(ports.system()));
     OrderlyStop.stopRoots(ports.system(), timeout, spared);
   }

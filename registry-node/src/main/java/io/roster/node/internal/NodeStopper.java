@@ -1,36 +1,55 @@
 package io.roster.node.internal;
 
+import io.roster.core.identity.Pid;
 import io.roster.node.config.NodeOptions;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The steps that stop a node. They block, within the timeouts of the options. */
+/**
+ * The steps that stop a node. They block, within the timeouts of the options, and ignore
+ * interrupts.
+ */
 public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStopper.class);
   private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
 
   /** Moves the workers to other nodes, then leaves the cluster. */
   public void drainAndLeave() {
-    try {
-      drain();
-    } finally {
-      leave();
-    }
+    run(
+        callers -> {
+          try {
+            drain();
+          } finally {
+            stop(callers, this::announceLeave);
+          }
+        });
   }
 
   /** Leaves the cluster without moving workers. */
   public void leave() {
-    stop(this::announceLeave);
+    run(callers -> stop(callers, this::announceLeave));
   }
 
   /** Stops without notifying other nodes, which see a crash. */
   public void stopSilently() {
-    stop(() -> {});
+    run(callers -> stop(callers, () -> {}));
+  }
+
+  /** Like {@link #stopSilently}, but kills the processes. */
+  public void crash() {
+    run(_ -> stops.stopAll());
+  }
+
+  private void run(Consumer<Set<Pid>> steps) {
+    Set<Pid> callers = parts.services().callers();
+    StopThread.run(options.name().value(), () -> steps.accept(callers));
   }
 
   private void drain() {
@@ -58,11 +77,11 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   }
 
   /** Processes get half of the timeout, which leaves time for the parts. */
-  private void stop(Runnable afterProcesses) {
+  private void stop(Set<Pid> callers, Runnable afterProcesses) {
     var timeout = options.stopTimeout();
     long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      parts.services().stopProcesses(timeout.dividedBy(2));
+      parts.services().stopProcesses(timeout.dividedBy(2), callers);
       afterProcesses.run();
     } finally {
       stopParts(Duration.ofNanos(deadline - System.nanoTime()));
@@ -71,7 +90,8 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
 
   /** Uses a daemon thread, so that a part that hangs blocks neither the caller nor the JVM. */
   private void stopParts(Duration timeout) {
-    var thread = Thread.ofPlatform().daemon().name("stop@" + options.name()).start(stops::stopAll);
+    var thread =
+        Thread.ofPlatform().daemon().name("stop-parts@" + options.name()).start(stops::stopAll);
     try {
       if (!thread.join(timeout)) {
         LOG.warn("{}: some parts did not stop in time", parts.system().node());

@@ -1,6 +1,7 @@
 package io.roster.node.internal;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -9,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +29,9 @@ final class OrderlyStop {
   static void stopRoots(ProcessSystem system, Duration timeout, Set<Pid> spared) {
     var reason = new ExitReason.NodeLeaving(system.node().name());
     long deadline = System.nanoTime() + timeout.toNanos();
+    Set<Pid> callers = callers(system);
     for (Pid root : roots(system)) {
-      if (spared.contains(root)) {
+      if (spared.contains(root) || callers.contains(root)) {
         continue;
       }
       var rest = Duration.ofNanos(deadline - System.nanoTime());
@@ -40,14 +43,22 @@ final class OrderlyStop {
     }
   }
 
+  /** The top-level processes that are the caller or wait for it to start. */
+  static Set<Pid> callers(ProcessSystem system) {
+    return system.current().map(ProcessContext::pid).stream()
+        .flatMap(
+            self ->
+                roots(system).stream()
+                    .filter(root -> root.equals(self) || system.isAwaitedBy(root)))
+        .collect(Collectors.toSet());
+  }
+
   private static List<Pid> roots(ProcessSystem system) {
-    Pid self = system.self();
     return system.processes().stream()
         .map(system::info)
         .flatMap(Optional::stream)
         .filter(info -> info.ancestors().isEmpty())
         .map(ProcessInfo::pid)
-        .filter(root -> !root.equals(self) && !system.isAwaitedBy(root))
         .sorted(Comparator.reverseOrder())
         .toList();
   }

@@ -21,7 +21,11 @@ final class Balancer implements Runnable {
   private final Carriers carriers;
   private final BalancingRule<Carrier> balancing = new BalancingRule<>();
   private final Thread thread =
-      Thread.ofPlatform().daemon().name("roster-carriers").unstarted(this);
+      Thread.ofPlatform()
+          .daemon()
+          .name("roster-carriers")
+          .inheritInheritableThreadLocals(false)
+          .unstarted(this);
   private ScalingRule rule;
   private final AtomicInteger checks = new AtomicInteger();
   private int quiet;

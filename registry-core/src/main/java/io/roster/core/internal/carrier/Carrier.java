@@ -30,7 +30,8 @@ final class Carrier extends Thread {
   private volatile boolean awaitsIo;
 
   Carrier(Carriers pool, int number) {
-    super("roster-carrier-" + number);
+    // Inherits nothing, because it outlives the application that started it.
+    super(null, null, "roster-carrier-" + number, 0, false);
     this.pool = pool;
     setDaemon(true);
   }

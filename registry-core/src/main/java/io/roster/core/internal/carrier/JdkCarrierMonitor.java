@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class JdkCarrierMonitor {
 
   private static final JdkCarrierMonitor OF_JVM =
-      new JdkCarrierMonitor(
-          JdkCarriers.ofJvm(), Ticker.SYSTEM, () -> new SystemTimers("carriers@jvm"));
+      new JdkCarrierMonitor(JdkCarriers.ofJvm(), Ticker.SYSTEM, JdkCarrierMonitor::sharedTimers);
 
   /** After this many checks with a free carrier, the monitor slows to {@link #IDLE_INTERVAL}. */
   static final int IDLE_CHECKS = 40;
@@ -37,6 +36,13 @@ public final class JdkCarrierMonitor {
     this.carriers = carriers;
     this.ticker = ticker;
     this.timers = timers;
+  }
+
+  /** The timers may outlive the first process system, so they must not get its class loader. */
+  private static Timers sharedTimers() {
+    try (var _ = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
+      return new SystemTimers("carriers@jvm");
+    }
   }
 
   public static JdkCarrierMonitor ofJvm() {

@@ -21,7 +21,8 @@ interface JdkCarriers {
 
   static JdkCarriers ofJvm() {
     var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
-    var threads = Thread.ofVirtual().name("carriers@jvm").factory();
+    var threads =
+        Thread.ofVirtual().name("carriers@jvm").inheritInheritableThreadLocals(false).factory();
     return new JdkCarriers() {
       @Override
       public int number() {

@@ -142,6 +142,7 @@ final class PlainRunner implements Runner {
     } catch (Throwable thrown) {
       reason = Exits.reasonFor(cell, thrown);
     }
+    Thread.interrupted(); // exit hooks run on this thread
     if (cell.isAlive()) {
       cell.system().exits.terminate(cell, reason == null ? ExitReason.normal() : reason);
     }

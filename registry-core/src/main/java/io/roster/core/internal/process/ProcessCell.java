@@ -210,6 +210,7 @@ final class ProcessCell implements Schedulable {
 
   @Override
   public void run(ThreadContext context) {
+    system.loader.install(); // the thread's previous process may have changed it
     context.setProcess(this);
     runner.run(this, context);
     context.setProcess(null);

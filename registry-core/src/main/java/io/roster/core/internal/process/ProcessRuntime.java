@@ -10,6 +10,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.internal.collection.ForwardingTable;
 import io.roster.core.internal.collection.PidChain;
 import io.roster.core.internal.collection.ProcessTable;
@@ -69,6 +70,9 @@ public final class ProcessRuntime implements ProcessSystem {
   final SignalSender sender = new SignalSender(this);
   final TimedSends timedSends = new TimedSends(this);
   final LongAdder refused = new LongAdder();
+
+  /** For all code that this system runs: the loader of the thread that built it. */
+  final ContextLoader loader = ContextLoader.current();
 
   /** Times out blocking waits. Always uses real time, even with custom {@link #timers}. */
   final SystemTimers waits;
@@ -489,7 +493,7 @@ public final class ProcessRuntime implements ProcessSystem {
 
   @Override
   public void guarded(String description, Runnable callback) {
-    try {
+    try (var _ = loader.enter()) {
       ThreadContext.runOutsideProcess(callback);
     } catch (ProcessExited _) {
       // The process that registered the callback has exited.

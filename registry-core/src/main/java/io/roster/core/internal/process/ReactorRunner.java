@@ -313,6 +313,9 @@ final class ReactorRunner implements Runner {
       }
     } catch (Throwable thrown) {
       reason = Exits.reasonFor(cell, thrown);
+    } finally {
+      // A handler may leave the flag set. A kill is not lost: it first marks the process dead.
+      Thread.interrupted();
     }
     if (cell.isAlive()) {
       cell.system().exits.terminate(cell, terminate(cell, reason));

@@ -5,6 +5,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Scheduler;
 import io.roster.net.internal.EventLoopScheduler;
@@ -55,6 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class GossipMembership implements Membership, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipMembership.class);
 
+  private final ContextLoader loader = ContextLoader.current();
   private final NodeId id;
   private final GossipSettings settings;
   private final EventLoop loop;
@@ -163,7 +165,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     scheduler.execute(
         () -> {
           if (!closed.get()) {
-            var subscription = new Subscription(id.name(), listener);
+            var subscription = new Subscription(id.name(), loader, listener);
             subscriptions.add(subscription);
             members().stream()
                 .filter(Member::isUp)

@@ -1,6 +1,7 @@
 package io.roster.net.membership.internal.udp;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,9 +20,10 @@ final class Subscription {
   private final Membership.Listener listener;
   private final ThreadPoolExecutor thread;
 
-  Subscription(NodeName node, Membership.Listener listener) {
+  Subscription(NodeName node, ContextLoader loader, Membership.Listener listener) {
     this.listener = listener;
-    var factory = Thread.ofPlatform().daemon().name("member-events@" + node).factory();
+    var factory =
+        loader.threads(Thread.ofPlatform().daemon().name("member-events@" + node).factory());
     thread =
         new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), factory);
     thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());

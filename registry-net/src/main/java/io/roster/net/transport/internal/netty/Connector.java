@@ -1,5 +1,6 @@
 package io.roster.net.transport.internal.netty;
 
+import com.google.common.collect.Streams;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -20,6 +21,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.internal.link.LinkEffect;
 import io.roster.net.transport.internal.link.LinkMachine;
@@ -77,11 +79,13 @@ final class Connector {
 
   static ThreadFactory threads(String role, String owner) {
     var next = new AtomicInteger();
-    return task ->
-        Thread.ofPlatform()
-            .daemon()
-            .name(role + "-" + next.getAndIncrement() + "@" + owner)
-            .unstarted(task);
+    return ContextLoader.current()
+        .threads(
+            task ->
+                Thread.ofPlatform()
+                    .daemon()
+                    .name(role + "-" + next.getAndIncrement() + "@" + owner)
+                    .unstarted(task));
   }
 
   /** Binds a port, which accepts connections once auto-read is on. A failure closes this object. */
@@ -207,7 +211,11 @@ final class Connector {
     return handler;
   }
 
+  /** Waits for the event loops to stop, unless a callback on one of them calls it. */
   void close() {
-    var _ = loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+    var stopped = loops.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+    if (Streams.stream(loops).noneMatch(loop -> loop.inEventLoop())) {
+      var _ = stopped.awaitUninterruptibly();
+    }
   }
 }

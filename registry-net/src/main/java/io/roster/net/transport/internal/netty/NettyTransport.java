@@ -3,6 +3,7 @@ package io.roster.net.transport.internal.netty;
 import io.netty.channel.Channel;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.Feature;
@@ -59,6 +60,9 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   private final AtomicReferenceArray<@Nullable Handler> handlers =
       new AtomicReferenceArray<>(
           Stream.of(Feature.values()).mapToInt(Feature::number).max().orElse(0) + 1);
+
+  /** Listeners decode the application's messages, often on a thread that all nodes share. */
+  private final ContextLoader loader = ContextLoader.current();
 
   private final RefusalLog refusals = new RefusalLog();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -230,7 +234,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
       LOG.debug("{}: dropped a frame from {}: no handler for feature {}", self, from, feature);
       return;
     }
-    try {
+    try (var _ = loader.enter()) {
       handler.listener.onFrame(from, new Frame(handler.feature, data.payload()));
     } catch (RuntimeException e) {
       LOG.error("{}: failed to handle a {} frame from {}", self, handler.feature, from, e);
