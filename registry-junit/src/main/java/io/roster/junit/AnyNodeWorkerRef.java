@@ -5,6 +5,7 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.worker.WorkerRef;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -14,6 +15,12 @@ record AnyNodeWorkerRef<M>(String name, Supplier<WorkerRef<M>> onNode) implement
   @Override
   public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     return onNode.get().call(request, timeout);
+  }
+
+  @Override
+  public <R> CompletableFuture<CallResult<R>> callAsync(
+      Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
+    return onNode.get().callAsync(request, timeout);
   }
 
   @Override

@@ -120,13 +120,12 @@ public final class TestCluster implements AutoCloseable {
    * killed. During a split, use {@link Workers#worker} of a node on the side that you mean.
    */
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    var _ = node().worker(type, id); // checks the arguments
-    return new AnyNodeWorkerRef<>(type.nameOf(id).value(), () -> node().worker(type, id));
+    return new AnyNodeWorkerRef<>(node().worker(type, id).name(), () -> node().worker(type, id));
   }
 
   /** The name of the node that runs this worker, as {@link #node()} sees it. */
   public String nodeOf(WorkerType<?, ?, ?> type, String id) {
-    return nodeOf(type.nameOf(id).value());
+    return nodeOf(type.isPerId() ? type.nameOf(id).value() : id);
   }
 
   /** The name of the node that runs the owner of a global name, as {@link #node()} sees it. */

@@ -1,18 +1,22 @@
 package io.roster.worker;
 
 import io.roster.core.process.SendResult;
+import io.roster.core.server.CallException;
+import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
  * A reference to a worker, wherever it runs. Thread-safe, cheap, and valid across moves and
  * restarts.
  *
- * <p>Every method waits while the worker starts. Messages of one thread keep their order. A message
- * is never sent twice: if the worker's node fails during a call, the call fails, and {@link
+ * <p>A message waits while the worker starts, moves or restarts. Messages of one thread keep their
+ * order, also through different references of one node or client. A message is never sent twice: if
+ * the worker's node fails during a call, the call fails, and {@link
  * io.roster.core.server.CallFailure#certainlyNotRun} tells whether a retry is safe.
  *
  * @param <M> the worker's messages
@@ -37,6 +41,50 @@ public interface WorkerRef<M> {
 
   /** Sends a request and returns the reply or the failure. */
   <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout);
+
+  /**
+   * Like {@link #call(Function)}, but does not wait. The future completes with the reply, or
+   * exceptionally with a {@link CallException}. See {@link #callAsync(Function, Duration)}.
+   */
+  default <R> CompletableFuture<R> callAsync(Function<ReplyTo<R>, ? extends M> request) {
+    CompletableFuture<CallResult<R>> call = callAsync(request, ServerRef.DEFAULT_TIMEOUT);
+    CompletableFuture<R> reply = new CompletableFuture<>();
+    var _ =
+        call.whenComplete(
+            (result, error) -> {
+              switch (result) {
+                case null -> reply.completeExceptionally(error);
+                case CallResult.Replied<R>(R value) -> reply.complete(value);
+                case CallResult.Failed<R>(CallFailure failure) ->
+                    reply.completeExceptionally(new CallException(failure));
+              }
+            });
+    var _ = reply.whenComplete((_, _) -> call.cancel(false));
+    return reply;
+  }
+
+  /**
+   * Like {@link #call(Function, Duration)}, but never blocks, and needs no thread while the call is
+   * pending.
+   *
+   * <ul>
+   *   <li>{@code request} runs once, on the calling thread. The worker gets the message as it is
+   *       then.
+   *   <li>The future completes on a new virtual thread, so dependent stages may block. They must
+   *       not use a worker's state: send the result to the worker as a message.
+   *   <li>Cancelling the future cancels the call. A worker that has begun to handle it continues.
+   *   <li>The timeout completes the future, and so does closing the node or client.
+   *   <li>A node or client has at most 65,536 pending calls. Further calls fail with {@link
+   *       CallFailure.Overloaded}.
+   * </ul>
+   *
+   * <p>All references of Roster override this method. The default only runs the blocking call on a
+   * new virtual thread, in no defined order.
+   */
+  default <R> CompletableFuture<CallResult<R>> callAsync(
+      Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
+    return CompletableFuture.supplyAsync(() -> call(request, timeout), Thread::startVirtualThread);
+  }
 
   /**
    * Sends a message without waiting for the handler. Delivery is at most once.

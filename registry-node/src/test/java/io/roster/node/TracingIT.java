@@ -12,6 +12,8 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
+import io.roster.worker.WorkerType;
+import io.roster.worker.Workers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +59,26 @@ class TracingIT {
       assertThat(TELEMETRY.getSpans())
           .extracting(span -> span.getStatus().getStatusCode())
           .containsExactly(StatusCode.ERROR, StatusCode.ERROR);
+    }
+  }
+
+  @Test
+  void an_asynchronous_call_that_waits_for_its_worker_stays_in_its_trace() throws Exception {
+    var type =
+        WorkerType.perId("ids", CounterModule.Counter.class, _ -> new CounterModule.Counter(0));
+    try (var node = RosterNode.start(NodeOptions.loopback("a"), type);
+        var client = RosterClient.connect("localhost:" + node.linkAddress().getPort(), type)) {
+      for (Workers caller : List.of(node, client)) {
+        var root = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
+        var worker = caller.worker(type, root.getSpanContext().getSpanId());
+        try (var _ = root.makeCurrent()) {
+          worker.callAsync(CounterModule.Get::new, TIMEOUT).join().orElseThrow();
+        }
+
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> descendants(root.getSpanContext().getSpanId()).contains("handle Get"));
+      }
     }
   }
 

@@ -56,6 +56,24 @@ class RosterAutoConfigurationIT {
   }
 
   @Test
+  void the_workers_bean_calls_a_declared_worker_without_waiting() {
+    var type =
+        WorkerType.of(
+            "declared", Tally.class, String.class, (_, text) -> new Tally(new Signature(text)));
+    runner
+        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own"))
+        .withBean(WorkerType.class, () -> type)
+        .run(
+            context -> {
+              var _ = context.getBean(RosterNode.class).fleet().start("tally", type, "call ");
+
+              var tally = context.getBean(Workers.class).worker(type, "tally");
+
+              assertThat(tally.callAsync(Count::new).join()).isEqualTo("call 1");
+            });
+  }
+
+  @Test
   void a_client_starts_without_a_cluster_and_without_the_libraries_of_a_node() {
     runner
         .withClassLoader(

@@ -27,7 +27,8 @@ public final class ReplyTo<R extends @Nullable Object> {
     this.alias = alias;
   }
 
-  static <R extends @Nullable Object> ReplyTo<R> of(ProcessSystem system, Request request) {
+  /** Internal: public only for calls to workers. */
+  public static <R extends @Nullable Object> ReplyTo<R> of(ProcessSystem system, Request request) {
     return new ReplyTo<>(system, request, null);
   }
 

@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples of the embedding guide. */
@@ -74,6 +75,32 @@ class EmbeddingDocsIT {
       // @end
       assertThat(text).isEqualTo("now 1");
     }
+  }
+
+  @Test
+  void calls_run_in_parallel_without_a_thread_each() throws Exception {
+    try (var node = RosterNode.start(NodeOptions.loopback("a"), Counter.TYPE)) {
+      // @start region=async
+      CompletableFuture<Integer> ada =
+          node.worker(Counter.TYPE, "ada").callAsync(reply -> new Counter.Add(1, reply));
+      CompletableFuture<Integer> bob =
+          node.worker(Counter.TYPE, "bob").callAsync(reply -> new Counter.Add(2, reply));
+      CompletableFuture<Integer> sum = ada.thenCombine(bob, Integer::sum);
+      // @end
+      assertThat(sum.join()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void a_declared_worker_has_a_typed_reference() throws Exception {
+    // @start region=declared
+    var type = WorkerType.of("total", Counter.class, String.class, (_, _) -> new Counter());
+    try (var node = RosterNode.start(NodeOptions.loopback("a"), type)) {
+      var _ = node.fleet().start("visitors", type, "");
+      int total = node.worker(type, "visitors").call(reply -> new Counter.Add(1, reply));
+      assertThat(total).isEqualTo(1);
+    }
+    // @end
   }
 
   @Test

@@ -180,9 +180,9 @@ final class ClientConnection implements AutoCloseable {
   }
 
   /** The future never completes exceptionally. */
-  CompletableFuture<Result> request(Operation operation, Duration timeout, String traceparent) {
-    long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    var future = new CompletableFuture<Result>();
+  RequestFuture request(Operation operation, Duration timeout, String traceparent) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+    var future = new RequestFuture();
     locked(
         () -> {
           CallFailure rejection = rejection();
@@ -191,10 +191,20 @@ final class ClientConnection implements AutoCloseable {
             return;
           }
           long id = nextId++;
+          future.id = id;
           var expiry = after(timeout, () -> expire(id));
           send(new Pending(id, operation, traceparent, deadlineNanos, expiry, future));
         });
     return future;
+  }
+
+  final class RequestFuture extends CompletableFuture<Result> {
+    private long id;
+
+    /** Ends the request now, as its timeout would. */
+    void abandon() {
+      locked(() -> expire(id));
+    }
   }
 
   private @Nullable CallFailure rejection() {

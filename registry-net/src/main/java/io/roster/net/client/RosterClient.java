@@ -140,7 +140,9 @@ public final class RosterClient implements Workers, AutoCloseable {
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    return new ClientWorkerRef<>(this, type.nameOf(id).value());
+    return type.isPerId()
+        ? new ClientWorkerRef<>(this, type.nameOf(id), "")
+        : new ClientWorkerRef<>(this, new ProcessName(id), type.alias());
   }
 
   /**
@@ -153,13 +155,26 @@ public final class RosterClient implements Workers, AutoCloseable {
     return await(callAsync(to, request, timeout));
   }
 
-  /** Like {@link #call}, but does not wait. The future never completes exceptionally. */
+  /**
+   * Like {@link #call}, but does not wait. The future never completes exceptionally. It completes
+   * on the client's I/O or timer thread, so dependent stages must not block. Those of {@link
+   * WorkerRef#callAsync} may.
+   */
   public <R> CompletableFuture<CallResult<R>> callAsync(
       ClientTarget to, Function<ReplyTo<R>, ?> request, Duration timeout) {
+    return startCall(to, "", request, timeout).result().thenApply(this::replyOf);
+  }
+
+  /** {@code workerType} is empty unless the recipient must be a declared worker of that type. */
+  <R> Pending startCall(
+      ClientTarget to, String workerType, Function<ReplyTo<R>, ?> request, Duration timeout) {
     ReplyTo<R> replyTo =
         ReplyTo.of(handles, new Alias(handles.node(), nextAlias.incrementAndGet()));
-    return deliver(to, request.apply(replyTo), timeout, true)
-        .thenApply(result -> result instanceof Result.Reply reply ? decode(reply) : failed(result));
+    return deliver(to, workerType, request.apply(replyTo), timeout, true);
+  }
+
+  <R> CallResult<R> replyOf(Result result) {
+    return result instanceof Result.Reply reply ? decode(reply) : failed(result);
   }
 
   @SuppressWarnings("unchecked") // the ReplyTo fixed the type of the reply
@@ -184,7 +199,13 @@ public final class RosterClient implements Workers, AutoCloseable {
   /** Like {@link #send}, but does not wait. The future never completes exceptionally. */
   public CompletableFuture<CallResult<SendResult.Delivered>> sendAsync(
       ClientTarget to, Object message, Duration timeout) {
-    return deliver(to, message, timeout, false)
+    return sendAsync(to, "", message, timeout);
+  }
+
+  CompletableFuture<CallResult<SendResult.Delivered>> sendAsync(
+      ClientTarget to, String workerType, Object message, Duration timeout) {
+    return deliver(to, workerType, message, timeout, false)
+        .result()
         .thenApply(
             result ->
                 result instanceof Result.Delivered
@@ -204,18 +225,23 @@ public final class RosterClient implements Workers, AutoCloseable {
                         : failed(result)));
   }
 
-  private CompletableFuture<Result> deliver(
-      ClientTarget to, Object message, Duration timeout, boolean isCall) {
+  /** A message that waits for its result, which is never an exception. */
+  record Pending(CompletableFuture<Result> result, Runnable cancel) {}
+
+  private Pending deliver(
+      ClientTarget to, String workerType, Object message, Duration timeout, boolean isCall) {
     try {
       var encoded = types.encode(message);
       var span = TRACING.sending((isCall ? "call " : "send ") + encoded.type(), traceparent.get());
-      var deliver = new Operation.Deliver(to.recipient(), encoded.type(), encoded.value(), isCall);
-      return connection
-          .request(deliver, timeout, span.traceparent())
-          .whenComplete((result, _) -> result.endSpan(span));
+      var deliver =
+          new Operation.Deliver(
+              to.recipient(), encoded.type(), encoded.value(), isCall, workerType);
+      var request = connection.request(deliver, timeout, span.traceparent());
+      return new Pending(
+          request.whenComplete((result, _) -> result.endSpan(span)), request::abandon);
     } catch (CodecException e) {
-      return CompletableFuture.completedFuture(
-          new Result.Failure(new CallFailure.NotEncodable(String.valueOf(e.getMessage()))));
+      var failure = new CallFailure.NotEncodable(String.valueOf(e.getMessage()));
+      return new Pending(CompletableFuture.completedFuture(new Result.Failure(failure)), () -> {});
     }
   }
 
@@ -227,7 +253,7 @@ public final class RosterClient implements Workers, AutoCloseable {
   }
 
   /** An interrupt ends the wait but does not cancel the request. */
-  private static <R> CallResult<R> await(CompletableFuture<CallResult<R>> future) {
+  static <R> CallResult<R> await(CompletableFuture<CallResult<R>> future) {
     try {
       return future.get();
     } catch (InterruptedException e) {

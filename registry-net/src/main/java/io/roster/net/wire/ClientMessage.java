@@ -19,8 +19,14 @@ public sealed interface ClientMessage {
   record Response(long id, Result result) implements ClientMessage {}
 
   sealed interface Operation {
-    record Deliver(Recipient to, String type, ByteString value, boolean isCall)
-        implements Operation {}
+    record Deliver(Recipient to, String type, ByteString value, boolean isCall, String workerType)
+        implements Operation {
+
+      /** For a recipient of any type. */
+      public Deliver(Recipient to, String type, ByteString value, boolean isCall) {
+        this(to, type, value, isCall, "");
+      }
+    }
 
     record Whereis(ProcessName name) implements Operation {}
 

@@ -52,7 +52,11 @@ public final class ClientWire {
   }
 
   private static Deliver encode(Operation.Deliver deliver) {
-    var proto = Deliver.newBuilder().setType(deliver.type()).setValue(deliver.value());
+    var proto =
+        Deliver.newBuilder()
+            .setType(deliver.type())
+            .setValue(deliver.value())
+            .setWorkerType(deliver.workerType());
     switch (deliver.to()) {
       case Recipient.Global(var name) -> proto.setGlobal(name.value());
       case Recipient.At(Pid pid) -> proto.setPid(IdentityWire.toProto(pid));
@@ -148,7 +152,8 @@ public final class ClientWire {
                       IdentityWire.nodeName(deliver.getNamed().getNode())));
           case TO_NOT_SET -> throw new WireException("client request without a recipient");
         };
-    return new Operation.Deliver(to, deliver.getType(), deliver.getValue(), isCall);
+    return new Operation.Deliver(
+        to, deliver.getType(), deliver.getValue(), isCall, deliver.getWorkerType());
   }
 
   public static Response decodeResponse(ByteString frame) throws WireException {

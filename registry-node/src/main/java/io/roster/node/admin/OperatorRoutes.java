@@ -10,7 +10,6 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
-import io.roster.node.fleet.internal.NodeWorkerRef;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.claim.Claim;
@@ -51,7 +50,9 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     var type = request.required("type");
 
     CallResult<Object> result =
-        new NodeWorkerRef<Object>(parts.system(), parts.fleet(), name)
+        parts
+            .fleet()
+            .<Object>ref(name)
             .call(
                 (ReplyTo<Object> replyTo) ->
                     messages.read(type, request.body(), Optional.of(replyTo)),
@@ -75,7 +76,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private Object send(Request request) {
     var name = new ProcessName(request.segment("name"));
     var message = messages.read(request.required("type"), request.body(), Optional.empty());
-    var to = new NodeWorkerRef<Object>(parts.system(), parts.fleet(), name);
+    var to = parts.fleet().<Object>ref(name);
     if (!(to.cast(message, timeout(request)) instanceof CallResult.Failed<?>(var failure))) {
       return Map.of("sent", true);
     }

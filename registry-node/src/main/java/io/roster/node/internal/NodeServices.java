@@ -10,7 +10,6 @@ import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.transport.Transport;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.internal.FleetNode;
 import io.roster.node.fleet.internal.FleetOptions;
@@ -32,7 +31,7 @@ public record NodeServices(
     MessageTypes types,
     GlobalNames names,
     Toolbox toolbox,
-    Fleet fleet,
+    FleetNode fleet,
     KeptStates keptStates) {
 
   /** Starts remote signals, names, the toolbox and workers, on a transport without links. */

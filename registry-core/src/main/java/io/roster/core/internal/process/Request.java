@@ -93,15 +93,34 @@ public final class Request {
   /** Cleared atomically by the thread that calls it. */
   private volatile @Nullable Consumer<Outcome> listener;
 
+  /** Gets the replies to this request: see {@link #again}. */
+  private volatile @Nullable Request successor;
+
   private Request(ProcessRuntime system) {
+    this(system, system.liveCurrentCell(), system.tracing().current());
+  }
+
+  private Request(ProcessRuntime system, @Nullable ProcessCell caller, String traceparent) {
     this.system = system;
-    this.caller = system.liveCurrentCell();
-    this.traceparent = system.tracing().current();
+    this.caller = caller;
+    this.traceparent = traceparent;
   }
 
   /** Creates a request on behalf of the calling process, if any. */
   public static Request of(ProcessSystem system) {
     return new Request(ProcessRuntime.of(system));
+  }
+
+  /**
+   * Creates a request with the same caller and reply address, to send the same body again. Call it
+   * only after this request has failed without reaching a handler.
+   */
+  public Request again() {
+    var next = new Request(system, caller, traceparent);
+    next.alias = alias();
+    system.aliases.put(alias(), next);
+    successor = next;
+    return next;
   }
 
   /** The address for a remote reply. Revoked when the request completes. */
@@ -387,7 +406,8 @@ public final class Request {
    * Returns {@code NoSuchProcess} if a direct reply is too late.
    */
   public SendResult answer(@Nullable Object value) {
-    return system.sender.reply(this, value);
+    Request next = successor;
+    return next == null ? system.sender.reply(this, value) : next.answer(value);
   }
 
   /** Replies directly. Returns false if the request has already completed. */

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.call.SendOrder;
 import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -14,11 +15,7 @@ import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
 import io.roster.net.wire.WireException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -39,15 +36,14 @@ final class ClientConversation {
   private final ClientSession session;
   private final ClientAcceptor node;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
-
-  /** A recipient has an entry while a message to it is being forwarded. Guarded by itself. */
-  private final Map<Recipient, Queue<Delivery>> queues = new HashMap<>();
+  private final SendOrder<Recipient> order;
 
   private record Pending(Delivery delivery, Timers.Scheduled expiry) {}
 
   ClientConversation(ClientSession session, ClientAcceptor node) {
     this.session = session;
     this.node = node;
+    this.order = new SendOrder<>(node.part);
   }
 
   void send(ByteString frame) {
@@ -107,35 +103,7 @@ final class ClientConversation {
       session.close("duplicate request id: " + id);
       return;
     }
-    synchronized (queues) {
-      var queue = queues.get(message.to());
-      if (queue != null) {
-        queue.add(delivery);
-        return;
-      }
-      queues.put(message.to(), new ArrayDeque<>(List.of(delivery)));
-    }
-    drain(message.to());
-  }
-
-  /** Forwards the queued messages until one has to wait for its name. */
-  private void drain(Recipient to) {
-    while (true) {
-      Delivery next;
-      synchronized (queues) {
-        var queue = queues.get(to);
-        next = queue == null ? null : queue.poll();
-        if (next == null) {
-          queues.remove(to);
-          return;
-        }
-      }
-      var forwarded = next.start();
-      if (!forwarded.isDone()) {
-        var _ = forwarded.whenComplete((_, _) -> drain(to));
-        return;
-      }
-    }
+    delivery.start(order.add(message.to()));
   }
 
   private void respond(long id, Result result) {

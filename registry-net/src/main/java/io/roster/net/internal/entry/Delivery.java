@@ -1,5 +1,7 @@
 package io.roster.net.internal.entry;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Pid;
@@ -16,13 +18,13 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
+import io.roster.net.internal.call.SendOrder;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Result;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,6 +48,9 @@ final class Delivery {
   private final long deadlineNanos;
   private final Consumer<Result> respond;
 
+  /** Set by {@link #start}. */
+  private volatile SendOrder<Recipient>.@Nullable Ticket ticket;
+
   // Guarded by this.
   private int retries;
   private boolean cancelled;
@@ -68,45 +73,56 @@ final class Delivery {
             : system.tracing().sending("forward " + message.type(), traceparent);
   }
 
-  /** The future completes when the first attempt has been sent or has failed. */
-  CompletableFuture<?> start() {
-    Duration remaining = remaining();
-    if (isCancelled() || !remaining.isPositive()) {
-      fail(new CallFailure.NotSent("it expired while earlier messages waited for the recipient"));
-    } else if (message.type().equals(Rpc.ALIAS)) {
+  void start(SendOrder<Recipient>.Ticket ticket) {
+    this.ticket = ticket;
+    if (message.type().equals(Rpc.ALIAS)) {
       fail(new CallFailure.NotEncodable("only nodes can use rpc"));
     } else if (message.to() instanceof Recipient.Global(var name)) {
-      return forwardAfter(node.names.resolve(name, remaining), name);
+      forwardAfterLookup(name, Optional.empty());
     } else if (message.to() instanceof Recipient.At(var destination)) {
-      forward(destination);
+      forwardInOrder(destination);
     }
-    return CompletableFuture.completedFuture(null);
   }
 
-  private CompletableFuture<?> forwardAfter(
-      CompletionStage<Optional<Pid>> lookup, ProcessName name) {
-    var future = lookup.toCompletableFuture();
+  private CompletionStage<Optional<Pid>> lookUp(ProcessName name, Optional<Pid> gone) {
+    if (!message.workerType().isEmpty()) {
+      return node.names.resolveDeclared(name, message.workerType(), gone, remaining());
+    }
+    return gone.isPresent()
+        ? node.names.resolveAnew(name, gone.get(), remaining())
+        : node.names.resolve(name, remaining());
+  }
+
+  private void forwardAfterLookup(ProcessName name, Optional<Pid> gone) {
+    var future = lookUp(name, gone).toCompletableFuture();
     // A pending lookup completes on the thread of another part. Do not forward on that thread.
     Executor executor = future.isDone() ? Runnable::run : node.part;
-    return future.whenCompleteAsync(
-        (owner, error) -> {
-          if (error != null) {
-            fail(
-                error.getCause() instanceof CallException known
-                    ? known.failure()
-                    : new CallFailure.NotSent(error.toString()));
-          } else if (owner.isEmpty()) {
-            fail(new CallFailure.NoSuchName(name));
-          } else {
-            forward(owner.get());
-          }
-        },
-        executor);
+    var _ =
+        future.whenCompleteAsync(
+            (owner, error) -> {
+              if (error != null) {
+                fail(
+                    error.getCause() instanceof CallException known
+                        ? known.failure()
+                        : new CallFailure.NotSent(error.toString()));
+              } else if (owner.isEmpty()) {
+                fail(new CallFailure.NoSuchName(name));
+              } else {
+                forwardInOrder(owner.get());
+              }
+            },
+            executor);
+  }
+
+  private void forwardInOrder(Destination to) {
+    requireNonNull(ticket).send(to, () -> forward(to), true);
   }
 
   private void forward(Destination to) {
     try {
-      if (message.isCall()) {
+      if (isCancelled()) {
+        fail(new CallFailure.NotSent("it expired while it waited for the recipient"));
+      } else if (message.isCall()) {
         call(to);
       } else {
         send(to);
@@ -124,7 +140,7 @@ final class Delivery {
     var signal = new Signal.Message(body(to, Optional.empty())).withTrace(span.traceparent());
     var result = SignalGateway.of(system).deliver(Pid.outside(system.node()), to, signal);
     if (result instanceof SendResult.Delivered) {
-      respond.accept(new Result.Delivered());
+      finish(new Result.Delivered());
     } else {
       onFailure(to, CallFailure.of(result), false);
     }
@@ -170,7 +186,7 @@ final class Delivery {
   private void reply(@Nullable Object value) {
     try {
       var encoded = value instanceof Encoded bytes ? bytes : node.types.encode(value);
-      respond.accept(new Result.Reply(encoded.type(), encoded.value()));
+      finish(new Result.Reply(encoded.type(), encoded.value()));
     } catch (CodecException e) {
       fail(
           new CallFailure.Unknown(
@@ -190,19 +206,24 @@ final class Delivery {
   }
 
   private void retry(Destination gone) {
-    Duration remaining = remaining();
     if (message.to() instanceof Recipient.Global(var name)
         && gone instanceof Pid pid
-        && remaining.isPositive()
+        && remaining().isPositive()
         && countRetry() <= RETRIES_MAX) {
-      var _ = forwardAfter(node.names.resolveAnew(name, pid, remaining), name);
+      requireNonNull(ticket).requeue();
+      forwardAfterLookup(name, Optional.of(pid));
     } else {
       fail(new CallFailure.ServerDown(gone, ExitReason.noProcess()));
     }
   }
 
   private void fail(CallFailure failure) {
-    respond.accept(new Result.Failure(failure));
+    finish(new Result.Failure(failure));
+  }
+
+  private void finish(Result result) {
+    requireNonNull(ticket).close();
+    respond.accept(result);
   }
 
   private Duration remaining() {

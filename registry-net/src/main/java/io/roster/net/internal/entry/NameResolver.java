@@ -22,4 +22,10 @@ public interface NameResolver {
 
   /** Looks the name up again because {@code gone} has exited. Never returns {@code gone}. */
   CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget);
+
+  /** Finds a declared worker of this type. Default: any owner of the name. */
+  default CompletionStage<Optional<Pid>> resolveDeclared(
+      ProcessName name, String workerType, Optional<Pid> gone, Duration budget) {
+    return gone.isPresent() ? resolveAnew(name, gone.get(), budget) : resolve(name, budget);
+  }
 }

@@ -63,6 +63,8 @@ public final class FleetNode implements Fleet {
   private final Reconciliation reconciliation;
   private final LocalWorkers workers;
   private final WaitingSenders senders;
+  private final DeclaredWorkers declared;
+  private final AsyncCalls calls;
   private final Drain drain;
   private final Optional<DesiredFile> file;
   private final AtomicLong framesRefused = new AtomicLong();
@@ -78,11 +80,13 @@ public final class FleetNode implements Fleet {
     reconciliation = new Reconciliation(fleet, sync, starts);
     workers = reconciliation.workers;
     senders = new WaitingSenders(fleet, reconciliation);
+    declared = new DeclaredWorkers(fleet);
+    calls = new AsyncCalls(fleet);
     drain = new Drain(fleet, workers);
     file = options.dataDirectory().map(folder -> new DesiredFile(folder, fleet));
   }
 
-  public static Fleet start(FleetPorts ports, FleetOptions options) {
+  public static FleetNode start(FleetPorts ports, FleetOptions options) {
     var node = new FleetNode(ports, options);
     var fleet = node.fleet;
     node.file.ifPresent(DesiredFile::load);
@@ -206,7 +210,7 @@ public final class FleetNode implements Fleet {
   @Override
   public boolean stop(ProcessName name) {
     boolean wasDesired = isDesired(name);
-    fleet.execute(() -> markStopped(name));
+    declared.enqueueStop(() -> markStopped(name));
     return wasDesired;
   }
 
@@ -235,14 +239,32 @@ public final class FleetNode implements Fleet {
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    ProcessName name = type.nameOf(id);
+    ProcessName name = type.isPerId() ? type.nameOf(id) : new ProcessName(id);
     var known = fleet.types.get(type.alias());
-    if (known == null || !known.isPerId()) {
+    if (known == null || known.isPerId() != type.isPerId()) {
       throw new IllegalArgumentException(
-          "expected a module of node %s to register %s with ids, got: %s"
-              .formatted(fleet.self, type, fleet.types.keySet()));
+          "expected a module of node %s to register %s %s ids, got: %s"
+              .formatted(
+                  fleet.self, type, type.isPerId() ? "with" : "without", fleet.types.keySet()));
     }
-    return new NodeWorkerRef<>(fleet.system, this, name);
+    return type.isPerId()
+        ? ref(name)
+        : new NodeWorkerRef<>(
+            fleet.system,
+            calls,
+            name,
+            (_, gone, timeout) -> locateDeclared(name, type.alias(), gone, timeout));
+  }
+
+  /** A reference to any owner of a global name. It waits if the name is a worker's. */
+  public <M> WorkerRef<M> ref(ProcessName name) {
+    return new NodeWorkerRef<>(fleet.system, calls, name, this::locate);
+  }
+
+  /** Like {@link #locate}, but fails unless the name is declared with this type. */
+  public CompletableFuture<CallResult<Pid>> locateDeclared(
+      ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
+    return declared.locate(name, workerType, gone, timeout);
   }
 
   @Override
@@ -327,6 +349,7 @@ public final class FleetNode implements Fleet {
 
   @Override
   public void close() {
+    calls.close();
     for (LocalWorker worker : query(workers::all, workers.all())) {
       fleet.system.exit(worker.pid, new ExitReason.NodeLeaving(fleet.self));
     }
@@ -344,6 +367,11 @@ public final class FleetNode implements Fleet {
         case MoveMessage move -> workers.send(move.name(), new WorkerInput.FromPeer(from, move));
         case FleetMessage.Digest digest -> enqueue(() -> sync.onDigest(from, digest));
         case FleetMessage.Pull(var buckets) -> enqueue(() -> sync.onPull(from.name(), buckets));
+        case FleetMessage.Query query -> enqueue(() -> declared.onQuery(from, query));
+        case FleetMessage.Answer(long id, var entry) -> {
+          enqueue(() -> entry.ifPresent(this::onUpdate));
+          enqueue(() -> declared.onAnswer(from, id));
+        }
         case FleetMessage.Update(var entries) -> enqueue(() -> entries.forEach(this::onUpdate));
         case FleetMessage.Wake(var called) -> enqueue(() -> called.forEach(reconciliation::wake));
         case FleetMessage.NotStarted(var name, var failure) ->

@@ -9,7 +9,6 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.fleet.Fleet;
 import io.roster.worker.WorkerRef;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,10 +19,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends from a node to a worker, or to any other owner of a global name, on the caller's thread.
+ * Sends from a node to a worker, or to any other owner of a global name. The blocking methods send
+ * on the caller's thread.
  */
-public record NodeWorkerRef<M>(ProcessSystem system, Fleet fleet, ProcessName worker)
+record NodeWorkerRef<M>(ProcessSystem system, AsyncCalls calls, ProcessName worker, Locator locator)
     implements WorkerRef<M> {
+
+  /** Finds the worker's process, like {@code Fleet.locate}. */
+  interface Locator {
+    CompletableFuture<CallResult<Pid>> locate(
+        ProcessName name, Optional<Pid> gone, Duration timeout);
+  }
 
   @Override
   public String name() {
@@ -33,6 +39,12 @@ public record NodeWorkerRef<M>(ProcessSystem system, Fleet fleet, ProcessName wo
   @Override
   public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     return deliver(timeout, (server, remaining) -> server.call(request, remaining));
+  }
+
+  @Override
+  public <R> CompletableFuture<CallResult<R>> callAsync(
+      Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
+    return calls.start(this, request, timeout);
   }
 
   @Override
@@ -54,7 +66,7 @@ public record NodeWorkerRef<M>(ProcessSystem system, Fleet fleet, ProcessName wo
     Supplier<Duration> remaining = () -> timeout.minusNanos(System.nanoTime() - startNanos);
     Optional<Pid> gone = Optional.empty();
     while (true) {
-      CallResult<Pid> located = await(fleet.locate(worker, gone, remaining.get()));
+      CallResult<Pid> located = locate(gone, remaining);
       if (located instanceof CallResult.Failed<Pid>(CallFailure failure)) {
         return CallResult.failed(failure);
       }
@@ -67,6 +79,20 @@ public record NodeWorkerRef<M>(ProcessSystem system, Fleet fleet, ProcessName wo
       }
       gone = Optional.of(pid);
     }
+  }
+
+  /** Also waits until the earlier asynchronous calls are sent. */
+  private CallResult<Pid> locate(Optional<Pid> gone, Supplier<Duration> remaining) {
+    boolean isFirst = calls.isNonePending(worker);
+    CallResult<Pid> located = await(locator.locate(worker, gone, remaining.get()));
+    if (isFirst || !(located instanceof CallResult.Replied<Pid>(Pid pid))) {
+      return located;
+    }
+    CallResult<Pid> turn = await(calls.afterEarlier(worker, pid, remaining.get()));
+    // The earlier calls may have waited for a new process.
+    return turn instanceof CallResult.Failed
+        ? turn
+        : await(locator.locate(worker, gone, remaining.get()));
   }
 
   private static CallResult<Pid> await(CompletableFuture<CallResult<Pid>> located) {

@@ -5,7 +5,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.internal.entry.NameResolver;
-import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.internal.FleetNode;
 import io.roster.node.names.GlobalNames;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * Resolves names for clients without blocking. An unregistered name fails at once, unless it is the
  * name of a worker: then the client waits for it to start. Thread-safe.
  */
-public record WorkerResolver(GlobalNames names, Fleet fleet) implements NameResolver {
+public record WorkerResolver(GlobalNames names, FleetNode fleet) implements NameResolver {
 
   @Override
   public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration timeout) {
@@ -26,6 +26,12 @@ public record WorkerResolver(GlobalNames names, Fleet fleet) implements NameReso
   @Override
   public CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration timeout) {
     return fleet.locate(name, Optional.of(gone), timeout).thenApply(WorkerResolver::owner);
+  }
+
+  @Override
+  public CompletionStage<Optional<Pid>> resolveDeclared(
+      ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
+    return fleet.locateDeclared(name, workerType, gone, timeout).thenApply(WorkerResolver::owner);
   }
 
   @Override

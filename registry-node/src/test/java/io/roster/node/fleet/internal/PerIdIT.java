@@ -219,12 +219,12 @@ final class PerIdIT {
   }
 
   @Test
-  void a_reference_needs_a_registered_type_with_ids_and_a_valid_id() {
+  void a_reference_needs_a_registered_type_and_a_valid_id() {
     var unknown = WorkerType.perId("unknown", Tally.class, _ -> new Tally(""));
 
     assertThatThrownBy(() -> a.fleet.worker(unknown, "ada"))
         .hasMessageContaining("expected a module of node a to register worker type unknown");
-    assertThatThrownBy(() -> a.fleet.worker(Tally.type(), "ada"))
+    assertThatThrownBy(() -> Tally.type().nameOf("ada"))
         .hasMessageContaining("expected a type from WorkerType.perId");
     assertThatThrownBy(() -> a.fleet.worker(CART, "")).hasMessageContaining("expected an id");
     assertThatThrownBy(() -> CART.withDurability(new Durability.Never()))

@@ -10,6 +10,8 @@ public sealed interface FleetMessage
     permits MoveMessage,
         FleetMessage.Digest,
         FleetMessage.Pull,
+        FleetMessage.Query,
+        FleetMessage.Answer,
         FleetMessage.Update,
         FleetMessage.Wake,
         FleetMessage.NotStarted {
@@ -19,6 +21,12 @@ public sealed interface FleetMessage
 
   /** Requests the entries of the buckets whose checksums differ. */
   record Pull(Set<Integer> buckets) implements FleetMessage {}
+
+  /** Requests the entry of one worker. */
+  record Query(long id, ProcessName name) implements FleetMessage {}
+
+  /** Has the id of its {@link Query}. */
+  record Answer(long id, Optional<DesiredWorker> entry) implements FleetMessage {}
 
   record Update(List<DesiredWorker> entries) implements FleetMessage {}
 

@@ -36,6 +36,12 @@ public final class FleetWire {
           frame.getDigestBuilder().addAllTypes(new TreeSet<>(types)).addAllSums(sums);
       case FleetMessage.Pull(var buckets) ->
           frame.getPullBuilder().addAllBuckets(new TreeSet<>(buckets));
+      case FleetMessage.Query(long id, var name) ->
+          frame.getPullBuilder().getQueryBuilder().setId(id).setName(name.value());
+      case FleetMessage.Answer(long id, var entry) -> {
+        var answer = frame.getAnswerBuilder().setId(id);
+        entry.map(FleetWire::entry).ifPresent(answer::setEntry);
+      }
       case FleetMessage.Update(var entries) ->
           frame.getUpdateBuilder().addAllEntries(entries.stream().map(FleetWire::entry).toList());
       case FleetMessage.Wake(var names) ->
@@ -84,10 +90,20 @@ public final class FleetWire {
         yield new FleetMessage.Digest(Set.copyOf(frame.getDigest().getTypesList()), sums);
       }
       case PULL -> {
+        if (frame.getPull().hasQuery()) {
+          var query = frame.getPull().getQuery();
+          yield new FleetMessage.Query(query.getId(), processName(query.getName()));
+        }
         for (int bucket : frame.getPull().getBucketsList()) {
           expect(bucket >= 0 && bucket < BUCKETS, "buckets below " + BUCKETS, bucket);
         }
         yield new FleetMessage.Pull(Set.copyOf(frame.getPull().getBucketsList()));
+      }
+      case ANSWER -> {
+        var answer = frame.getAnswer();
+        yield new FleetMessage.Answer(
+            answer.getId(),
+            answer.hasEntry() ? Optional.of(entry(answer.getEntry())) : Optional.empty());
       }
       case UPDATE ->
           new FleetMessage.Update(

@@ -44,6 +44,10 @@ final class FleetWireTest {
     return Stream.of(
         new FleetMessage.Digest(Set.of("room", "lobby"), LongStream.range(0, 64).boxed().toList()),
         new FleetMessage.Pull(Set.of(0, 63)),
+        new FleetMessage.Query(0, NAME),
+        new FleetMessage.Answer(0, Optional.empty()),
+        new FleetMessage.Answer(
+            9, Optional.of(new DesiredWorker(NAME, 7, Status.NEW, A.name(), "room", BYTES, 0))),
         new FleetMessage.Update(List.of()),
         new FleetMessage.Update(
             Stream.of(Status.values())
