@@ -3,19 +3,43 @@ package io.roster.worker;
 import io.roster.core.process.Startable;
 import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
+import java.util.function.Function;
 
 /** Receives the registrations of a {@link RosterModule}. Use it only during {@code install}. */
 public interface ModuleContext {
 
   /**
    * Registers a message type, so that it can be sent to other nodes and clients. Also registers its
-   * reply types, such as {@code Total} for a {@code ReplyTo<Total>}.
+   * reply types, such as {@code Total} for a {@code ReplyTo<Total>}. A reply type that cannot be
+   * encoded causes a warning.
    *
    * @param alias its name on the wire, the same on every node
    * @param type a record, a sealed interface of records, an enum or a generated protobuf message
    * @throws IllegalArgumentException if the alias or type is taken, or the type cannot be encoded
    */
   ModuleContext message(String alias, Class<?> type);
+
+  /**
+   * Adds a codec for any class, such as {@code Path} or a class of a library. Its values can then
+   * be states, messages, replies and components of these. The order of registration does not
+   * matter.
+   *
+   * {@snippet :
+   * context.codec("path", Path.class, String.class, Path::toString, Path::of);
+   * }
+   *
+   * <p>The codec applies where {@code type} is the declared type. For a message, a reply or a value
+   * declared as {@code Object}, it also applies to subclasses. A value is copied through its form
+   * when it is sent to or from a worker, unless all its fields are final and immutable.
+   *
+   * @param alias its name on the wire, the same on every node
+   * @param form a type that can be encoded, such as {@code String} or a record
+   * @throws IllegalArgumentException if the alias or type is taken, or the form cannot be encoded
+   */
+  default <T, F> ModuleContext codec(
+      String alias, Class<T> type, Class<F> form, Function<T, F> to, Function<F, T> from) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support codecs");
+  }
 
   /**
    * Registers a worker type. Its message type gets the same alias, unless {@link #message}

@@ -143,7 +143,10 @@ public final class WorkerType<S, M, A> implements RosterModule {
         args,
         factory,
         new Options<>(
-            new StoredForm<S>(typeArgument(server, 0), state -> state, stored -> (S) stored)));
+            new StoredForm<S>(
+                typeArgument(server, 0),
+                state -> state,
+                (Function<Object, S>) Function.identity())));
   }
 
   private static Type typeArgument(Class<?> server, int index) {

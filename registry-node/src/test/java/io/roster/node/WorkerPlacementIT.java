@@ -19,7 +19,7 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerType;
-import java.net.URI;
+import java.nio.file.Path;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,14 +70,14 @@ class WorkerPlacementIT {
   }
 
   /** Its state cannot be encoded. */
-  private static final class Page implements GenServer<URI, String> {
+  private static final class Page implements GenServer<Path, String> {
     @Override
-    public Init<URI> init(ProcessContext self) {
-      return Init.ok(URI.create("/"));
+    public Init<Path> init(ProcessContext self) {
+      return Init.ok(Path.of("/"));
     }
 
     @Override
-    public Next<URI> handle(String message, URI state) {
+    public Next<Path> handle(String message, Path state) {
       return Next.proceed(state);
     }
   }
@@ -167,6 +167,6 @@ class WorkerPlacementIT {
     assertThatThrownBy(() -> start("a", Set.of(), new PageModule()))
         .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("worker type page: its state cannot be stored")
-        .hasMessageContaining("got: java.net.URI");
+        .hasMessageContaining("got: java.nio.file.Path");
   }
 }

@@ -3,23 +3,25 @@ package io.roster.net.codec;
 import com.google.common.primitives.Primitives;
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.MessageLite;
+import io.roster.net.internal.codec.Conversion;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Builds codecs from Java types by reflection. Not thread-safe. */
@@ -32,15 +34,20 @@ final class CodecFactory {
 
   private static final int RESERVED_MAX = 19_999;
 
+  private static final MethodType GETTER = MethodType.methodType(Object.class, Object.class);
+
   private final Map<Type, MessageBody> bodies = new HashMap<>();
   private final DynamicCodec dynamic;
+  private final Map<Class<?>, Conversion> added;
 
   /**
    * Whether type arguments are resolved, so that the items of a {@code Page<Item>} need no alias.
    */
   private final boolean isGeneric;
 
-  CodecFactory(DynamicCodec dynamic, boolean isGeneric) {
+  /** {@code added} has the codecs that the user has added. */
+  CodecFactory(DynamicCodec dynamic, Map<Class<?>, Conversion> added, boolean isGeneric) {
+    this.added = added;
     this.dynamic = dynamic;
     this.isGeneric = isGeneric;
   }
@@ -61,6 +68,8 @@ final class CodecFactory {
       case Class<?> raw ->
           collection(raw, new Type[] {Object.class, Object.class}, where)
               .orElseGet(() -> new Shape.Single(value(raw, raw, where)));
+      case GenericArrayType array ->
+          new Shape.Single(array(array.getGenericComponentType(), where));
       case TypeVariable<?> variable -> shape(variable.getBounds()[0], where);
       case WildcardType wildcard -> shape(wildcard.getUpperBounds()[0], where);
       default -> throw unsupported(type, where);
@@ -68,22 +77,25 @@ final class CodecFactory {
   }
 
   private Optional<Shape> collection(Class<?> raw, Type[] arguments, String where) {
-    if (raw == List.class || raw == Collection.class) {
-      return Optional.of(new Shape.Repeated(element(arguments[0], where), false));
-    }
-    if (raw == Set.class) {
-      return Optional.of(new Shape.Repeated(element(arguments[0], where), true));
-    }
     if (raw == Optional.class) {
       return Optional.of(new Shape.AtMostOne(element(arguments[0], where)));
     }
-    if (raw == Map.class) {
-      return Optional.of(
-          new Shape.Entries(
-              new Shape.Single(element(arguments[0], where)),
-              new Shape.Single(element(arguments[1], where))));
+    Optional<CollectionKind> kind = CollectionKind.defaultFor(raw, true);
+    if (kind.isEmpty() || added.containsKey(raw)) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    ValueCodec keys = element(arguments[0], where);
+    if ((raw == EnumSet.class || raw == EnumMap.class) && !(keys instanceof EnumCodec)) {
+      throw unsupported(raw, where);
+    }
+    ValueCodec values = kind.get().isMap ? element(arguments[1], where) : null;
+    return Optional.of(new CollectionShape(raw, keys, values));
+  }
+
+  /** The class of an {@code Object[]} or a {@code T[]} is known only from its value. */
+  private ValueCodec array(Type component, String where) {
+    Class<?> raw = TypeToken.of(component).getRawType();
+    return raw == Object.class ? dynamic : new ArrayCodec(raw, element(component, where));
   }
 
   /** A nested collection is wrapped in a message. */
@@ -98,6 +110,12 @@ final class CodecFactory {
     if (type == Object.class) {
       return dynamic;
     }
+    if (added.containsKey(type)) {
+      return converted(added.get(type), false, where);
+    }
+    if (JdkValues.BY_TYPE.containsKey(type)) {
+      return converted(JdkValues.BY_TYPE.get(type), true, where);
+    }
     var scalar = Scalars.BY_TYPE.get(Primitives.wrap(type));
     if (scalar != null) {
       return scalar;
@@ -109,7 +127,15 @@ final class CodecFactory {
     if (type.isEnum()) {
       return new EnumCodec(type);
     }
+    if (type.isArray()) {
+      var primitives = PrimitiveArrays.BY_TYPE.get(type);
+      return primitives != null ? primitives : array(type.getComponentType(), where);
+    }
     return message(type, full, where);
+  }
+
+  private ValueCodec converted(Conversion conversion, boolean isBuiltIn, String where) {
+    return new ConvertedCodec(conversion, element(conversion.form(), where), isBuiltIn);
   }
 
   private MessageBody message(Class<?> type, Type full, String where) {
@@ -134,8 +160,7 @@ final class CodecFactory {
     return new IllegalArgumentException(
         where
             + ": expected a record, a sealed interface of records, an enum, a generated protobuf"
-            + " message, text, a number, byte[], UUID, Instant, Duration, List, Set, Map, Optional,"
-            + " an identity or ReplyTo, got: "
+            + " message, a built-in type or a class with a ModuleContext.codec, got: "
             + type.getTypeName());
   }
 
@@ -151,16 +176,13 @@ final class CodecFactory {
       for (int i = 0; i < declared.length; i++) {
         var component = declared[i];
         String where = type.getSimpleName() + "." + component.getName();
-        MethodHandle accessor =
-            lookup
-                .unreflect(component.getAccessor())
-                .asType(MethodType.methodType(Object.class, Object.class));
+        Type resolved = TypeToken.of(full).resolveType(component.getGenericType()).getType();
         components.add(
             new RecordCodec.Component(
                 component.getName(),
-                numbers[i],
-                shape(TypeToken.of(full).resolveType(component.getGenericType()).getType(), where),
-                accessor));
+                new Slots.Slot(where, numbers[i], shape(resolved, where)),
+                lookup.unreflect(component.getAccessor()).asType(GETTER),
+                lookup.findGetter(type, component.getName(), component.getType()).asType(GETTER)));
       }
       codec.complete(components, constructor(type, declared, lookup));
       return codec;

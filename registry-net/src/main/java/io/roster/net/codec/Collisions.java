@@ -1,7 +1,8 @@
 package io.roster.net.codec;
 
 import io.roster.net.codec.CodecException.Kind;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Collection;
 
 /**
  * Rejects hash flooding. Inserting keys with equal hash codes takes quadratic time unless they are
@@ -14,11 +15,20 @@ final class Collisions {
 
   private Collisions() {}
 
-  static void check(List<?> keys) throws CodecException {
-    if (keys.size() <= SAME_MAX) {
+  static void check(Collection<?> keys) throws CodecException {
+    if (keys.size() > SAME_MAX) {
+      check(keys.toArray(), 1);
+    }
+  }
+
+  /** The keys are every {@code step}th item. */
+  static void check(Object[] items, int step) throws CodecException {
+    if (items.length / step <= SAME_MAX) {
       return;
     }
-    int[] hashes = keys.stream().mapToInt(Object::hashCode).sorted().toArray();
+    var hashes = new int[items.length / step];
+    Arrays.setAll(hashes, i -> items[i * step].hashCode());
+    Arrays.sort(hashes);
     for (int i = SAME_MAX; i < hashes.length; i++) {
       if (hashes[i] == hashes[i - SAME_MAX]) {
         throw new CodecException(

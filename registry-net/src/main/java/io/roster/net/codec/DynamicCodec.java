@@ -3,7 +3,12 @@ package io.roster.net.codec;
 import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +20,13 @@ final class DynamicCodec implements MessageBody {
   private static final int ALIAS = (1 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final int VALUE = (2 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-  private @Nullable MessageTypes types;
+  private @Nullable AliasTable types;
 
-  void complete(MessageTypes types) {
+  void complete(AliasTable types) {
     this.types = types;
   }
 
-  private MessageTypes types() {
+  private AliasTable types() {
     return Objects.requireNonNull(types);
   }
 
@@ -36,7 +41,7 @@ final class DynamicCodec implements MessageBody {
 
   @Override
   public Object readBody(WireReader in) throws CodecException, IOException {
-    MessageTypes.@Nullable Entry entry = null;
+    AliasTable.@Nullable Entry entry = null;
     @Nullable Object value = null;
     for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
       if (tag == ALIAS) {
@@ -51,5 +56,29 @@ final class DynamicCodec implements MessageBody {
       throw new CodecException(Kind.MALFORMED, "expected a value of a registered type, got none");
     }
     return value;
+  }
+
+  @Override
+  public boolean isImmutable() {
+    return false;
+  }
+
+  @Override
+  public Object copy(Copier copier, Object value) throws CodecException {
+    var entry = types().find(value.getClass());
+    // A program passes a concurrent queue to share it, and a copy would defeat that.
+    if (entry == null
+        || value instanceof BlockingQueue
+        || value instanceof ConcurrentLinkedQueue
+        || value instanceof ConcurrentLinkedDeque) {
+      throw new Copier.Impossible();
+    }
+    Object copy = Objects.requireNonNull(copier.copy(entry.body(), value));
+    if ((value instanceof Collection || value instanceof Map)
+        && !value.getClass().isInstance(copy)
+        && CollectionClass.canBeNamed(value.getClass())) {
+      throw new Copier.Impossible();
+    }
+    return copy;
   }
 }

@@ -41,4 +41,13 @@ final class EnumCodec implements ValueCodec {
   public Optional<Object> absent() {
     return constants.length == 0 ? Optional.empty() : Optional.of(constants[0]);
   }
+
+  @Override
+  public boolean isImmutable() {
+    return true;
+  }
+
+  Class<?> type() {
+    return type;
+  }
 }

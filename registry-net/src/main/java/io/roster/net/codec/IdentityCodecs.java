@@ -95,6 +95,11 @@ enum IdentityCodecs implements MessageBody {
     };
   }
 
+  @Override
+  public boolean isImmutable() {
+    return true;
+  }
+
   private static void writeNamed(WireWriter out, Named named) throws CodecException {
     out.varint(FIRST_BYTES);
     out.string(named.name().value());

@@ -2,54 +2,32 @@ package io.roster.net.codec;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
-import io.roster.core.identity.Named;
-import io.roster.core.identity.NodeId;
-import io.roster.core.identity.NodeName;
-import io.roster.core.identity.Pid;
-import io.roster.core.identity.ProcessName;
-import io.roster.core.identity.Ref;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
-import io.roster.net.codec.CodecException.Kind;
+import io.roster.net.internal.codec.Conversion;
 import java.lang.reflect.Type;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The message types that a node or client can send and receive, by alias. Thread-safe.
  *
- * <p>Strings, numbers, bytes, times, identifiers, lists, sets, maps and optionals are built in.
+ * <p>Strings, numbers, times, identifiers, arrays, collections, maps and optionals are built in.
  * Registering a type also registers its variants and the reply type of each {@code ReplyTo}, so one
  * registration covers a server's protocol. The alias of a reply type is the message's alias, a dot,
  * and its {@link WireName} or simple name.
  */
 public final class MessageTypes {
 
-  private static final Pattern ALIAS = Pattern.compile("[a-z][A-Za-z0-9._-]{0,62}");
+  private final AliasTable table;
+  private final LocalValues local;
 
-  private final Map<String, Entry> byAlias;
-  private final Map<Class<?>, Entry> byClass;
-  private final DynamicCodec dynamic;
-
-  private final Map<Type, TypeCodec> codecs = new ConcurrentHashMap<>();
-
-  private MessageTypes(
-      Map<String, Entry> byAlias, Map<Class<?>, Entry> byClass, DynamicCodec dynamic) {
-    this.byAlias = byAlias;
-    this.byClass = byClass;
-    this.dynamic = dynamic;
+  private MessageTypes(AliasTable table) {
+    this.table = table;
+    local = new LocalValues(table);
   }
 
   public static Builder builder() {
@@ -63,15 +41,18 @@ public final class MessageTypes {
 
   /** All aliases, in registration order. */
   public Set<String> aliases() {
-    return Collections.unmodifiableSet(byAlias.keySet());
+    return table.aliases();
   }
 
-  /** Encodes a message. Fails for null, an unregistered type or an unsupported value. */
+  /**
+   * Encodes a message. Fails for null, an unregistered type, an unsupported value, and a message
+   * that exceeds a limit of the decoder.
+   */
   public Encoded encode(@Nullable Object value) throws CodecException {
     Object message = Shape.requireValue(value, "a message");
-    var entry = entryOf(message);
+    var entry = table.entryOf(message);
     var out = new WireWriter();
-    entry.body().writeBody(out, message);
+    TypeCodec.write(entry.body(), out, message);
     return new Encoded(entry.alias(), out.toByteString(), out.replyAlias());
   }
 
@@ -81,7 +62,10 @@ public final class MessageTypes {
    */
   public Object decode(String type, ByteString value, ReplyAddresses replies)
       throws CodecException {
-    return TypeCodec.read(type, entryOf(type).body(), new WireReader(value, replies));
+    return TypeCodec.read(
+        type,
+        table.entryOf(type).body(),
+        new WireReader(value, replies, WireReader.Source.MESSAGE));
   }
 
   /**
@@ -100,96 +84,30 @@ public final class MessageTypes {
    * @throws IllegalArgumentException if the type or one of its components is not supported
    */
   public TypeCodec codecOf(Type type) {
-    return codecs.computeIfAbsent(
-        type,
-        _ -> {
-          String where = type.getTypeName();
-          return new TypeCodec(where, new CodecFactory(dynamic, true).body(type, where));
-        });
+    return table.codecOf(type);
   }
 
   /** Throws unless {@code alias} is registered. */
   public void require(String alias) throws CodecException {
-    var _ = entryOf(alias);
+    var _ = table.entryOf(alias);
   }
 
-  Entry entryOf(String alias) throws CodecException {
-    var entry = byAlias.get(alias);
-    if (entry == null) {
-      throw new CodecException(
-          Kind.UNKNOWN_TYPE,
-          "expected a registered message type, got: \"" + printable(alias) + "\"");
-    }
-    return entry;
+  /**
+   * Gives Roster's own modules an internal interface of the codec. Applications have no use for it.
+   *
+   * @throws ClassCastException if the codec does not have this interface
+   */
+  public <T> T unwrap(Class<T> internal) {
+    return internal.cast(local);
   }
-
-  private static String printable(String alias) {
-    String start = alias.length() > 64 ? alias.substring(0, 64) + "…" : alias;
-    return start.replaceAll("[^ -~]", "?");
-  }
-
-  Entry entryOf(Object message) throws CodecException {
-    var entry = byClass.get(message.getClass());
-    if (entry == null) {
-      entry = byClass.get(keyOf(message));
-    }
-    if (entry == null) {
-      throw new CodecException(
-          Kind.UNKNOWN_TYPE,
-          "expected a registered message type, got: " + message.getClass().getName());
-    }
-    return entry;
-  }
-
-  private static Class<?> keyOf(Object message) {
-    return switch (message) {
-      case Enum<?> constant -> constant.getDeclaringClass();
-      case List<?> _ -> List.class;
-      case Set<?> _ -> Set.class;
-      case Map<?, ?> _ -> Map.class;
-      default -> message.getClass();
-    };
-  }
-
-  record Entry(String alias, MessageBody body) {}
 
   /** Registers types. Not thread-safe. */
   public static final class Builder {
 
-    private final DynamicCodec dynamic = new DynamicCodec();
-    private final CodecFactory factory = new CodecFactory(dynamic, false);
-    private final Map<String, Entry> byAlias = new LinkedHashMap<>();
-    private final Map<Class<?>, Entry> byClass = new HashMap<>();
-    private final Map<Class<?>, List<Entry>> byVariant = new HashMap<>();
-    private final Map<String, Class<?>> registered = new LinkedHashMap<>();
+    private final Map<String, Class<?>> registered = new LinkedHashMap<>(AliasTable.STANDARD);
+    private final Map<Class<?>, Conversion> added = new LinkedHashMap<>();
 
-    private Builder() {
-
-      add("boolean", Boolean.class);
-      add("byte", Byte.class);
-      add("short", Short.class);
-      add("char", Character.class);
-      add("int", Integer.class);
-      add("long", Long.class);
-      add("float", Float.class);
-      add("double", Double.class);
-      add("string", String.class);
-      add("bytes", byte[].class);
-      add("uuid", UUID.class);
-      add("instant", Instant.class);
-      add("duration", Duration.class);
-      add("list", List.class);
-      add("set", Set.class);
-      add("map", Map.class);
-      add("optional", Optional.class);
-      add("pid", Pid.class);
-      add("ref", Ref.class);
-      add("alias", Alias.class);
-      add("named", Named.class);
-      add("node-id", NodeId.class);
-      add("node-name", NodeName.class);
-      add("process-name", ProcessName.class);
-    }
+    private Builder() {}
 
     /**
      * Registers a type.
@@ -201,13 +119,7 @@ public final class MessageTypes {
      *     not supported
      */
     public Builder register(String alias, Class<?> type) {
-      if (!ALIAS.matcher(alias).matches()) {
-        throw new IllegalArgumentException(
-            "expected an alias of 1 to 63 letters, digits, '.', '_' or '-' that begins with a"
-                + " lower-case letter, got: \""
-                + alias
-                + "\"");
-      }
+      AliasTable.requireFree(registered, alias, type);
       if (!ReplyTypes.isMessage(type)) {
         throw new IllegalArgumentException(
             alias
@@ -215,14 +127,45 @@ public final class MessageTypes {
                 + " protobuf message, got: "
                 + type.getTypeName());
       }
-      add(alias, type);
+      var _ = new CodecFactory(new DynamicCodec(), added, false).body(type, alias);
       registered.put(alias, type);
       return this;
     }
 
+    /**
+     * Adds a codec for any class, as {@code ModuleContext.codec} does. Call it before you register
+     * a type that needs it.
+     *
+     * @throws IllegalArgumentException if the alias or type is already registered
+     */
+    public <T, F> Builder codec(
+        String alias, Class<T> type, Class<F> form, Function<T, F> to, Function<F, T> from) {
+      AliasTable.requireFree(registered, alias, type);
+      if (type.isPrimitive() || type == Object.class || type == ReplyTo.class) {
+        throw new IllegalArgumentException(
+            alias + ": expected a class without a fixed encoding, got: " + type.getName());
+      }
+      for (Class<?> next = form; next != null; next = nextForm(next)) {
+        if (next == type) {
+          throw new IllegalArgumentException(
+              "%s: expected a form that does not convert back to %s, got: %s"
+                  .formatted(alias, type.getName(), form.getTypeName()));
+        }
+      }
+      added.put(type, Conversion.of(alias, type, form, to, from));
+      registered.put(alias, type);
+      return this;
+    }
+
+    private @Nullable Class<?> nextForm(Class<?> form) {
+      Conversion conversion = added.get(form);
+      return conversion == null ? form.getComponentType() : (Class<?>) conversion.form();
+    }
+
     /** Whether {@code type} is built in or already registered. */
     public boolean isKnown(Class<?> type) {
-      return byClass.containsKey(type);
+      // An enum of the JDK is not "known", because a program may give it an alias of its own.
+      return registered.containsValue(type) || (!type.isEnum() && AliasTable.isBuiltIn(type));
     }
 
     public Builder registerAll(Map<String, ? extends Class<?>> types) {
@@ -230,68 +173,17 @@ public final class MessageTypes {
       return this;
     }
 
-    private void add(String alias, Class<?> type) {
-      if (byAlias.containsKey(alias)) {
-        throw new IllegalArgumentException(
-            "alias " + alias + ": already registered, got: " + type.getName());
-      }
-      var entry = new Entry(alias, factory.body(type, alias));
-      if (byClass.putIfAbsent(type, entry) != null) {
-        throw new IllegalArgumentException(
-            "type " + type.getName() + ": already registered, got: " + alias);
-      }
-      byAlias.put(alias, entry);
-      if (entry.body() instanceof SealedCodec variants) {
-        variants
-            .variants()
-            .forEach(
-                variant -> byVariant.computeIfAbsent(variant, _ -> new ArrayList<>()).add(entry));
-      }
-    }
-
     /**
-     * Builds the registry.
+     * Builds the registry. Logs a warning for each reply type that cannot be encoded.
      *
      * @throws IllegalArgumentException if the alias of an unregistered record is ambiguous, because
      *     it is a variant or reply type of two registered types
      */
     public MessageTypes build() {
-      addReplyTypes();
-      var classes = new HashMap<>(byClass);
-      byVariant.forEach(
-          (variant, entries) -> {
-            if (!byClass.containsKey(variant)) {
-              if (entries.size() > 1) {
-                throw new IllegalArgumentException(
-                    "type %s: register it explicitly, because it is a variant of %s"
-                        .formatted(variant.getName(), entries.stream().map(Entry::alias).toList()));
-              }
-              classes.put(variant, entries.getFirst());
-            }
-          });
-      var types = new MessageTypes(new LinkedHashMap<>(byAlias), classes, dynamic);
-      dynamic.complete(types);
-      return types;
-    }
-
-    /** Registers the reply types that have no alias yet. */
-    private void addReplyTypes() {
-      var usedBy = new LinkedHashMap<Class<?>, List<String>>();
-      registered.forEach(
-          (alias, type) ->
-              ReplyTypes.of(type).stream()
-                  .filter(reply -> !byClass.containsKey(reply) && !byVariant.containsKey(reply))
-                  .forEach(
-                      reply -> usedBy.computeIfAbsent(reply, _ -> new ArrayList<>()).add(alias)));
-      usedBy.forEach(
-          (reply, aliases) -> {
-            if (aliases.size() > 1) {
-              throw new IllegalArgumentException(
-                  "type %s: register it explicitly, because it is a reply type of %s"
-                      .formatted(reply.getName(), aliases));
-            }
-            register(aliases.getFirst() + "." + CodecFactory.wireName(reply), reply);
-          });
+      var replies = new ReplyTypes(registered, added);
+      var table = new AliasTable(replies.withReplyAliases(), added);
+      replies.warnOfUnencodable(table);
+      return new MessageTypes(table);
     }
   }
 }

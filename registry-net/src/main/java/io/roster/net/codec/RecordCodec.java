@@ -1,10 +1,10 @@
 package io.roster.net.codec;
 
-import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException.Kind;
+import io.roster.net.codec.Slots.Slot;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Encodes a record with one field per component. Completed after construction, because records may
  * be recursive.
  */
+@SuppressWarnings("ReferenceEquality") // a copy is equal to its original
 final class RecordCodec implements MessageBody {
 
   private final Class<?> type;
   private Component[] components = {};
-  private Map<Integer, Integer> indexByNumber = Map.of();
+  private Slots slots = new Slots(List.of());
   private @Nullable MethodHandle constructor;
+  private boolean isImmutable;
 
   RecordCodec(Class<?> type) {
     this.type = type;
@@ -29,65 +31,87 @@ final class RecordCodec implements MessageBody {
   void complete(List<Component> components, MethodHandle constructor) {
     this.components = components.toArray(Component[]::new);
     this.constructor = constructor;
-    var byNumber = new HashMap<Integer, Integer>();
-    for (int i = 0; i < components.size(); i++) {
-      byNumber.put(components.get(i).number(), i);
-    }
-    this.indexByNumber = byNumber;
+    slots = new Slots(components.stream().map(Component::slot).toList());
+    isImmutable = components.stream().allMatch(component -> component.slot().isImmutable);
   }
 
   @Override
   public void writeBody(WireWriter out, Object value) throws CodecException {
+    StateWriter state = isImmutable ? null : out.state();
+    int mutables = state == null ? 0 : state.mutables();
     for (Component component : components) {
-      try {
-        component
-            .shape()
-            .write(out, component.number(), Shape.requireValue(get(component, value), "a value"));
-      } catch (CodecException e) {
-        throw withLocation(component, e);
+      Object part = get(component, value);
+      if (state != null && isComputed(component, value, part)) {
+        state.onUnknownMutable();
       }
+      component.slot().write(out, part);
+    }
+    if (state != null && state.mutables() != mutables && Classes.hasOwnConstructor(type)) {
+      state.requireLoadCheck(); // the constructor has not seen the parts as they are now
     }
   }
 
-  private @Nullable Object get(Component component, Object value) throws CodecException {
+  /** If the accessor returns a read-only copy of a collection, this returns the collection. */
+  private @Nullable Object get(Component component, Object record) throws CodecException {
+    Object part = invoke(component, component.accessor(), record);
+    if (component.slot().isImmutable || !(part instanceof Collection || part instanceof Map)) {
+      return part;
+    }
+    Object field = invoke(component, component.field(), record);
+    return field == part || part.equals(field) ? field : part;
+  }
+
+  /** Whether {@code part} is not the field's value, so that it may hide a mutable object. */
+  private boolean isComputed(Component component, Object record, @Nullable Object part)
+      throws CodecException {
+    return !component.slot().isImmutable && invoke(component, component.field(), record) != part;
+  }
+
+  private @Nullable Object invoke(Component component, MethodHandle getter, Object record)
+      throws CodecException {
     try {
-      return component.accessor().invokeExact(value);
+      return getter.invokeExact(record);
     } catch (Throwable e) {
-      throw fromUserCode("accessor " + component.name() + "()", Kind.NOT_ENCODABLE, e);
+      String what = "accessor " + component.name() + "() of " + type.getSimpleName();
+      throw component.slot().withLocation(UserCode.failure(what, Kind.NOT_ENCODABLE, e));
     }
   }
 
   @Override
   public Object readBody(WireReader in) throws CodecException, IOException {
-    var values = new @Nullable Object[components.length];
-    for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
-      int index = indexOf(WireFormat.getTagFieldNumber(tag));
-      if (index < 0) {
-        in.in().skipField(tag);
-        continue;
-      }
-      var component = components[index];
-      try {
-        values[index] = component.shape().read(in, WireFormat.getTagWireType(tag), values[index]);
-      } catch (CodecException e) {
-        throw withLocation(component, e);
-      }
-    }
-    for (int i = 0; i < values.length; i++) {
-      try {
-        values[i] = components[i].shape().finish(values[i]);
-      } catch (CodecException e) {
-        throw withLocation(components[i], e);
-      }
-    }
-    return construct(values);
+    return construct(slots.read(in));
   }
 
-  /** -1 for an unknown field. Most records number their components in order. */
-  private int indexOf(int number) {
-    return number <= components.length && components[number - 1].number() == number
-        ? number - 1
-        : indexByNumber.getOrDefault(number, -1);
+  @Override
+  public boolean isImmutable() {
+    return isImmutable;
+  }
+
+  @Override
+  public Object copy(Copier copier, Object value) throws CodecException {
+    @Nullable Object[] copies = null;
+    for (int i = 0; i < components.length; i++) {
+      Component component = components[i];
+      if (!component.slot().isImmutable) {
+        Object part = get(component, value);
+        Object copy = part == null ? null : component.slot().shape.copy(copier, part);
+        if (copies == null && (copy != part || isComputed(component, value, part))) {
+          copies = parts(value);
+        }
+        if (copies != null) {
+          copies[i] = copy;
+        }
+      }
+    }
+    return copies == null ? value : construct(copies);
+  }
+
+  private @Nullable Object[] parts(Object record) throws CodecException {
+    var parts = new @Nullable Object[components.length];
+    for (int i = 0; i < parts.length; i++) {
+      parts[i] = get(components[i], record);
+    }
+    return parts;
   }
 
   private Object construct(@Nullable Object[] values) throws CodecException {
@@ -95,25 +119,9 @@ final class RecordCodec implements MessageBody {
     try {
       return (Object) handle.invokeExact(values);
     } catch (Throwable e) {
-      throw fromUserCode("constructor", Kind.MALFORMED, e);
+      throw UserCode.failure("constructor of " + type.getSimpleName(), Kind.MALFORMED, e);
     }
   }
 
-  private CodecException fromUserCode(String what, Kind kind, Throwable cause) {
-    // A JVM error such as OutOfMemoryError does not mean that the message is invalid.
-    if (cause instanceof VirtualMachineError error && !(cause instanceof StackOverflowError)) {
-      throw error;
-    }
-    return new CodecException(
-        kind, what + " of " + type.getSimpleName() + " failed: " + cause, cause);
-  }
-
-  private CodecException withLocation(Component component, CodecException cause) {
-    return new CodecException(
-        cause.kind(),
-        type.getSimpleName() + "." + component.name() + ": " + cause.getMessage(),
-        cause);
-  }
-
-  record Component(String name, int number, Shape shape, MethodHandle accessor) {}
+  record Component(String name, Slot slot, MethodHandle accessor, MethodHandle field) {}
 }

@@ -95,6 +95,21 @@ enum Scalars implements ValueCodec {
     };
   }
 
+  @Override
+  public boolean isImmutable() {
+    return this != BYTES;
+  }
+
+  @Override
+  public boolean canChange(Object value) {
+    return this == BYTES && ((byte[]) value).length > 0;
+  }
+
+  @Override
+  public Object copy(Copier copier, Object value) {
+    return canChange(value) ? ((byte[]) value).clone() : value;
+  }
+
   private static byte[] toBytes(UUID id) {
     return ByteBuffer.allocate(16)
         .putLong(id.getMostSignificantBits())

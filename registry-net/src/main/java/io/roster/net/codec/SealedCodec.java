@@ -1,11 +1,12 @@
 package io.roster.net.codec;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a sealed interface: the variant's name in field 1, its content in field 2. */
@@ -17,6 +18,7 @@ final class SealedCodec implements MessageBody {
   private final Class<?> type;
   private Map<Class<?>, Variant> byClass = Map.of();
   private Map<String, Variant> byName = Map.of();
+  private boolean isImmutable;
 
   SealedCodec(Class<?> type) {
     this.type = type;
@@ -26,15 +28,23 @@ final class SealedCodec implements MessageBody {
     // Lookups in the immutable maps of the JDK are slower.
     this.byClass = new HashMap<>(byClass);
     this.byName = new HashMap<>(byName);
-  }
-
-  Set<Class<?>> variants() {
-    return byClass.keySet();
+    isImmutable = byName.values().stream().allMatch(variant -> variant.codec().isImmutable());
   }
 
   @Override
-  public void writeBody(WireWriter out, Object value) throws CodecException {
-    var variant = byClass.get(value.getClass());
+  public boolean isImmutable() {
+    return isImmutable;
+  }
+
+  @Override
+  public Object copy(Copier copier, Object value) throws CodecException {
+    return requireNonNull(copier.copy(variantOf(value).codec(), value));
+  }
+
+  private Variant variantOf(Object value) throws CodecException {
+    var variant =
+        byClass.get(
+            value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
     if (variant == null) {
       throw new CodecException(
           Kind.NOT_ENCODABLE,
@@ -43,6 +53,12 @@ final class SealedCodec implements MessageBody {
               + ", got: "
               + value.getClass().getSimpleName());
     }
+    return variant;
+  }
+
+  @Override
+  public void writeBody(WireWriter out, Object value) throws CodecException {
+    var variant = variantOf(value);
     out.tag(NAME, WireFormat.WIRETYPE_LENGTH_DELIMITED);
     out.string(variant.name());
     out.tag(VALUE, WireFormat.WIRETYPE_LENGTH_DELIMITED);

@@ -18,13 +18,30 @@ public final class TypeCodec {
 
   public ByteString encode(@Nullable Object value) throws CodecException {
     var out = new WireWriter();
-    body.writeBody(out, Shape.requireValue(value, where));
+    write(body, out, Shape.requireValue(value, where));
     return out.toByteString();
+  }
+
+  static void write(MessageBody body, WireWriter out, Object value) throws CodecException {
+    try {
+      body.writeBody(out, value);
+    } catch (RuntimeException e) { // a value of another type, or a collection that fails
+      throw new CodecException(
+          Kind.NOT_ENCODABLE, "encoding a " + value.getClass().getName() + " failed: " + e, e);
+    }
+  }
+
+  MessageBody body() {
+    return body;
   }
 
   /** Invalid input causes no exception other than {@link CodecException}. */
   public Object decode(ByteString bytes, ReplyAddresses replies) throws CodecException {
-    return read(where, body, new WireReader(bytes, replies));
+    return read(new WireReader(bytes, replies, WireReader.Source.MESSAGE));
+  }
+
+  Object read(WireReader in) throws CodecException {
+    return read(where, body, in);
   }
 
   static Object read(String where, MessageBody body, WireReader in) throws CodecException {

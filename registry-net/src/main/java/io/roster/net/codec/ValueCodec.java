@@ -3,7 +3,7 @@ package io.roster.net.codec;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Encodes and decodes the value that follows a field's tag. Thread-safe. */
+/** Encodes, decodes and copies the value that follows a field's tag. Thread-safe. */
 interface ValueCodec {
 
   int wireType();
@@ -16,5 +16,18 @@ interface ValueCodec {
   /** The value of an absent field, or empty if the field is required. */
   default Optional<Object> absent() {
     return Optional.empty();
+  }
+
+  /** Whether every value is deeply immutable. False if that depends on the value. */
+  boolean isImmutable();
+
+  /** Whether {@code value} itself can change, as an array can. Its parts do not count. */
+  default boolean canChange(Object value) {
+    return false;
+  }
+
+  /** A deep copy, or {@code value} if it is deeply immutable. Call it through {@link Copier}. */
+  default Object copy(Copier copier, Object value) throws CodecException {
+    return value;
   }
 }

@@ -4,6 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Reads one message in protobuf wire format and enforces the limits. Not thread-safe. */
 final class WireReader {
@@ -19,8 +22,19 @@ final class WireReader {
   private final ReplyAddresses replies;
   private int depth;
   private int elements;
+  private final Source source;
+  private @Nullable Map<Integer, Object> shared;
 
-  WireReader(ByteString bytes, ReplyAddresses replies) {
+  enum Source {
+    /** Untrusted input. */
+    MESSAGE,
+    /** A message that a node has accepted and stored. */
+    STORED_MESSAGE,
+    STATE
+  }
+
+  WireReader(ByteString bytes, ReplyAddresses replies, Source source) {
+    this.source = source;
     this.in = bytes.newCodedInput();
     this.size = bytes.size();
     this.replies = replies;
@@ -32,6 +46,26 @@ final class WireReader {
 
   ReplyAddresses replies() {
     return replies;
+  }
+
+  boolean isLimited() {
+    return source == Source.MESSAGE;
+  }
+
+  boolean isState() {
+    return source == Source.STATE;
+  }
+
+  /** The first object that was read with this id. Only the parts of a state can be shared. */
+  Object share(int id, Object value) {
+    if (!isState()) {
+      return value;
+    }
+    if (shared == null) {
+      shared = new HashMap<>();
+    }
+    Object first = shared.putIfAbsent(id, value);
+    return first != null && first.getClass() == value.getClass() ? first : value;
   }
 
   /** Starts an embedded message. Pass the result to {@link #end}. */
@@ -58,7 +92,13 @@ final class WireReader {
   }
 
   void countElement() throws CodecException {
-    if (++elements > ELEMENTS_MAX) {
+    if (isLimited()) {
+      requireElements(++elements);
+    }
+  }
+
+  static void requireElements(int count) throws CodecException {
+    if (count > ELEMENTS_MAX) {
       throw new CodecException(
           Kind.LIMIT, "expected at most " + ELEMENTS_MAX + " elements, got more");
     }

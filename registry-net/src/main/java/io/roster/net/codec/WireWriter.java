@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class WireWriter {
 
   private static final int BYTES_MAX = 1 << 28;
+  private static final int VARINT_BYTES_MAX = 10;
 
   /** Room for the small fields that follow a large one. */
   private static final int SPARE_BYTES = 48;
@@ -28,6 +29,45 @@ final class WireWriter {
   private int size;
   private int depth;
   private @Nullable Alias replyAlias;
+  private int elements;
+  private final int bytesMax;
+  private final @Nullable StateWriter state;
+
+  /** Writes a message, within the limits of its reader. */
+  WireWriter() {
+    this(BYTES_MAX, null);
+  }
+
+  WireWriter(int bytesMax, @Nullable StateWriter state) {
+    this.bytesMax = Math.min(bytesMax, BYTES_MAX);
+    this.state = state;
+  }
+
+  /** Null unless a state is written. */
+  @Nullable StateWriter state() {
+    return state;
+  }
+
+  int size() {
+    return size;
+  }
+
+  int depth() {
+    return depth;
+  }
+
+  /** Removes the bytes from {@code start} on, and returns them. */
+  byte[] cut(int start) {
+    byte[] tail = Arrays.copyOfRange(bytes, start, size);
+    size = start;
+    return tail;
+  }
+
+  void countElement() throws CodecException {
+    if (state == null) {
+      WireReader.requireElements(++elements);
+    }
+  }
 
   ByteString toByteString() {
     return UnsafeByteOperations.unsafeWrap(bytes, 0, size);
@@ -47,7 +87,7 @@ final class WireWriter {
   }
 
   void varint(long value) throws CodecException {
-    ensure(10);
+    ensure(VARINT_BYTES_MAX);
     size = putVarint(size, value);
   }
 
@@ -121,12 +161,16 @@ final class WireWriter {
 
   void end(int start) throws CodecException {
     depth--;
-    int length = size - start - 1;
+    int buffered = size - start - 1;
+    int length = state == null ? buffered : buffered + state.partBytesAfter(start);
     int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(length);
     if (lengthBytes > 1) {
       ensure(lengthBytes - 1);
-      System.arraycopy(bytes, start + 1, bytes, start + lengthBytes, length);
+      System.arraycopy(bytes, start + 1, bytes, start + lengthBytes, buffered);
       size += lengthBytes - 1;
+      if (state != null) {
+        state.shiftPartsAfter(start, lengthBytes - 1);
+      }
     }
     putVarint(start, length);
   }
@@ -135,13 +179,18 @@ final class WireWriter {
     if (bytes.length - size >= more) {
       return;
     }
-    long needed = (long) size + more;
-    if (needed > BYTES_MAX) {
+    requireRoom(more - VARINT_BYTES_MAX); // a varint may take less than it reserves
+    long wanted = Math.max((long) size + more, bytes.length * 2L);
+    bytes = Arrays.copyOf(bytes, (int) Math.min(bytesMax, wanted) + SPARE_BYTES);
+  }
+
+  /** Throws if {@code more} bytes would exceed the limit. */
+  void requireRoom(long more) throws CodecException {
+    if (size + more + (state == null ? 0 : state.partBytes()) > bytesMax) {
       throw new CodecException(
-          Kind.LIMIT, "expected a message of at most " + BYTES_MAX + " bytes, got more");
+          Kind.LIMIT,
+          "expected a %s of at most %d bytes, got more"
+              .formatted(state == null ? "message" : "state", bytesMax));
     }
-    bytes =
-        Arrays.copyOf(
-            bytes, (int) Math.min(BYTES_MAX, Math.max(needed + SPARE_BYTES, bytes.length * 2L)));
   }
 }

@@ -1,29 +1,39 @@
 package io.roster.net.codec;
 
-import com.google.protobuf.WireFormat;
+import static java.util.Objects.requireNonNull;
+
+import io.roster.net.codec.Slots.Slot;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** Wraps a scalar or collection in a message, as field 1. */
-record WrapperCodec(Shape shape) implements MessageBody {
+final class WrapperCodec implements MessageBody {
 
-  private static final int VALUE = 1;
+  private final Slot slot;
+  private final Slots slots;
+
+  WrapperCodec(Shape shape) {
+    slot = new Slot("", 1, shape);
+    slots = new Slots(List.of(slot));
+  }
 
   @Override
   public void writeBody(WireWriter out, Object value) throws CodecException {
-    shape.write(out, VALUE, value);
+    slot.write(out, value);
   }
 
   @Override
   public Object readBody(WireReader in) throws CodecException, IOException {
-    @Nullable Object partial = null;
-    for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
-      if (WireFormat.getTagFieldNumber(tag) == VALUE) {
-        partial = shape.read(in, WireFormat.getTagWireType(tag), partial);
-      } else {
-        in.in().skipField(tag);
-      }
-    }
-    return shape.finish(partial);
+    return slots.read(in)[0];
+  }
+
+  @Override
+  public boolean isImmutable() {
+    return slot.isImmutable;
+  }
+
+  @Override
+  public Object copy(Copier copier, Object value) throws CodecException {
+    return requireNonNull(slot.shape.copy(copier, value));
   }
 }

@@ -2,7 +2,6 @@ package io.roster.net.codec;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,28 +15,28 @@ class MessageRegistrationTest {
 
   record Other(String name) {}
 
-  record WithLocale(Locale at) {}
+  record WithThread(Thread at) {}
 
   record Twice(@Field(1) int a, @Field(1) int b) {}
 
   record Half(@Field(1) int a, int b) {}
 
   @SuppressWarnings("ArrayRecordComponent") // the case under test
-  record WithArray(int[] numbers) {}
+  record WithArray(Thread[] threads) {}
 
   @Test
   void the_error_names_an_unsupported_component() {
-    assertThatThrownBy(() -> MessageTypes.builder().register("d", WithLocale.class))
+    assertThatThrownBy(() -> MessageTypes.builder().register("d", WithThread.class))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("WithLocale.at")
-        .hasMessageContaining("got: java.util.Locale");
+        .hasMessageContaining("WithThread.at")
+        .hasMessageContaining("got: java.lang.Thread");
   }
 
   @Test
-  void an_array_other_than_bytes_is_refused() {
+  void an_array_of_an_unsupported_type_is_refused() {
     assertThatThrownBy(() -> MessageTypes.builder().register("d", WithArray.class))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("int[]");
+        .hasMessageContaining("java.lang.Thread");
   }
 
   @Test

@@ -32,6 +32,24 @@ class MessageTypesFuzzTest {
     }
   }
 
+  @Test
+  void collections_and_everyday_types() throws Exception {
+    TypeCodec codec = RandomValues.TYPES.codecOf(Object.class);
+    var samples = new ArrayList<byte[]>();
+    for (int seed = 0; seed < 400; seed++) {
+      var values = new RandomValues(seed, false);
+      samples.add(codec.encode(seed % 20 == 0 ? values.declared(0) : values.any(1)).toByteArray());
+    }
+
+    try (var system = ProcessSystem.local("fuzz")) {
+      Fuzz.codec(
+          samples,
+          bytes -> codec.decode(ByteString.copyFrom(bytes), alias -> ReplyTo.of(system, alias)),
+          value -> codec.encode(value).toByteArray(),
+          CodecException.class);
+    }
+  }
+
   private byte[] encode(Object message) throws CodecException {
     return types.encode(message).value().toByteArray();
   }

@@ -18,12 +18,12 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.CodecException.Kind;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -266,9 +266,9 @@ class MessageTypesTest {
   }
 
   @Test
-  void a_collection_that_was_decoded_cannot_be_changed() throws Exception {
+  void an_immutable_collection_stays_immutable() throws Exception {
     @SuppressWarnings("unchecked")
-    var list = (List<Object>) roundTrip(new ArrayList<>(List.of("a")));
+    var list = (List<Object>) roundTrip(List.of("a"));
 
     assertThatThrownBy(() -> list.add("b")).isInstanceOf(UnsupportedOperationException.class);
   }
@@ -287,7 +287,7 @@ class MessageTypesTest {
 
     @Test
     void a_type_that_is_not_registered_is_refused() {
-      assertThat(encoding(Locale.ROOT).kind()).isEqualTo(Kind.UNKNOWN_TYPE);
+      assertThat(encoding(new Object()).kind()).isEqualTo(Kind.UNKNOWN_TYPE);
     }
 
     @Test
@@ -349,20 +349,38 @@ class MessageTypesTest {
     }
 
     @Test
-    void more_elements_than_the_limit_are_refused() throws Exception {
-      var list = types.encode(Collections.nCopies(WireReader.ELEMENTS_MAX + 1, 0));
+    void both_sides_refuse_more_elements_than_the_limit() throws Exception {
+      var most = types.encode(Collections.nCopies(WireReader.ELEMENTS_MAX, 0)).value();
+      var oneMore = most.concat(types.encode(List.of(0)).value());
 
-      assertThat(decoding("list", list.value()).kind()).isEqualTo(Kind.LIMIT);
+      assertThat(encoding(Collections.nCopies(WireReader.ELEMENTS_MAX + 1, 0)).kind())
+          .isEqualTo(Kind.LIMIT);
+      assertThat(decoding("list", oneMore).kind()).isEqualTo(Kind.LIMIT);
     }
 
     @Test
-    void keys_with_colliding_hash_codes_are_refused() throws Exception {
+    void both_sides_refuse_keys_with_colliding_hash_codes() throws Exception {
       var pairs = IntStream.range(0, 300).mapToObj(i -> List.of(i, -31 * i)).toList();
       var map = pairs.stream().collect(Collectors.toMap(pair -> pair, List::size));
+      var entries = ByteString.EMPTY;
+      for (var pair : pairs) {
+        entries = entries.concat(types.encode(Map.of(pair, 2)).value());
+      }
 
+      assertThat(encoding(Set.copyOf(pairs)).kind()).isEqualTo(Kind.LIMIT);
+      assertThat(encoding(map).kind()).isEqualTo(Kind.LIMIT);
       assertThat(decoding("set", types.encode(pairs).value()).kind()).isEqualTo(Kind.LIMIT);
-      assertThat(decoding("map", types.encode(map).value()).kind()).isEqualTo(Kind.LIMIT);
+      assertThat(decoding("map", entries).kind()).isEqualTo(Kind.LIMIT);
       assertThat(roundTrip(Set.copyOf(pairs.subList(0, 200)))).isInstanceOf(Set.class);
+    }
+
+    @Test
+    void both_sides_refuse_a_huge_number() throws Exception {
+      var digits = new byte[70_000];
+      digits[0] = 1;
+
+      assertThat(encoding(new BigDecimal(new BigInteger(digits))).kind()).isEqualTo(Kind.LIMIT);
+      assertThat(decoding("BigInteger", types.encode(digits).value()).kind()).isEqualTo(Kind.LIMIT);
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
 import java.lang.reflect.Type;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -70,9 +69,9 @@ class TypeCodecTest {
 
   @Test
   void an_unsupported_type_is_refused_when_its_codec_is_created() {
-    assertThatThrownBy(() -> types.codecOf(new TypeToken<Map<String, Locale>>() {}.getType()))
+    assertThatThrownBy(() -> types.codecOf(new TypeToken<Map<String, Thread>>() {}.getType()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("got: java.util.Locale");
+        .hasMessageContaining("got: java.lang.Thread");
   }
 
   private static ReplyTo<?> noReplies(Alias alias) {

@@ -56,7 +56,7 @@ public final class Admin implements AutoCloseable {
 
   /** Opens the port. Operators can send the {@code messageTypes}, which are keyed by alias. */
   public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
-    var messages = new JsonMessages(messageTypes);
+    var messages = new JsonMessages(messageTypes, parts.services().types());
     StandardRoutes.install(routes, view);
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);

@@ -6,26 +6,20 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import com.google.gson.JsonSyntaxException;
-import com.google.gson.TypeAdapter;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonWriter;
 import io.roster.core.server.ReplyTo;
-import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.codec.LocalCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Converts between JSON and the registered message types. A record is named by its alias, a variant
  * of a sealed interface by {@code alias.Variant}. Thread-safe.
  */
-record JsonMessages(Map<String, Class<?>> types) {
+record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
 
   List<String> names() {
     var names = new ArrayList<String>();
@@ -50,11 +44,11 @@ record JsonMessages(Map<String, Class<?>> types) {
   Object read(String name, String json, Optional<ReplyTo<Object>> replyTo) {
     var type = find(name);
     try {
-      var components = JsonParser.parseString(json.isBlank() ? "{}" : json).getAsJsonObject();
+      var parsed = JsonParser.parseString(json.isBlank() ? "{}" : json);
       if (type.isRecord()) {
-        requireComponents(name, type, components, replyTo.isPresent());
+        requireComponents(name, type, parsed.getAsJsonObject(), replyTo.isPresent());
       }
-      var message = gson(replyTo).fromJson(components, type);
+      var message = gson(replyTo).fromJson(parsed, type);
       if (message == null) {
         throw new IllegalArgumentException("expected an object for " + name + ", got: " + json);
       }
@@ -103,43 +97,15 @@ record JsonMessages(Map<String, Class<?>> types) {
     }
   }
 
-  private static Gson gson(Optional<ReplyTo<Object>> replyTo) {
+  private Gson gson(Optional<ReplyTo<Object>> replyTo) {
     return new GsonBuilder()
         .disableHtmlEscaping()
-        .registerTypeAdapter(Duration.class, new AsText(json -> Duration.parse(json.getAsString())))
-        .registerTypeAdapter(Instant.class, new AsText(json -> Instant.parse(json.getAsString())))
-        .registerTypeHierarchyAdapter(
-            ReplyTo.class,
-            new AsText(
-                _ ->
-                    replyTo.orElseThrow(
-                        () -> new JsonSyntaxException("a send has no reply handle"))))
+        .registerTypeAdapterFactory(new JsonValues(codec.unwrap(LocalCodec.class), replyTo))
         .create();
   }
 
-  /**
-   * Not a {@code JsonDeserializer}, because Gson would then accept null without calling the parser.
-   */
-  private static final class AsText extends TypeAdapter<Object> {
-    private final Function<JsonElement, Object> parser;
-
-    AsText(Function<JsonElement, Object> parser) {
-      this.parser = parser;
-    }
-
-    @Override
-    public void write(JsonWriter out, Object value) throws IOException {
-      out.value(String.valueOf(value));
-    }
-
-    @Override
-    public Object read(JsonReader in) {
-      return parser.apply(JsonParser.parseReader(in));
-    }
-  }
-
   /** Parses the argument of the function {@code name}. */
-  static <T> T argument(String name, Class<T> type, String json) {
+  <T> T argument(String name, Class<T> type, String json) {
     try {
       var parsed = JsonParser.parseString(json);
       if (type.isRecord()) {
@@ -154,7 +120,7 @@ record JsonMessages(Map<String, Class<?>> types) {
     }
   }
 
-  static JsonElement write(Object answer) {
+  JsonElement write(Object answer) {
     return gson(Optional.empty()).toJsonTree(answer);
   }
 }

@@ -58,7 +58,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
                     messages.read(type, request.body(), Optional.of(replyTo)),
                 timeout(request));
     return switch (result) {
-      case CallResult.Replied<Object>(Object value) -> Map.of("reply", JsonMessages.write(value));
+      case CallResult.Replied<Object>(Object value) -> Map.of("reply", messages.write(value));
       case CallResult.Failed<Object>(var failure) ->
           Answer.conflict("call " + name + ": " + Words.of(failure));
     };
@@ -99,7 +99,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     return parts
         .keptStates()
         .read(new ProcessName(request.segment("worker")), request.segment("id"))
-        .<Object>map(state -> Map.of("state", JsonMessages.write(state)))
+        .<Object>map(state -> Map.of("state", messages.write(state)))
         .orElseGet(() -> noState(request));
   }
 
@@ -127,7 +127,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     if (type.get().isPerId()) {
       return wake(name, type.get());
     }
-    Object args = JsonMessages.argument(alias, type.get().args(), argumentsOf(request, type.get()));
+    Object args = messages.argument(alias, type.get().args(), argumentsOf(request, type.get()));
     return switch (parts.fleet().start(name, alias, args)) {
       case WorkerStart.Started(Pid pid) -> started(name, pid);
       case WorkerStart.AlreadyDesired(String existing, var _) ->

@@ -120,7 +120,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
   }
 
   private <A> Object call(RemoteFunction<A, ?> function, Request request) {
-    A argument = JsonMessages.argument(function.name(), function.argument(), request.body());
+    A argument = messages.argument(function.name(), function.argument(), request.body());
     var result =
         parts
             .toolbox()
@@ -131,7 +131,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
           "%s raised %s: %s".formatted(function.name(), raised.type(), raised.message()));
     }
     return result instanceof RpcResult.Returned<?> returned
-        ? Map.of("result", JsonMessages.write(returned.value()))
+        ? Map.of("result", messages.write(returned.value()))
         : Answer.conflict(function.name() + ": " + Words.of(result));
   }
 

@@ -7,10 +7,24 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.MessageTypes;
+import java.math.BigDecimal;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Currency;
+import java.util.Date;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SequencedSet;
 import org.junit.jupiter.api.Test;
 
 class JsonMessagesTest {
@@ -26,7 +40,9 @@ class JsonMessagesTest {
   record Own(NodeId node) {}
 
   private final JsonMessages messages =
-      new JsonMessages(Map.of("counter", Counter.class, "ping", Ping.class, "own", Own.class));
+      new JsonMessages(
+          Map.of("counter", Counter.class, "ping", Ping.class, "own", Own.class),
+          MessageTypes.standard());
 
   @Test
   void variants_of_a_sealed_type_and_records_have_names() {
@@ -87,12 +103,50 @@ class JsonMessagesTest {
 
   @Test
   void a_duration_is_iso_text_and_must_not_be_null() {
-    var waits = new JsonMessages(Map.of("wait", Wait.class));
+    var waits = new JsonMessages(Map.of("wait", Wait.class), MessageTypes.standard());
 
     assertThat(waits.read("wait", "{time:PT2S}", Optional.empty()))
         .isEqualTo(new Wait(Duration.ofSeconds(2)));
-    assertThat(JsonMessages.write(Duration.ofSeconds(2)).getAsString()).isEqualTo("PT2S");
+    assertThat(waits.write(Duration.ofSeconds(2)).getAsString()).isEqualTo("PT2S");
     assertThatThrownBy(() -> waits.read("wait", "{time:null}", Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // the case under test
+  record Everyday(
+      BigDecimal price,
+      Currency currency,
+      URI link,
+      ZonedDateTime at,
+      ZoneId zone,
+      YearMonth month,
+      Date date,
+      NavigableMap<LocalDate, Integer> days,
+      Deque<String> queue,
+      SequencedSet<String> tags,
+      int[] numbers,
+      Optional<LocalDate> due,
+      List<OptionalInt> counts,
+      Path file) {}
+
+  @Test
+  void everyday_types_and_classes_with_a_codec_are_read_and_written() {
+    var codec =
+        MessageTypes.builder()
+            .codec("path", Path.class, String.class, Path::toString, Path::of)
+            .build();
+    var everyday = new JsonMessages(Map.of("everyday", Everyday.class), codec);
+    var json =
+        """
+        {"price":1.50,"currency":"EUR","link":"urn:isbn:1",\
+        "at":"2026-03-01T10:15+01:00[Europe/Paris]","zone":"Asia/Tokyo","month":"2026-03",\
+        "date":"2026-03-01T00:00:00Z","days":{"2026-03-01":2},"queue":["b","a"],"tags":["z","y"],\
+        "numbers":[1,2],"due":"2026-04-01","counts":[3,null],"file":"notes.txt"}\
+        """;
+
+    Object message = everyday.read("everyday", json, Optional.empty());
+
+    assertThat(everyday.write(message)).hasToString(json);
+    assertThat(everyday.write(Path.of("a"))).hasToString("\"a\"");
   }
 }

@@ -8,6 +8,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.fuzz.Fuzz;
+import io.roster.net.codec.MessageTypes;
 import io.roster.node.config.HostPort;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +56,9 @@ class TextFuzzTest {
   @Test
   void messages_as_json() {
     var messages =
-        new JsonMessages(Map.of("paint", Paint.class, "own", Own.class, "any", Anything.class));
+        new JsonMessages(
+            Map.of("paint", Paint.class, "own", Own.class, "any", Anything.class),
+            MessageTypes.standard());
     var paint =
         """
         {"colour":"RED","layers":2,"area":-5,"price":1.5e3,"wet":true,"grade":"a","drying":"PT5S",\

@@ -1,5 +1,6 @@
 package io.roster.net.internal.module;
 
+import com.google.common.base.Suppliers;
 import io.roster.core.process.Startable;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.rpc.Exports;
@@ -16,6 +17,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Collects the registrations of the modules of a node or client. Confined to the starting thread.
@@ -28,18 +31,34 @@ public final class ModuleSetup implements ModuleContext {
   private final Set<WorkerType<?, ?, ?>> workers = new LinkedHashSet<>();
   private final Map<Class<?>, Object> provided = new HashMap<>();
 
+  /** Messages wait until all modules have added their codecs. */
+  private final List<Message> messages = new ArrayList<>();
+
+  private final Supplier<MessageTypes> built = Suppliers.memoize(types::build);
+  private String installing = "";
+
+  private record Message(String module, String alias, Class<?> type) {}
+
   public static ModuleSetup of(List<RosterModule> modules) {
     var setup = new ModuleSetup();
     for (var module : modules) {
-      try {
-        module.install(setup);
-      } catch (RuntimeException e) {
-        throw new IllegalArgumentException(
-            "module " + module.name() + " failed to install: " + e.getMessage(), e);
-      }
+      setup.installing = module.name();
+      runFor(module.name(), () -> module.install(setup));
+    }
+    for (var message : setup.messages) {
+      runFor(message.module(), () -> setup.register(message.alias(), message.type()));
     }
     setup.registerWorkerMessages();
     return setup;
+  }
+
+  private static void runFor(String module, Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException(
+          "module " + module + " failed to install: " + e.getMessage(), e);
+    }
   }
 
   /** Runs last, because a module may choose another alias for the messages of its workers. */
@@ -57,13 +76,25 @@ public final class ModuleSetup implements ModuleContext {
                 "worker types %s share their messages: expected context.message(ALIAS, %s.class), got: none"
                     .formatted(aliases, messages.getSimpleName()));
           }
-          message(aliases.getFirst(), messages);
+          register(aliases.getFirst(), messages);
         });
+  }
+
+  private void register(String alias, Class<?> type) {
+    types.register(alias, type);
+    classes.put(alias, type);
   }
 
   @Override
   public ModuleContext message(String alias, Class<?> type) {
-    types.register(alias, type);
+    messages.add(new Message(installing, alias, type));
+    return this;
+  }
+
+  @Override
+  public <T, F> ModuleContext codec(
+      String alias, Class<T> type, Class<F> form, Function<T, F> to, Function<F, T> from) {
+    types.codec(alias, type, form, to, from);
     classes.put(alias, type);
     return this;
   }
@@ -101,7 +132,7 @@ public final class ModuleSetup implements ModuleContext {
   }
 
   public MessageTypes messageTypes() {
-    return types.build();
+    return built.get();
   }
 
   public Map<String, Class<?>> messageClasses() {

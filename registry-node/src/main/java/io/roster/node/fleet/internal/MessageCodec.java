@@ -9,11 +9,14 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
+import io.roster.net.internal.codec.LocalCodec;
+import io.roster.net.internal.codec.Snapshot;
 import io.roster.worker.WorkerType;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Converts messages, states and arguments to bytes and back. Thread-safe. */
@@ -21,8 +24,11 @@ public final class MessageCodec {
 
   private final MessageTypes types;
   private final ReplyAddresses replies;
+  private final LocalCodec<CodecException> local;
 
+  @SuppressWarnings("unchecked") // it throws no other checked exception
   private MessageCodec(MessageTypes types, ReplyAddresses replies) {
+    local = types.unwrap(LocalCodec.class);
     this.types = types;
     this.replies = replies;
   }
@@ -76,7 +82,7 @@ public final class MessageCodec {
    * if it is deeply immutable or if a part of it has no codec. Never throws.
    */
   public Object isolate(Object value) {
-    return value;
+    return local.isolate(value);
   }
 
   /**
@@ -85,15 +91,22 @@ public final class MessageCodec {
    * @param previous the last snapshot of this worker
    * @throws CodecException if the state cannot be restored or is larger than {@code bytesMax}
    */
+  @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
   <S> StateSnapshot snapshot(
       WorkerType<S, ?, ?> type, S state, @Nullable StateSnapshot previous, int bytesMax)
       throws CodecException {
-    ByteString bytes = encodeState(type, state);
-    if (bytes.size() > bytesMax) {
+    var form = type.form();
+    Object stored;
+    try {
+      stored = form.to().apply(state);
+    } catch (RuntimeException e) {
       throw new CodecException(
-          CodecException.Kind.LIMIT, "expected at most " + bytesMax + " bytes, got more");
+          CodecException.Kind.NOT_ENCODABLE, "converting it to its stored form failed: " + e, e);
     }
-    return previous != null && previous.bytes().equals(bytes) ? previous : StateSnapshot.of(bytes);
+    Snapshot before = previous == null ? null : previous.encoded;
+    var onLoad = form.from() == Function.identity() ? null : form.from();
+    Snapshot now = local.snapshot(form.type(), stored, before, bytesMax, onLoad);
+    return previous != null && now == before ? previous : new StateSnapshot(now);
   }
 
   ByteString encodeValue(Type type, Object value) throws CodecException {
@@ -105,11 +118,11 @@ public final class MessageCodec {
   }
 
   Object decodeValue(Type type, ByteString bytes) throws CodecException {
-    return types.codecOf(type).decode(bytes, replies);
+    return local.loadValue(type, bytes, replies::replyTo);
   }
 
   <S> ByteString encodeState(WorkerType<S, ?, ?> type, S state) throws CodecException {
-    return encodeValue(type.form().type(), type.form().to().apply(state));
+    return snapshot(type, state, null, Integer.MAX_VALUE).bytes();
   }
 
   <S> S decodeState(WorkerType<S, ?, ?> type, ByteString bytes) throws CodecException {
@@ -120,7 +133,12 @@ public final class MessageCodec {
   <S> S decodeState(WorkerType<S, ?, ?> type, ByteString bytes, Consumer<Alias> restored)
       throws CodecException {
     var form = type.form();
-    return form.from().apply(types.codecOf(form.type()).decode(bytes, reporting(restored)));
+    return form.from().apply(local.loadState(form.type(), bytes, reporting(restored)::replyTo));
+  }
+
+  /** The state as it is stored, without the conversion of {@code withStoredForm}. */
+  Object decodeStoredForm(WorkerType<?, ?, ?> type, ByteString bytes) throws CodecException {
+    return local.loadState(type.form().type(), bytes, replies::replyTo);
   }
 
   void requireEncodable(WorkerType<?, ?, ?> type) {

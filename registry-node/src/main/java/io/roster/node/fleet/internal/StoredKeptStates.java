@@ -65,7 +65,7 @@ public final class StoredKeptStates implements KeptStates {
     if (branch.isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of(messages.decodeValue(typeOf(worker).form().type(), branch.get().state()));
+    return Optional.of(messages.decodeStoredForm(typeOf(worker), branch.get().state()));
   }
 
   private WorkerType<?, ?, ?> typeOf(ProcessName worker) {

@@ -12,8 +12,7 @@ import io.roster.core.server.Next;
 import io.roster.net.codec.MessageTypes;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
-import java.net.URI;
-import java.util.Locale;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,9 +46,9 @@ class WorkerTypeTest {
     }
   }
 
-  static final class Site extends Holder<URI> {
+  static final class Site extends Holder<Path> {
     Site() {
-      super(URI.create("/"));
+      super(Path.of("/"));
     }
   }
 
@@ -77,7 +76,7 @@ class WorkerTypeTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("worker type site: its state cannot be stored")
         .hasMessageContaining("withStoredForm")
-        .hasMessageContaining("got: java.net.URI");
+        .hasMessageContaining("got: java.nio.file.Path");
   }
 
   @Test
@@ -92,22 +91,22 @@ class WorkerTypeTest {
 
   @Test
   void arguments_that_cannot_be_encoded_are_rejected() {
-    var type = WorkerType.of("prices", Prices.class, Locale.class, (_, _) -> new Prices());
+    var type = WorkerType.of("prices", Prices.class, Thread.class, (_, _) -> new Prices());
 
     assertThatThrownBy(() -> codec.requireEncodable(type))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("worker type prices: its arguments cannot be sent")
-        .hasMessageContaining("got: java.util.Locale");
+        .hasMessageContaining("got: java.lang.Thread");
   }
 
   @Test
   void a_state_is_converted_to_its_stored_form() throws Exception {
     var type =
         WorkerType.of("site", Site.class, String.class, (_, _) -> new Site())
-            .withStoredForm(String.class, URI::toString, URI::create);
+            .withStoredForm(String.class, Path::toString, Path::of);
 
-    assertThat(codec.decodeState(type, codec.encodeState(type, URI.create("/tea"))))
-        .isEqualTo(URI.create("/tea"));
+    assertThat(codec.decodeState(type, codec.encodeState(type, Path.of("/tea"))))
+        .isEqualTo(Path.of("/tea"));
   }
 
   @Test

@@ -1,0 +1,95 @@
+package io.roster.net.codec;
+
+import com.google.common.primitives.Primitives;
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Facts about classes that let the codec skip work. In doubt, the answer is the safe one. */
+final class Classes {
+
+  private static final ClassValue<Boolean> OWN_CONSTRUCTOR = cached(Classes::readConstructor);
+  private static final ClassValue<Boolean> IMMUTABLE =
+      cached(type -> hasImmutableFields(type, new HashSet<>()));
+
+  private Classes() {}
+
+  static <T> ClassValue<T> cached(Function<Class<?>, T> compute) {
+    return new ClassValue<>() {
+      @Override
+      protected T computeValue(Class<?> type) {
+        return compute.apply(type);
+      }
+    };
+  }
+
+  /** Whether the canonical constructor of the record does more than assign its parameters. */
+  static boolean hasOwnConstructor(Class<?> record) {
+    return OWN_CONSTRUCTOR.get(record);
+  }
+
+  private static boolean readConstructor(Class<?> record) {
+    var parameters = Stream.of(record.getRecordComponents()).map(RecordComponent::getType);
+    String canonical =
+        MethodType.methodType(void.class, parameters.toArray(Class<?>[]::new)).descriptorString();
+    try (var in = record.getResourceAsStream("/" + record.getName().replace('.', '/') + ".class")) {
+      return in == null
+          || ClassFile.of().parse(in.readAllBytes()).methods().stream()
+              .filter(method -> method.methodName().equalsString("<init>"))
+              .filter(method -> method.methodType().equalsString(canonical))
+              .flatMap(method -> method.code().orElseThrow().elementStream())
+              .anyMatch(element -> !isAssignment(element));
+    } catch (IOException | RuntimeException e) {
+      return true;
+    }
+  }
+
+  private static boolean isAssignment(CodeElement element) {
+    return switch (element) {
+      case LoadInstruction _, FieldInstruction _, ReturnInstruction _ -> true;
+      case InvokeInstruction call -> call.owner().asInternalName().equals("java/lang/Record");
+      default -> !(element instanceof Instruction);
+    };
+  }
+
+  /** Whether an instance of exactly this class has only final fields of immutable types. */
+  static boolean isImmutable(Class<?> type) {
+    return IMMUTABLE.get(type);
+  }
+
+  private static boolean hasImmutableFields(Class<?> type, Set<Class<?>> visited) {
+    for (Class<?> level = type; level != null; level = level.getSuperclass()) {
+      for (var field : level.getDeclaredFields()) {
+        int modifiers = field.getModifiers();
+        if (!Modifier.isStatic(modifiers)
+            && !(Modifier.isFinal(modifiers) && isImmutableType(field.getType(), visited))) {
+          return false;
+        }
+      }
+    }
+    return !type.isArray();
+  }
+
+  private static boolean isImmutableType(Class<?> type, Set<Class<?>> visited) {
+    var scalar = Scalars.BY_TYPE.get(Primitives.wrap(type));
+    if (scalar != null) {
+      return scalar.isImmutable();
+    }
+    return type.isEnum()
+        || JdkValues.isImmutable(type)
+        || (Modifier.isFinal(type.getModifiers())
+            && (!visited.add(type) || hasImmutableFields(type, visited)));
+  }
+}

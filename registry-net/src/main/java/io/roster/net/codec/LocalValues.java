@@ -1,0 +1,110 @@
+package io.roster.net.codec;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
+import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.CodecException.Kind;
+import io.roster.net.codec.WireReader.Source;
+import io.roster.net.internal.codec.Conversion;
+import io.roster.net.internal.codec.LocalCodec;
+import io.roster.net.internal.codec.Snapshot;
+import java.lang.reflect.Type;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Copies messages within a node, and stores and loads states. */
+record LocalValues(AliasTable table) implements LocalCodec<CodecException> {
+
+  @Override
+  public Object isolate(Object value) {
+    var entry = table.find(value.getClass());
+    if (entry == null || entry.body().isImmutable()) {
+      return value;
+    }
+    try {
+      return table.dynamic().copy(new Copier(), value);
+    } catch (CodecException | RuntimeException | StackOverflowError e) {
+      return value;
+    }
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // equality would take as long as encoding
+  public Snapshot snapshot(
+      Type type,
+      Object state,
+      @Nullable Snapshot previous,
+      int bytesMax,
+      @Nullable Function<Object, ?> onLoad)
+      throws CodecException {
+    StatePart before = previous instanceof StatePart part ? part : null;
+    if (before != null
+        && before.origin != null
+        && before.origin.value() == state
+        && before.size() <= bytesMax) {
+      return before;
+    }
+    MessageBody body = table.codecOf(type).body();
+    var shared = new SharedParts();
+    var writer = new StateWriter(bytesMax, before, shared);
+    StatePart snapshot = writer.write(body, Shape.requireValue(state, "a state"));
+    shared.requireNoViewOfOwnMap();
+    if (!shared.isEmpty()) {
+      // The first occurrence of a shared object needs a mark too.
+      snapshot = new StateWriter(bytesMax, snapshot, shared).write(body, state);
+    }
+    if ((onLoad != null || writer.needsLoadCheck()) && !isSame(snapshot, before)) {
+      checkLoad(body, state, snapshot.origin != null, onLoad);
+    }
+    return snapshot;
+  }
+
+  private static boolean isSame(StatePart snapshot, @Nullable StatePart before) {
+    return before != null
+        && snapshot.children.isEmpty()
+        && snapshot.size() == before.size()
+        && snapshot.bytes().equals(before.bytes());
+  }
+
+  /** A copy runs the same constructors as decoding does, but skips the immutable parts. */
+  private static void checkLoad(
+      MessageBody body, Object state, boolean isImmutable, @Nullable Function<Object, ?> onLoad)
+      throws CodecException {
+    try {
+      Object copy = isImmutable ? state : copyForLoadCheck(body, state);
+      if (onLoad != null) {
+        requireNonNull(onLoad.apply(copy), "the stored form was converted to null");
+      }
+    } catch (Throwable e) {
+      throw UserCode.failure("loading it again", Kind.NOT_ENCODABLE, e);
+    }
+  }
+
+  static Object copyForLoadCheck(ValueCodec codec, Object value) throws CodecException {
+    try {
+      return requireNonNull(new Copier().copy(codec, value));
+    } catch (Copier.Impossible e) {
+      return value;
+    }
+  }
+
+  @Override
+  public Object loadState(Type type, ByteString bytes, Function<Alias, ReplyTo<?>> replies)
+      throws CodecException {
+    return table.codecOf(type).read(new WireReader(bytes, replies::apply, Source.STATE));
+  }
+
+  @Override
+  public Object loadValue(Type type, ByteString bytes, Function<Alias, ReplyTo<?>> replies)
+      throws CodecException {
+    return table.codecOf(type).read(new WireReader(bytes, replies::apply, Source.STORED_MESSAGE));
+  }
+
+  @Override
+  public Optional<Conversion> addedCodecOf(Class<?> type) {
+    return table.addedCodecOf(type);
+  }
+}

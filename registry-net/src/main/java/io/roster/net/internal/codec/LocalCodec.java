@@ -1,0 +1,48 @@
+package io.roster.net.internal.codec;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
+import io.roster.core.server.ReplyTo;
+import java.lang.reflect.Type;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies, stores and loads values that need no protection against a hostile sender. Get it from
+ * {@code MessageTypes.unwrap}. Thread-safe.
+ *
+ * @param <E> {@code CodecException}, whose package depends on this one
+ */
+public interface LocalCodec<E extends Exception> {
+
+  /**
+   * The value as it is now. Returns the same instance if it is deeply immutable or if a part of it
+   * has no codec. Otherwise returns a copy that shares the immutable parts. Never throws.
+   */
+  Object isolate(Object value);
+
+  /**
+   * Encodes a state so that {@link #loadState} restores it.
+   *
+   * @param previous its immutable parts are not encoded again
+   * @param onLoad user code that will receive the loaded value; it is tried on a copy
+   * @throws E if the state cannot be restored or is larger than {@code bytesMax}
+   */
+  Snapshot snapshot(
+      Type type,
+      Object state,
+      @Nullable Snapshot previous,
+      int bytesMax,
+      @Nullable Function<Object, ?> onLoad)
+      throws E;
+
+  /** Decodes a state, without the limits for untrusted input. */
+  Object loadState(Type type, ByteString bytes, Function<Alias, ReplyTo<?>> replies) throws E;
+
+  /** Decodes the result of {@code TypeCodec.encode}, without the limits for untrusted input. */
+  Object loadValue(Type type, ByteString bytes, Function<Alias, ReplyTo<?>> replies) throws E;
+
+  /** The codec that a module has added for {@code type} or one of its supertypes. */
+  Optional<Conversion> addedCodecOf(Class<?> type);
+}
