@@ -1,6 +1,7 @@
 package io.roster.node;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Ticker;
@@ -27,11 +28,13 @@ import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Starts the parts of a node in order: gossip, links, names, groups, workers, clients, admin. */
 record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, StopStack stops) {
 
   RosterNode start() throws IOException {
+    startJdkTimer();
     // With an unusable certificate, the node would become a member that no other can link to.
     options.security().certificates().ifPresent(Certificates::requireNode);
     var gossipSetup = stops.push("seeds", new GossipSetup(options));
@@ -77,6 +80,16 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     var admin = stops.push("admin", new Admin(options, parts, routes));
     admin.start(modules.messageClasses());
     return RosterNode.withPorts(options, parts, admin, stops);
+  }
+
+  /**
+   * The JVM has one thread for the timeouts of futures. It retains the class loader of its first
+   * user for ever, so that must not be the application's.
+   */
+  private static void startJdkTimer() {
+    try (var _ = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
+      var _ = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MILLISECONDS);
+    }
   }
 
   private ProcessSystem processes(NodeId id) {

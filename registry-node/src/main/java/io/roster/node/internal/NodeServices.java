@@ -78,7 +78,8 @@ public record NodeServices(
     return options
         .dataDirectory()
         .map(FleetOptions.DEFAULT::withDataDirectory)
-        .orElse(FleetOptions.DEFAULT);
+        .orElse(FleetOptions.DEFAULT)
+        .withMessageBytesMax(options.messageBytesMax());
   }
 
   /** The top-level processes that wait for the current thread. */

@@ -59,6 +59,11 @@ final class DesiredSync {
     return true;
   }
 
+  /** The longest arguments that fit into a frame, together with the rest of their batch. */
+  static int argsBytesMax(int frameBytesMax) {
+    return frameBytesMax - (1 << 20);
+  }
+
   void flush() {
     List<DesiredWorker> changes = unsent;
     unsent = new ArrayList<>();

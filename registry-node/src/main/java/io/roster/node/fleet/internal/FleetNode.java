@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.annotations.VisibleForTesting;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
@@ -57,6 +59,7 @@ public final class FleetNode implements Fleet {
   private final FleetContext fleet;
   private final GlobalNames names;
   private final Duration startTimeout;
+  private final int argsBytesMax;
   private final Pid supervisor;
   private final DesiredSync sync;
   private final PendingStarts starts;
@@ -74,6 +77,7 @@ public final class FleetNode implements Fleet {
     fleet = new FleetContext(this, ports, options, this::tick);
     names = ports.names();
     startTimeout = options.startTimeout();
+    argsBytesMax = DesiredSync.argsBytesMax(options.messageBytesMax());
     supervisor = Part.supervisor(fleet.system);
     sync = new DesiredSync(fleet);
     starts = new PendingStarts(fleet.self);
@@ -153,6 +157,11 @@ public final class FleetNode implements Fleet {
     }
     try {
       ByteString encoded = fleet.ports.messages().encodeValue(type.args(), args);
+      checkArgument(
+          encoded.size() <= argsBytesMax,
+          "expected arguments of at most %s bytes (see roster.message-max), got: %s",
+          argsBytesMax,
+          encoded.size());
       fleet.execute(() -> declare(name, type, encoded, result));
     } catch (Exception e) {
       result.complete(new WorkerStart.BadArguments(String.valueOf(e)));

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import io.roster.net.options.LinkOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,19 +13,42 @@ import java.util.Optional;
  * @param moveDelay how long after a membership change workers move, so that several joins cause one
  *     round of moves
  * @param dataDirectory an existing directory for the list of desired workers
+ * @param messageBytesMax the size limit of the links
  */
 public record FleetOptions(
-    Duration startDelay, Duration moveDelay, Duration startTimeout, Optional<Path> dataDirectory) {
+    Duration startDelay,
+    Duration moveDelay,
+    Duration startTimeout,
+    Optional<Path> dataDirectory,
+    int messageBytesMax) {
 
   public static final FleetOptions DEFAULT =
       new FleetOptions(
           Duration.ofMillis(300), Duration.ofSeconds(1), Duration.ofSeconds(10), Optional.empty());
 
+  public FleetOptions(
+      Duration startDelay,
+      Duration moveDelay,
+      Duration startTimeout,
+      Optional<Path> dataDirectory) {
+    this(
+        startDelay,
+        moveDelay,
+        startTimeout,
+        dataDirectory,
+        LinkOptions.Limits.DEFAULT.frameBytesMax());
+  }
+
   FleetOptions withDelays(Duration start, Duration move) {
-    return new FleetOptions(start, move, startTimeout, dataDirectory);
+    return new FleetOptions(start, move, startTimeout, dataDirectory, messageBytesMax);
   }
 
   public FleetOptions withDataDirectory(Path directory) {
-    return new FleetOptions(startDelay, moveDelay, startTimeout, Optional.of(directory));
+    return new FleetOptions(
+        startDelay, moveDelay, startTimeout, Optional.of(directory), messageBytesMax);
+  }
+
+  public FleetOptions withMessageBytesMax(int bytesMax) {
+    return new FleetOptions(startDelay, moveDelay, startTimeout, dataDirectory, bytesMax);
   }
 }

@@ -14,9 +14,11 @@ import io.roster.node.LogLines;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
 import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.worker.WorkerType;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -123,6 +125,29 @@ final class WorkerStartIT {
 
       await().atMost(TIMEOUT).until(() -> !a.fleet.isDesired(NAME));
       assertThat(a.fleet.stats().started()).isOne();
+    }
+  }
+
+  @Test
+  void the_state_of_a_temporary_worker_is_deleted_after_its_node_has_failed() {
+    try (var tallies =
+        new TallyFleet(TIMEOUT, List.of(Tally.type("once").withRestart(Restart.TEMPORARY)))) {
+      Node a = tallies.cluster.start("a");
+      a.fleet.start(NAME, "once", "").orElseThrow();
+      Node b = tallies.cluster.start("b", 0);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> b.fleet.isDesired(NAME) && b.names.whereis(NAME).isPresent());
+
+      tallies.cluster.kill(a);
+      tallies.cluster.start("c");
+
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  tallies.cluster.records.read(NAME).orElseThrow().status()
+                      == WorkerRecord.Status.ENDED);
     }
   }
 
