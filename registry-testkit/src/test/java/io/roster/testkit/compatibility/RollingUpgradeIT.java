@@ -71,6 +71,10 @@ class RollingUpgradeIT {
       for (var build : List.of(Build.released(), Build.current())) {
         var stored = numbers(client(lab, build, "read").awaitSuccess(), "stored");
         for (var worker : WORKERS) {
+          assertThat(acknowledged.get(worker))
+              .filteredOn(number -> !stored.containsEntry(worker, number))
+              .as("lost writes of %s, read by the %s client", worker, build.label())
+              .isEmpty();
           assertThat(stored.get(worker))
               .as("%s, read by the %s client", worker, build.label())
               .doesNotHaveDuplicates()
