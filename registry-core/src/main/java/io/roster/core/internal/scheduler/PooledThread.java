@@ -10,6 +10,8 @@ abstract class PooledThread extends ThreadContext implements Runnable {
   @Override
   public final void run() {
     bindWhile(this::serve);
+    // A carrier's queue may refer to this thread long after the application has closed the system.
+    Thread.currentThread().setContextClassLoader(null);
   }
 
   abstract void serve();
