@@ -34,7 +34,7 @@ public interface ModuleContext {
    *
    * @param alias its name on the wire, the same on every node
    * @param form a type that can be encoded, such as {@code String} or a record
-   * @throws IllegalArgumentException if the alias or type is taken, or the form cannot be encoded
+   * @throws IllegalArgumentException if the alias or type is taken
    */
   default <T, F> ModuleContext codec(
       String alias, Class<T> type, Class<F> form, Function<T, F> to, Function<F, T> from) {

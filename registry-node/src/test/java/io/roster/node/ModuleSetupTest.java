@@ -3,13 +3,17 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.node.CounterModule.Count;
 import io.roster.node.CounterModule.Counter;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerType;
+import java.math.BigDecimal;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +56,45 @@ class ModuleSetupTest {
                 setUp(context -> context.provide(String.class, "one").provide(String.class, "two")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("java.lang.String: already provided");
+  }
+
+  record Page<T>(List<T> items) {}
+
+  record Running(Thread thread) {}
+
+  record Inner(ReplyTo<Page<Thread>> replyTo) {}
+
+  record Inspect(Inner inner, ReplyTo<Running> replyTo) {}
+
+  record Price(ReplyTo<Map<String, BigDecimal>> replyTo) {}
+
+  @Test
+  void each_reply_type_that_cannot_be_encoded_causes_one_warning() {
+    try (var log = new LogLines(MessageTypes.class)) {
+      var setup =
+          setUp(it -> it.message("odd-inspect", Inspect.class).message("odd-price", Price.class));
+      var _ = setup.messageTypes();
+      var _ = setup.messageTypes();
+
+      assertThat(log.all())
+          .filteredOn(line -> line.startsWith("WARN message odd-"))
+          .satisfiesExactly(
+              line -> assertThat(line).contains("odd-inspect (Inner)", "Page<java.lang.Thread>"),
+              line -> assertThat(line).contains("odd-inspect (Inspect)", "Running.thread"));
+    }
+  }
+
+  @Test
+  void a_codec_needs_a_form_that_can_be_encoded() {
+    var setup =
+        setUp(it -> it.codec("run", Running.class, Thread.class, Running::thread, Running::new));
+
+    assertThatThrownBy(setup::messageTypes)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("got: java.lang.Thread");
+    assertThatThrownBy(
+            () -> setUp(it -> it.codec("run", Thread.class, Thread.class, t -> t, t -> t)))
+        .hasMessageContaining("does not convert back");
   }
 
   private static ModuleSetup setUp(Consumer<ModuleContext> install) {

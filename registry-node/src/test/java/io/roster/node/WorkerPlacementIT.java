@@ -20,7 +20,6 @@ import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerType;
 import java.nio.file.Path;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

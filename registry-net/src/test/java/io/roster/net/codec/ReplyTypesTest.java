@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.server.ReplyTo;
+import java.time.DayOfWeek;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,5 +57,34 @@ class ReplyTypesTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("Amount: register it explicitly")
         .hasMessageContaining("[shop, price]");
+  }
+
+  record Page<T>(List<T> items) {}
+
+  record Report(Page<Order> orders) {}
+
+  record Request(ReplyTo<Report> replyTo) {}
+
+  record Batch(List<Request> requests, ReplyTo<Amount[]> replyTo) {}
+
+  @Test
+  void nested_and_generic_reply_types_are_registered() throws CodecException {
+    var types = MessageTypes.builder().register("batch", Batch.class).build();
+
+    assertThat(types.encode(new Report(new Page<>(List.of(new Order("tea"))))).type())
+        .isEqualTo("batch.Report");
+    assertThat(types.encode(new Amount[] {new Amount(1)}).type()).isEqualTo("batch.Amount[]");
+  }
+
+  record Today(ReplyTo<DayOfWeek> replyTo) {}
+
+  @Test
+  void a_built_in_enum_keeps_the_alias_that_a_program_gives_it() throws CodecException {
+    var asReply = MessageTypes.builder().register("today", Today.class).build();
+    var explicit = MessageTypes.builder().register("day", DayOfWeek.class).build();
+
+    assertThat(asReply.encode(DayOfWeek.MONDAY).type()).isEqualTo("today.DayOfWeek");
+    assertThat(explicit.encode(DayOfWeek.MONDAY).type()).isEqualTo("day");
+    assertThat(MessageTypes.standard().encode(DayOfWeek.MONDAY).type()).isEqualTo("DayOfWeek");
   }
 }
