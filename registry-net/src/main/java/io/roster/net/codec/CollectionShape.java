@@ -7,6 +7,8 @@ import io.roster.net.codec.Slots.Slot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -227,7 +229,7 @@ final class CollectionShape implements Shape {
       if (traits.kind().isImmutable()) {
         return value;
       }
-      Object clone = found.loss() == null ? null : cloneOf(found.backing());
+      Object clone = cloneOf(found);
       if (clone != null) {
         return traits.wrap(clone);
       }
@@ -257,12 +259,15 @@ final class CollectionShape implements Shape {
     return hasCopy ? items : null;
   }
 
-  /** A clone keeps the behaviour of a subclass. */
-  private static @Nullable Object cloneOf(Object collection) {
-    return switch (collection) {
-      case HashMap<?, ?> map -> map.clone();
+  /** A clone keeps what the traits lack: the enum of an empty set, or a subclass's behaviour. */
+  private static @Nullable Object cloneOf(Inspection found) {
+    boolean isForeign = found.loss() != null;
+    return switch (found.backing()) {
+      case EnumSet<?> set -> set.clone();
+      case EnumMap<?, ?> map -> map.clone();
+      case HashMap<?, ?> map when isForeign -> map.clone();
       case IdentityHashMap<?, ?> map -> map.clone();
-      case ArrayList<?> list -> list.clone();
+      case ArrayList<?> list when isForeign -> list.clone();
       default -> null;
     };
   }

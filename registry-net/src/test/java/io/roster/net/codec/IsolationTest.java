@@ -8,9 +8,12 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.internal.codec.LocalCodec;
 import java.math.BigDecimal;
+import java.time.Month;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,6 +96,15 @@ class IsolationTest {
       assertThat(copy.more()).isSameAs(put.more());
       assertThat(copy.replyTo()).isSameAs(put.replyTo());
     }
+  }
+
+  @Test
+  void the_copy_of_an_empty_enum_collection_keeps_its_class() {
+    var set = EnumSet.noneOf(Month.class);
+    var map = new EnumMap<Month, String>(Month.class);
+
+    assertThat(local.isolate(set)).isInstanceOf(EnumSet.class).isNotSameAs(set);
+    assertThat(local.isolate(map)).isInstanceOf(EnumMap.class).isNotSameAs(map);
   }
 
   @Test
