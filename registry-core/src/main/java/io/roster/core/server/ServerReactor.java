@@ -3,6 +3,7 @@ package io.roster.core.server;
 import static java.util.Objects.requireNonNull;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Boundary;
 import io.roster.core.internal.process.Labelled;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.Reactor;
@@ -102,7 +103,8 @@ final class ServerReactor<S, M> implements Reactor {
   @Override
   public Reaction on(Object item) throws Exception {
     if (idle != null) {
-      if (item instanceof IdleTimer.Fired fired) {
+      Object body = item instanceof Boundary.Own own ? own.body() : item;
+      if (body instanceof IdleTimer.Fired fired) {
         return idle.isCurrent(fired) ? signal(new ServerSignal.IdleTimeout()) : Reaction.CONTINUE;
       }
       idle.cancel();

@@ -63,7 +63,10 @@ final class StreamedTask<I> implements ExitHook {
   private static boolean isAbandoned(Request.Outcome outcome) {
     return switch (outcome) {
       case Request.Outcome.TimedOut _, Request.Outcome.Cancelled _ -> true;
-      case Request.Outcome.Replied _, Request.Outcome.ServerEnded _, Request.Outcome.Refused _ ->
+      case Request.Outcome.Replied _,
+          Request.Outcome.ServerEnded _,
+          Request.Outcome.Refused _,
+          Request.Outcome.NotSent _ ->
           false;
     };
   }

@@ -253,7 +253,8 @@ public final class Task<T extends @Nullable Object> {
       case Request.Outcome.TimedOut(Duration waited) -> new TaskResult.TimedOut<>(waited);
       case Request.Outcome.Refused(var why) ->
           new TaskResult.Exited<>(new ExitReason.Crashed("not started: " + why));
-      case Request.Outcome.Cancelled() -> new TaskResult.Exited<>(ExitReason.shutdown());
+      case Request.Outcome.Cancelled _, Request.Outcome.NotSent _ ->
+          new TaskResult.Exited<>(ExitReason.shutdown());
     };
   }
 }

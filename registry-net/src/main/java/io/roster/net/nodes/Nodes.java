@@ -98,7 +98,10 @@ public final class Nodes {
       case Request.Outcome.ServerEnded _, Request.Outcome.Replied _ ->
           new PingResult.Pong(node, Duration.ofNanos(System.nanoTime() - start));
       case Request.Outcome.Refused(SendResult.ConnectionLost _) -> new PingResult.NotConnected();
-      case Request.Outcome.Refused _, Request.Outcome.TimedOut _, Request.Outcome.Cancelled _ ->
+      case Request.Outcome.Refused _,
+          Request.Outcome.NotSent _,
+          Request.Outcome.TimedOut _,
+          Request.Outcome.Cancelled _ ->
           new PingResult.TimedOut();
     };
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ForwardingTable {
 
-  private static final int SIZE_MAX = 100_000;
+  public static final int SIZE_MAX = 100_000;
   private static final long KEEP_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final Ticker ticker;

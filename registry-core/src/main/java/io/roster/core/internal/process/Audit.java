@@ -82,7 +82,7 @@ final class Audit {
   private static boolean isWaiting(Object key, Object watcher) {
     return switch (watcher) {
       case Request request -> !request.isDone();
-      case Watcher(ProcessCell local, var _) when local != null ->
+      case Watcher(ProcessCell local, var _, var _) when local != null ->
           key instanceof Ref ref && local.withRelations(it -> it.monitors().containsKey(ref));
       default -> true;
     };

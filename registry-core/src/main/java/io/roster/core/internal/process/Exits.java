@@ -120,6 +120,39 @@ final class Exits {
     }
   }
 
+  /** Like {@link #terminate}, on the process's own thread, but its messages and calls survive. */
+  void succeed(ProcessCell cell, ExitReason reason, Heir heir, Consumer<Pid> onInherited) {
+    finishing.increment();
+    try {
+      var pending = new Cascade();
+      bequeath(cell, reason, heir)
+          .ifPresentOrElse(
+              relations -> {
+                onInherited.accept(heir.cell().pid());
+                release(cell, reason, relations, pending);
+              },
+              () -> finish(heir.cell(), ExitReason.killed(), pending));
+      drain(pending);
+    } finally {
+      finishing.decrement();
+    }
+  }
+
+  private Optional<Relations> bequeath(ProcessCell cell, ExitReason reason, Heir heir) {
+    ForwardingTable.Move move = system.forwards.begin(cell.pid());
+    try {
+      Optional<Relations> relations = cell.die(reason);
+      if (relations.isPresent()) {
+        cell.markInherited();
+        heir.inherit(cell, relations.get());
+        system.forwards.add(cell.pid(), heir.cell().pid());
+      }
+      return relations;
+    } finally {
+      move.end();
+    }
+  }
+
   private void release(ProcessCell cell, ExitReason reason, Relations relations, Cascade pending) {
     Pid pid = cell.pid();
     boolean hasRelations = !relations.equals(Relations.NONE);
@@ -133,7 +166,9 @@ final class Exits {
       relations.watchers().forEach((key, watcher) -> notifyWatcher(cell, key, watcher, reason));
       relations.monitors().forEach((ref, target) -> stopWatching(ref, target, pid));
     }
-    failOpenRequests(cell, reason);
+    if (!cell.isInherited()) {
+      failOpenRequests(cell, reason);
+    }
     if (cell.isTraced()) {
       cell.trace(new TraceEvent.Ended(pid, reason));
     }
@@ -196,9 +231,9 @@ final class Exits {
   private void notifyWatcher(ProcessCell cell, Object key, Object watcher, ExitReason reason) {
     switch (watcher) {
       case Request request -> request.serverEnded(cell.pid(), reason);
-      case Watcher(ProcessCell local, Destination _) when local != null ->
+      case Watcher(ProcessCell local, Destination _, boolean _) when local != null ->
           system.linker.monitorFired(local, (Ref) key, reason);
-      case Watcher(ProcessCell _, Destination object) ->
+      case Watcher(ProcessCell _, Destination object, boolean _) ->
           system.gateway.sendDown(cell.pid(), new Signal.Down((Ref) key, object, reason));
       default -> throw new IllegalStateException("invariant: unknown watcher " + watcher);
     }
@@ -239,6 +274,7 @@ final class Exits {
         case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _, MonitorEvent _ -> {}
         // The monitor ends with this process; the caller then monitors the new one.
         case Signal.Message call -> system.sender.sendNow(cell.pid(), to, call.withMonitor(null));
+        case Boundary.Own own -> system.sender.sendNow(cell.pid(), to, own.body());
         default -> system.sender.sendNow(cell.pid(), to, item);
       }
     }

@@ -97,7 +97,7 @@ final class Linker {
     ProcessCell cell = target.local();
     Optional<ExitReason> late;
     if (cell != null) {
-      late = cell.addWatcher(ref, new Watcher(watcher, target.object()));
+      late = cell.addWatcher(ref, new Watcher(watcher, target.object(), false));
     } else if (system.isHere(at)) {
       late = Optional.of(reasonForAbsent(at));
     } else {

@@ -201,7 +201,7 @@ record LocalContext(ProcessCell cell) implements ProcessContext {
           .request(new Alias(caller.node(), caller.id()))
           .ifPresent(asked -> asked.serverEnded(pid(), reason));
     } else {
-      system().gateway.failCall(caller, reason);
+      var _ = system().gateway.failCall(caller, reason);
     }
   }
 

@@ -207,16 +207,28 @@ final class Mailbox {
 
   /** Removes the first matching message. Only the consumer may call it. */
   boolean remove(Predicate<Object> unwanted) {
+    Node found = find(unwanted);
+    if (found != null) {
+      found.body = REMOVED;
+    }
+    return found != null;
+  }
+
+  /** Only the consumer may call it. */
+  boolean contains(Predicate<Object> wanted) {
+    return find(wanted) != null;
+  }
+
+  private @Nullable Node find(Predicate<Object> wanted) {
     Node at = head.next;
     while (at != null && at.body != CLOSED) {
       Object body = at.body;
-      if (body != null && unwanted.test(body)) {
-        at.body = REMOVED;
-        return true;
+      if (body != null && wanted.test(body)) {
+        return at;
       }
       at = at.next;
     }
-    return false;
+    return null;
   }
 
   /** The placeholder for a removed message. */

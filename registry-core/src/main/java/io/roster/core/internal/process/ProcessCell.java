@@ -73,6 +73,11 @@ final class ProcessCell implements Schedulable {
   /** See {@link ProcessContext#sendThrough}. */
   private volatile @Nullable Executor executor;
 
+  private volatile @Nullable Boundary boundary;
+
+  /** Whether a {@link Heir} has the messages and calls. Only the exiting thread reads it. */
+  private boolean isInherited;
+
   private volatile boolean suspended;
   private volatile boolean trapsExits;
   private @Nullable Relations relations;
@@ -340,6 +345,22 @@ final class ProcessCell implements Schedulable {
 
   void sendThrough(Executor executor) {
     this.executor = executor;
+  }
+
+  @Nullable Boundary boundary() {
+    return boundary;
+  }
+
+  void setBoundary(Boundary boundary) {
+    this.boundary = boundary;
+  }
+
+  void markInherited() {
+    isInherited = true;
+  }
+
+  boolean isInherited() {
+    return isInherited;
   }
 
   synchronized boolean trapExits(boolean trap) {

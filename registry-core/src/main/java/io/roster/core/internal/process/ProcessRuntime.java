@@ -207,7 +207,9 @@ public final class ProcessRuntime implements ProcessSystem {
   @Override
   public SendResult send(Destination to, Object message) {
     ProcessCell cell = liveCurrentCell();
-    return cell == null ? sender.sendNow(outside, to, message) : sender.send(cell, to, message);
+    return cell == null
+        ? sender.sendIsolated(outside, to, message)
+        : sender.send(cell, to, message);
   }
 
   @Override
@@ -309,7 +311,7 @@ public final class ProcessRuntime implements ProcessSystem {
     return drop(call.isExpired() || (monitor != null && !isWaiting(monitor)));
   }
 
-  private boolean isWaiting(Ref monitor) {
+  boolean isWaiting(Ref monitor) {
     return monitor.node().equals(node())
         ? aliases.isActive(new Alias(monitor.node(), monitor.id()))
         : gateway.isActive(monitor);
@@ -453,8 +455,16 @@ public final class ProcessRuntime implements ProcessSystem {
         : find(to).orElse(null);
   }
 
+  /** The latest pid of a process that has moved or has an heir. */
   Optional<Pid> movedTo(Destination to) {
-    return to instanceof Pid pid ? forwards.find(pid) : Optional.empty();
+    Optional<Pid> latest = Optional.empty();
+    Optional<Pid> next = to instanceof Pid pid ? forwards.find(pid) : Optional.empty();
+    // Bounded, because two processes can name each other when they exit.
+    for (int hops = 0; next.isPresent() && hops < ForwardingTable.SIZE_MAX; hops++) {
+      latest = next;
+      next = forwards.find(next.get());
+    }
+    return latest;
   }
 
   long nextId() {

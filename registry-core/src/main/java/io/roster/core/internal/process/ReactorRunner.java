@@ -267,7 +267,7 @@ final class ReactorRunner implements Runner {
     try {
       return body == null || perform(cell, () -> react(cell, body, request.traceparent()));
     } finally {
-      if (!request.isDone()) {
+      if (!request.isDone() && !cell.isInherited()) {
         request.watch(cell);
       }
       current = null;

@@ -35,7 +35,7 @@ final class Relations {
   private @Nullable Object label;
 
   /** A monitor on this process. {@code watcher} is null if it is remote. */
-  record Watcher(@Nullable ProcessCell watcher, Destination object) {}
+  record Watcher(@Nullable ProcessCell watcher, Destination object, boolean isCall) {}
 
   /** The target of a monitor that this process created. {@code local} is null if it is remote. */
   record MonitorTarget(Destination object, @Nullable ProcessCell local) {}

@@ -55,6 +55,9 @@ public final class Request {
     /** The request could not be sent, or the connection was lost. */
     record Refused(SendResult why) implements Outcome {}
 
+    /** The server's node rejected the request, which certainly does not run. */
+    record NotSent(String detail) implements Outcome {}
+
     /** The request may have run, or may still run. */
     record TimedOut(Duration waited) implements Outcome {}
 
@@ -84,6 +87,14 @@ public final class Request {
 
   /** The last move that the request followed. The server may have handled it before moving. */
   private volatile ExitReason.@Nullable Moved lastMove;
+
+  /** That of the caller, or of a local server. The request and the reply cross it. */
+  private @Nullable Boundary boundary;
+
+  /**
+   * Where the request was last sent, or followed its server. Only set if the caller is a worker.
+   */
+  private volatile @Nullable Pid server;
 
   private volatile @Nullable Thread waiter;
   private volatile @Nullable ProcessCell watched;
@@ -174,7 +185,19 @@ public final class Request {
 
   /** Sends the request. Call it only once. */
   public Request send(Destination to, Object body) {
+    Boundary own = callerBoundary();
+    if (own != null) {
+      own.beforeCall();
+    }
+    return resend(to, body);
+  }
+
+  private Request resend(Destination to, Object body) {
     this.body = body;
+    boundary = callerBoundary();
+    if (boundary != null) {
+      server = to instanceof Pid pid ? pid : system.find(to).map(ProcessCell::pid).orElse(null);
+    }
     if (!system.isHere(to)) {
       sendRemotely(to, body);
       return this;
@@ -182,17 +205,42 @@ public final class Request {
     ProcessCell local = system.receiver(to);
     if (local == null) {
       sendToMoved(to);
-    } else {
-      sendLocally(local, to);
+      return this;
     }
+    if (boundary == null) {
+      boundary = local.boundary();
+    }
+    if (boundary != null && body != null) {
+      this.body = boundary.isolate(body);
+    }
+    sendLocally(local, to);
     return this;
+  }
+
+  private @Nullable Boundary callerBoundary() {
+    return caller == null ? null : caller.boundary();
+  }
+
+  @Nullable Boundary boundary() {
+    return boundary;
+  }
+
+  /** Whether {@code call} is the monitor that stands for this request in an envelope. */
+  boolean isCall(Ref call) {
+    Alias current = alias;
+    return current != null && current.id() == call.id() && current.node().equals(call.node());
+  }
+
+  /** Whether it keeps waiting when its server moves or has an heir. */
+  boolean followsServer() {
+    return !endsWithMove;
   }
 
   private void sendToMoved(Destination to) {
     Object message = body;
     Optional<Pid> moved = system.movedTo(to);
     if (moved.isPresent() && message != null) {
-      send(moved.get(), message);
+      resend(moved.get(), message);
     } else {
       complete(new Outcome.ServerEnded(to, ExitReason.noProcess()));
     }
@@ -317,7 +365,7 @@ public final class Request {
   void follow(Pid to) {
     Object message = body;
     if (message != null && outcome == null) {
-      send(to, message);
+      resend(to, message);
     }
   }
 
@@ -348,17 +396,49 @@ public final class Request {
       return outcome();
     }
     waiter = current;
-    while (outcome == null) {
-      ProcessCell.park(owner, this, deadline);
-      if (outcome == null && Thread.interrupted()) {
-        complete(new Outcome.Cancelled());
-        throw system.interrupted("waiting for a reply");
-      }
-      if (outcome == null && Deadlines.hasPassed(deadline)) {
-        break;
-      }
+    Boundary own = owner == null || server == null ? null : owner.boundary();
+    if (own != null) {
+      parkObserved(own, owner, deadline);
+    } else {
+      parkUntil(owner, deadline);
     }
     return outcome();
+  }
+
+  private void parkUntil(@Nullable ProcessCell owner, long deadline) {
+    do {
+      park(owner, deadline);
+    } while (outcome == null && !Deadlines.hasPassed(deadline));
+  }
+
+  private void parkObserved(Boundary observer, @Nullable ProcessCell owner, long deadline) {
+    parkUntil(owner, earlier(deadline, observer.firstWaitNanos()));
+    if (outcome != null) {
+      return;
+    }
+    try {
+      while (outcome == null && !Deadlines.hasPassed(deadline)) {
+        var call = new Ref(system.node(), alias().id());
+        park(owner, earlier(deadline, observer.whileWaiting(call, requireNonNull(server))));
+      }
+    } finally {
+      observer.afterWaiting();
+    }
+  }
+
+  private static long earlier(long deadline, long nanos) {
+    long other = Deadlines.after(nanos);
+    return deadline != Deadlines.NEVER && deadline - other < 0 ? deadline : other;
+  }
+
+  private void park(@Nullable ProcessCell owner, long deadline) {
+    if (outcome == null) {
+      ProcessCell.park(owner, this, deadline);
+    }
+    if (outcome == null && Thread.interrupted()) {
+      complete(new Outcome.Cancelled());
+      throw system.interrupted("waiting for a reply");
+    }
   }
 
   public Optional<Outcome> outcome() {
@@ -476,12 +556,17 @@ public final class Request {
     watched = cell;
     if (outcome == null) {
       Optional<ExitReason> late = cell.addWatcher(this, this);
-      // Report the actual reason, not NoProcess: the handler has seen the request.
-      late.ifPresent(reason -> serverEnded(cell.pid(), cell.exited().orElse(reason)));
+      late.ifPresent(reason -> serverEnded(cell.pid(), lateReason(cell, reason)));
     }
     if (outcome != null) {
       cell.removeWatcher(this);
     }
+  }
+
+  /** The actual reason, not {@code NoProcess}: the handler has seen the request. */
+  private ExitReason lateReason(ProcessCell exited, ExitReason seen) {
+    Optional<Pid> next = endsWithMove ? Optional.empty() : system.movedTo(exited.pid());
+    return next.isPresent() ? new ExitReason.Moved(next.get()) : exited.exited().orElse(seen);
   }
 
   /**
@@ -494,7 +579,10 @@ public final class Request {
         watched = null;
         stopRemoteWatch();
         lastMove = moved;
-        Pid to = moved.to();
+        Pid to = system.gateway.latest(moved.to());
+        if (this.server != null) {
+          this.server = to;
+        }
         if (system.isHere(to)) {
           system
               .find(to)

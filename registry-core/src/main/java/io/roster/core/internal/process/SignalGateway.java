@@ -54,7 +54,7 @@ public final class SignalGateway {
         return system.remoteLinks.linkArrived(peer, to);
       }
       case Signal.Monitor(Ref ref) -> {
-        return acceptMonitor(ref, to);
+        return acceptMonitor(ref, to, false);
       }
       case Signal.Exit exit -> system.find(to).ifPresent(cell -> acceptExit(cell, exit));
       case Signal.Stop stop -> system.find(to).ifPresent(cell -> system.exits.stop(cell, stop));
@@ -67,6 +67,11 @@ public final class SignalGateway {
       case Signal.Down down -> deliver(down);
     }
     return SendResult.delivered();
+  }
+
+  /** Accepts the monitor of a remote caller. Unlike other monitors, it passes to a {@link Heir}. */
+  public void acceptCall(Ref monitor, Destination to) {
+    var _ = acceptMonitor(monitor, to, true);
   }
 
   public void deliver(Signal.Down down) {
@@ -96,6 +101,16 @@ public final class SignalGateway {
     return request != null && request.complete(new Request.Outcome.Refused(why));
   }
 
+  /** Fails a request that certainly does not run. */
+  public void refuseUnsent(Alias alias, String why) {
+    system.aliases.request(alias).ifPresent(it -> it.complete(new Request.Outcome.NotSent(why)));
+  }
+
+  /** The process that now gets the messages to {@code pid}. */
+  public Pid latest(Pid pid) {
+    return system.movedTo(pid).orElse(pid);
+  }
+
   /** Fails a request that may have run, but whose reply cannot be delivered. */
   public void replyLost(Alias alias, String why) {
     var reason = new ExitReason.Crashed(why);
@@ -119,21 +134,27 @@ public final class SignalGateway {
     // Ignore a monitor of a different process: the reply handle was passed on in a message.
     Ref monitor = message.monitor();
     ProcessCell monitored = monitor == null ? null : incoming.get(monitor);
-    boolean isMonitored = monitored != null && monitored.equals(system.receiver(to));
+    boolean isMonitored =
+        monitored != null
+            && (monitored.equals(system.receiver(to))
+                || system.movedTo(to).filter(monitored.pid()::equals).isPresent());
     Signal.Message known = isMonitored ? message : message.withMonitor(null);
     return isMonitored || message.hasDeadline() || message.isTraced() ? known : message.body();
   }
 
-  private SendResult acceptMonitor(Ref ref, Destination to) {
+  private SendResult acceptMonitor(Ref ref, Destination to, boolean isCall) {
     ProcessCell cell = system.linker.resolve(to).orElse(null);
     if (cell != null) {
       incoming.put(ref, cell);
-      if (cell.addWatcher(ref, new Watcher(null, to)).isEmpty()) {
+      if (cell.addWatcher(ref, new Watcher(null, to, isCall)).isEmpty()) {
         return SendResult.delivered();
       }
       incoming.remove(ref);
     }
     ExitReason reason = system.linker.reasonForAbsent(to);
+    if (isCall && reason instanceof ExitReason.Moved(Pid next) && system.isAlive(next)) {
+      return acceptMonitor(ref, next, true);
+    }
     Pid from = to instanceof Pid pid ? pid : system.outside;
     return system.router.route(from, ref.node().name(), new Signal.Down(ref, to, reason));
   }
@@ -146,12 +167,24 @@ public final class SignalGateway {
     return cell;
   }
 
-  /** Fires a remote caller's monitor although the server keeps running. */
-  void failCall(Ref ref, ExitReason reason) {
+  /** Passes a remote caller's monitor to an heir. Returns false if the heir has exited. */
+  boolean moveCall(Ref ref, Watcher watcher, ProcessCell from, ProcessCell heir) {
+    if (heir.addWatcher(ref, new Watcher(null, watcher.object(), true)).isPresent()) {
+      return false;
+    }
+    if (!incoming.replace(ref, from, heir)) {
+      heir.removeWatcher(ref);
+    }
+    return true;
+  }
+
+  /** Fires a remote caller's monitor although the server keeps running. False if there is none. */
+  boolean failCall(Ref ref, ExitReason reason) {
     ProcessCell cell = demonitor(ref);
     if (cell != null) {
       sendDown(cell.pid(), new Signal.Down(ref, cell.pid(), reason));
     }
+    return cell != null;
   }
 
   void sendDown(Pid from, Signal.Down down) {

@@ -31,15 +31,57 @@ final class SignalSender {
 
   SendResult send(ProcessCell from, Destination to, Object message) {
     Executor executor = executor(from, to);
-    if (executor == null) {
-      return sendNow(from.pid(), to, message);
+    if (executor == null && from.boundary() == null) {
+      return sendIsolated(from.pid(), to, message);
     }
-    executor.execute(() -> sendNow(from.pid(), to, message));
+    Object taken = take(from, to, message, false);
+    if (executor == null) {
+      return sendNow(from.pid(), to, taken);
+    }
+    SendResult refusal = checkReceiver(from, to);
+    if (refusal != null) {
+      return refusal;
+    }
+    executor.execute(() -> sendNow(from.pid(), to, taken));
     return SendResult.delivered();
   }
 
-  SendResult reply(Request request, @Nullable Object value) {
+  /** The message as it is now, for a later send across a {@link Boundary}. */
+  private Object take(ProcessCell from, Destination to, Object message, boolean isTimer) {
+    Boundary boundary = from.boundary();
+    if (boundary != null && message != null && to.equals(from.pid())) {
+      return boundary.wrapOwn(boundary.isolate(message), isTimer);
+    }
+    return isolate(boundary == null ? boundaryOf(system.receiver(to)) : boundary, message);
+  }
+
+  private static @Nullable Boundary boundaryOf(@Nullable ProcessCell cell) {
+    return cell == null ? null : cell.boundary();
+  }
+
+  private static Object isolate(@Nullable Boundary boundary, Object message) {
+    return boundary == null || message == null ? message : boundary.isolate(message);
+  }
+
+  private @Nullable SendResult checkReceiver(ProcessCell from, Destination to) {
+    Boundary boundary = from.boundary();
+    if (boundary == null
+        || !boundary.checksReceivers()
+        || to instanceof Alias
+        || !system.isHere(to)) {
+      return null;
+    }
+    ProcessCell cell = system.find(to).orElse(null);
+    if (cell == null) {
+      return system.movedTo(to).isPresent() ? null : new SendResult.NoSuchProcess(to);
+    }
+    return cell.mailbox().hasRoom() ? null : cell.refuse(to);
+  }
+
+  SendResult reply(Request request, @Nullable Object reply) {
     ProcessCell from = system.liveCurrentCell();
+    Boundary boundary = request.boundary() == null ? boundaryOf(from) : request.boundary();
+    Object value = reply == null ? null : isolate(boundary, reply);
     Executor executor = from == null ? null : from.executor();
     if (executor != null) {
       executor.execute(() -> request.reply(value));
@@ -51,7 +93,7 @@ final class SignalSender {
   }
 
   Scheduled sendAfter(ProcessCell from, Duration delay, Destination to, Object message) {
-    var timed = system.timedSends.prepare(from.pid(), to, message);
+    var timed = system.timedSends.prepare(from.pid(), to, take(from, to, message, true));
     dispatch(from, to, () -> timed.arm(delay));
     return timed;
   }
@@ -86,20 +128,31 @@ final class SignalSender {
         : executor;
   }
 
+  /** Sends a message that its sender can no longer change, or that needs no protection. */
   SendResult sendNow(Pid from, Destination to, Object message) {
+    return sendNow(from, to, message, false);
+  }
+
+  /** Like {@link #sendNow}, but isolates the message if it crosses the receiver's boundary. */
+  SendResult sendIsolated(Pid from, Destination to, Object message) {
+    return sendNow(from, to, message, true);
+  }
+
+  private SendResult sendNow(Pid from, Destination to, Object message, boolean isShared) {
     Carriers.step();
     if (!system.isHere(to)) {
-      return system.router.route(from, to, Signal.Message.of(message));
+      Object body = message instanceof Boundary.Own own ? own.body() : message;
+      return system.router.route(from, to, Signal.Message.of(body));
     }
     if (to instanceof Alias alias) {
-      return sendToAlias(alias, message);
+      return sendToAlias(alias, message, isShared);
     }
     if (message == null) {
       return NO_MESSAGE;
     }
     ProcessCell cell = system.receiver(to);
     if (cell != null) {
-      switch (cell.offerUser(message, false)) {
+      switch (cell.offerUser(isShared ? isolate(cell.boundary(), message) : message, false)) {
         case TAKEN -> {
           return SendResult.delivered();
         }
@@ -116,18 +169,20 @@ final class SignalSender {
     }
     return system
         .movedTo(to)
-        .map(moved -> sendNow(from, moved, message))
+        .map(moved -> sendNow(from, moved, message, isShared))
         .orElseGet(() -> new SendResult.NoSuchProcess(to));
   }
 
-  private SendResult sendToAlias(Alias alias, Object message) {
+  private SendResult sendToAlias(Alias alias, Object message, boolean isShared) {
     if (message == null && system.aliases.owner(alias).isPresent()) {
       return NO_MESSAGE;
     }
     return switch (system.aliases.take(alias).orElse(null)) {
-      case Request request when request.reply(message) -> SendResult.delivered();
+      case Request request
+          when request.reply(isolate(isShared ? request.boundary() : null, message)) ->
+          SendResult.delivered();
       case Aliases.ToProcess(ProcessCell cell, boolean once) ->
-          switch (cell.offerBy(alias, once, message)) {
+          switch (cell.offerBy(alias, once, isolate(isShared ? cell.boundary() : null, message))) {
             case TAKEN -> SendResult.delivered();
             case FULL -> cell.refuse(alias);
             case CLOSED -> new SendResult.NoSuchProcess(alias);

@@ -60,7 +60,7 @@ class AuditTest {
 
   @Test
   void finds_a_watcher_without_a_monitor() {
-    one.addWatcher(new Ref(system.node(), 1), new Watcher(other, one.pid()));
+    one.addWatcher(new Ref(system.node(), 1), new Watcher(other, one.pid(), false));
 
     finds("dangling watcher");
   }

@@ -278,7 +278,7 @@ public final class RemoteSignals implements RemoteRouter {
     // The caller's monitor has the id of its reply alias.
     Ref monitor = body.replyTo().map(alias -> new Ref(alias.node(), alias.id())).orElse(null);
     if (body.monitor() == CallMonitor.BEGINS && monitor != null) {
-      var _ = gateway.deliver(from, to, new Signal.Monitor(monitor));
+      gateway.acceptCall(monitor, to);
     } else if (body.monitor() == CallMonitor.ENDED && to instanceof Alias answered) {
       gateway.forgetMonitor(answered);
     }

@@ -1,0 +1,41 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+
+/**
+ * Intercepts what enters and leaves a worker's process. Other processes have no boundary. See
+ * {@link HostedProcess#setBoundary}.
+ */
+public interface Boundary {
+
+  /** A wrapper from {@link #wrapOwn}. It is removed when the message leaves the node. */
+  interface Own {
+    Object body();
+  }
+
+  /** A message or reply that later changes to {@code value} do not affect. Thread-safe. */
+  Object isolate(Object value);
+
+  /** Marks a message that the process sends to itself. Thread-safe. */
+  Own wrapOwn(Object message, boolean isTimer);
+
+  /** Whether a delayed send reports an exited or full local receiver. Thread-safe. */
+  boolean checksReceivers();
+
+  /** The process is about to send a call. Thread-safe. */
+  void beforeCall();
+
+  /** How long the process waits for a reply before the first {@link #whileWaiting}. */
+  long firstWaitNanos();
+
+  /**
+   * Runs on the process's thread whenever it wakes without the reply to {@code call}.
+   *
+   * @return the longest time until the next invocation, in nanoseconds
+   */
+  long whileWaiting(Ref call, Pid server);
+
+  /** Runs on the process's thread after the last {@link #whileWaiting} of a call. */
+  void afterWaiting();
+}

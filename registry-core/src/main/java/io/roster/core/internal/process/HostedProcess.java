@@ -1,0 +1,91 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.scheduler.ThreadContext;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * What the host of a worker can do with its process, beyond {@link ProcessContext}. Confined to the
+ * process, except for {@link #stack}.
+ */
+public final class HostedProcess {
+
+  private final ProcessCell cell;
+  private final ProcessRuntime system;
+
+  public HostedProcess(ProcessContext self) {
+    cell = ((LocalContext) self).cell();
+    system = cell.system();
+  }
+
+  public void setBoundary(Boundary boundary) {
+    cell.setBoundary(boundary);
+  }
+
+  /** The stack of the process's code; empty if none runs. */
+  public StackTraceElement[] stack() {
+    return cell.thread().map(Thread::getStackTrace).orElseGet(() -> new StackTraceElement[0]);
+  }
+
+  /** Whether this call waits in the mailbox. */
+  public boolean hasQueued(Ref call) {
+    return cell.mailbox()
+        .contains(
+            item ->
+                (item instanceof Request request && request.isCall(call))
+                    || (item instanceof Signal.Message message && call.equals(message.monitor())));
+  }
+
+  /** Whether the caller still waits for a reply, as far as this node knows. */
+  public boolean isAwaited(Ref call) {
+    return system.isWaiting(call);
+  }
+
+  /** Converts an exception of the process's code to its exit reason, and reports a crash. */
+  public ExitReason reasonFor(Throwable thrown) {
+    return Exits.reasonFor(cell, thrown);
+  }
+
+  /**
+   * Fails the call with this reply address as if the process had exited with {@code reason}.
+   * Returns false for a remote caller that monitors no process of this node.
+   */
+  public boolean fail(Alias call, ExitReason reason) {
+    if (!system.isHere(call)) {
+      return system.gateway.failCall(new Ref(call.node(), call.id()), reason);
+    }
+    system.aliases.request(call).ifPresent(request -> request.serverEnded(cell.pid(), reason));
+    return true;
+  }
+
+  /**
+   * Exits with {@code reason} and leaves the mailbox and the pending calls to a new process. Links,
+   * monitors and names end as in any exit. For a minute, later messages to this pid go to the heir.
+   *
+   * @param start starts the heir, which must not take a message before this method returns
+   * @param isCall recognises further monitors of remote callers, which followed a move
+   * @param onInherited runs when the heir has the mailbox, before any monitor fires. It does not
+   *     run if the process has been killed
+   */
+  public void exitToHeir(
+      ExitReason reason, Supplier<Pid> start, Predicate<Ref> isCall, Consumer<Pid> onInherited) {
+    // Outside the process: each restart would add an ancestor, and a dead process can do nothing.
+    ThreadContext.runOutsideProcess(() -> exitTo(start.get(), reason, isCall, onInherited));
+  }
+
+  private void exitTo(
+      Pid pid, ExitReason reason, Predicate<Ref> isCall, Consumer<Pid> onInherited) {
+    system
+        .find(pid)
+        .ifPresentOrElse(
+            heir -> system.exits.succeed(cell, reason, new Heir(heir, isCall), onInherited),
+            () -> system.exits.terminate(cell, reason));
+  }
+}
