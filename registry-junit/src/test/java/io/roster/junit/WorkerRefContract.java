@@ -103,6 +103,18 @@ abstract class WorkerRefContract {
   }
 
   @Test
+  void the_message_is_taken_as_it_is_at_the_call() {
+    var journal = caller().worker(slow, "ada");
+    var numbers = new ArrayList<>(List.of(1, 2));
+
+    var _ = journal.<Integer>callAsync(reply -> new Journal.AddAll(numbers, reply), TIMEOUT);
+    numbers.clear();
+    mayStart.countDown();
+
+    assertThat(read(journal)).containsExactly(1, 2);
+  }
+
+  @Test
   void a_declared_worker_can_be_called_as_soon_as_its_start_returns() {
     for (int i = 0; i < 20; i++) {
       assertThat(read(declare("journal-" + i))).isEmpty();

@@ -45,6 +45,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Restart restart = Restart.TRANSIENT;
     int mailboxMax;
     int idsMax = 100_000;
+    int stateBytesMax = 16 << 20;
     Optional<String> role = Optional.empty();
     Optional<Duration> idleTimeout = Optional.empty();
 
@@ -59,6 +60,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
       copy.restart = restart;
       copy.mailboxMax = mailboxMax;
       copy.idsMax = idsMax;
+      copy.stateBytesMax = stateBytesMax;
       copy.role = role;
       copy.idleTimeout = idleTimeout;
       return copy;
@@ -107,7 +109,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
   /**
    * Creates a type with a worker for each id, named {@code alias/id}. Its first message starts the
    * worker. After two minutes without a message, the worker is passivated: its process exits and
-   * its state stays stored. The next message starts it again, as it does after a crash.
+   * its state stays stored. The next message starts it again, as it does after its node has failed.
    *
    * @param alias as for {@link #of}
    * @param factory creates the server each time the worker starts on a node
@@ -226,6 +228,15 @@ public final class WorkerType<S, M, A> implements RosterModule {
     return with(next -> next.idsMax = idsMax);
   }
 
+  /**
+   * Limits the size of an encoded state. A message that would exceed it fails, and the previous
+   * state stays. A larger state that is already stored can be read and can shrink. Default: 16 MiB.
+   */
+  public WorkerType<S, M, A> withStateBytesMax(int bytesMax) {
+    checkArgument(bytesMax > 0, "expected a limit of one byte or more, got: %s", bytesMax);
+    return with(next -> next.stateBytesMax = bytesMax);
+  }
+
   private WorkerType<S, M, A> with(Consumer<Options<S>> change) {
     Options<S> next = options.copy();
     change.accept(next);
@@ -270,6 +281,10 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
   public int idsMax() {
     return options.idsMax;
+  }
+
+  public int stateBytesMax() {
+    return options.stateBytesMax;
   }
 
   public Optional<String> role() {

@@ -1,11 +1,13 @@
 package io.roster.node.admin;
 
+import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Part;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.picture.ClusterPicture;
 import io.roster.node.admin.picture.LoadSampler;
 import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
@@ -57,7 +59,8 @@ public final class Admin implements AutoCloseable {
   /** Opens the port. Operators can send the {@code messageTypes}, which are keyed by alias. */
   public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
     var messages = new JsonMessages(messageTypes, parts.services().types());
-    StandardRoutes.install(routes, view);
+    var failures = WorkerFailures.of(parts.system());
+    StandardRoutes.install(routes, view, name -> failures.find(new ProcessName(name)));
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);

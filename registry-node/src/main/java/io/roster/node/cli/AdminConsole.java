@@ -110,7 +110,8 @@ final class AdminConsole {
     for (var row : rows.getAsJsonArray()) {
       table.row(
           keys.stream()
-              .map(key -> row.getAsJsonObject().get(key).getAsString())
+              .map(key -> row.getAsJsonObject().get(key))
+              .map(cell -> cell == null ? "" : cell.getAsString()) // an older node has fewer keys
               .map(cell -> cell.isEmpty() ? "-" : cell)
               .toArray());
     }

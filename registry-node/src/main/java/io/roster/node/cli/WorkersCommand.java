@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** {@code roster workers}. */
 @Command(
     name = "workers",
-    description = "Shows the workers and where they run. Starts or stops one.")
+    description = "Shows the workers, where they run and their failures. Starts or stops one.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class WorkersCommand implements RosterCommand {
 
@@ -19,7 +19,16 @@ final class WorkersCommand implements RosterCommand {
 
   @Override
   public Integer call() {
-    return admin.list("/workers", "name", "type", "home", "node:runs on", "pid", "status");
+    return admin.list(
+        "/workers",
+        "name",
+        "type",
+        "home",
+        "node:runs on",
+        "pid",
+        "status",
+        "failures",
+        "lastFailure:last failure");
   }
 
   @Command(

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,7 +107,7 @@ class AdminServerIT {
   @Test
   void a_path_that_is_taken_is_refused() {
     var routes = new RouteTable();
-    StandardRoutes.install(routes, view);
+    StandardRoutes.install(routes, view, _ -> Optional.empty());
 
     assertThatThrownBy(() -> routes.get("/members", _ -> ""))
         .isInstanceOf(IllegalArgumentException.class)
@@ -220,7 +221,7 @@ class AdminServerIT {
 
   private RouteTable routes() {
     var routes = new RouteTable();
-    StandardRoutes.install(routes, view);
+    StandardRoutes.install(routes, view, _ -> Optional.empty());
     metrics.install(routes, view);
     routes.get("/shop/orders", request -> new String[] {"order " + request.number("n", 1)});
     routes.post("/shop/orders", request -> Map.of("bytes", request.body().length()));

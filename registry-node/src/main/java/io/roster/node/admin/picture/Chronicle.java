@@ -1,5 +1,6 @@
 package io.roster.node.admin.picture;
 
+import com.google.common.base.Ascii;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
@@ -32,6 +33,11 @@ final class Chronicle {
 
   private static final long LEFT_SHOWN_MILLIS = 60_000;
 
+  /** Failures of workers within this time share one event, so that they cannot displace others. */
+  private static final long FAILURES_MILLIS = 30_000;
+
+  private static final int REASON_CHARS_MAX = 120;
+
   /** A mark on the charts. The components are JSON keys; {@code level} is a {@link Verdict}'s. */
   record Event(long atMs, String level, String text) {}
 
@@ -54,6 +60,8 @@ final class Chronicle {
   private final Map<NodeName, Known> members = new TreeMap<>();
   private final Map<Origin, Departures> departures = new HashMap<>();
   private final Deque<Event> events = new ArrayDeque<>();
+  private @Nullable Event failureEvent;
+  private int failures;
 
   Chronicle(NodeName self, long nowMillis) {
     add(nowMillis, "good", self + " started");
@@ -145,6 +153,19 @@ final class Chronicle {
         gone.lastMillis = nowMillis;
       }
     }
+  }
+
+  synchronized void onFailure(ProcessName worker, String reason, long nowMillis) {
+    Event open = failureEvent;
+    boolean continues =
+        open != null && nowMillis - open.atMs < FAILURES_MILLIS && events.remove(open);
+    failures = continues ? failures + 1 : 1;
+    String text = worker + " failed: " + Ascii.truncate(reason, REASON_CHARS_MAX, "...");
+    add(
+        continues && open != null ? open.atMs : nowMillis,
+        "warn",
+        continues ? Findings.count(failures, "failure") + " of workers; last, " + text : text);
+    failureEvent = events.getLast();
   }
 
   /** Whether workers have recently left a node that has not failed. */

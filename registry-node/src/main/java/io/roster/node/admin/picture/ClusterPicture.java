@@ -9,6 +9,7 @@ import io.roster.net.membership.MemberState;
 import io.roster.node.admin.picture.AdminFrame.Load;
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.WorkerState;
@@ -32,6 +33,9 @@ public final class ClusterPicture {
   /** A worker that has been missing for less is probably starting. */
   private static final long START_MILLIS = 3_000;
 
+  /** Longer than the delay between two starts. A worker with an id may never be called again. */
+  private static final long FAILED_START_MILLIS = 60_000;
+
   /**
    * The response to the page. The components are JSON keys.
    *
@@ -52,6 +56,7 @@ public final class ClusterPicture {
   private final NodeId self;
   private final Chronicle chronicle;
   private final DeathProbes probes;
+  private final WorkerFailures failures;
   private final LoadHistory history = new LoadHistory();
 
   // Guarded by this.
@@ -68,12 +73,14 @@ public final class ClusterPicture {
     this.failingChecks = failingChecks;
     self = parts.system().node();
     chronicle = new Chronicle(self.name(), System.currentTimeMillis());
+    failures = WorkerFailures.of(parts.system());
     probes = new DeathProbes(() -> part.execute(this::observe));
   }
 
   public void start(LoadSampler sampler, PeerChannel peers) {
     parts.membership().subscribe(_ -> observe());
     var _ = parts.names().watchAll(this::onName);
+    failures.watch((worker, last) -> chronicle.onFailure(worker, last.reason(), last.atMillis()));
     sampleLater(sampler, peers);
   }
 
@@ -202,7 +209,12 @@ public final class ClusterPicture {
     int idle = 0;
     int unreachable = 0;
     int misplaced = 0;
+    int cannotStart = 0;
     for (var worker : workers) {
+      if (cannotStart(worker, now)) {
+        cannotStart++;
+        continue;
+      }
       switch (WorkerState.of(worker)) {
         case RUNNING -> {
           var node = worker.pid().orElseThrow().nodeName();
@@ -218,7 +230,15 @@ public final class ClusterPicture {
     readMillis = now;
     int stuck = (int) missing.values().stream().filter(at -> now - at > START_MILLIS).count();
     int moving = chronicle.hasRecentMoves(now) ? misplaced : 0;
-    return new Findings.Workers(runningOn, idle, stuck, unreachable, moving);
+    return new Findings.Workers(runningOn, idle, stuck, unreachable, moving, cannotStart);
+  }
+
+  private boolean cannotStart(WorkerView worker, long now) {
+    return worker.pid().isEmpty()
+        && failures
+            .find(worker.name())
+            .filter(it -> it.cannotStart() && now - it.atMillis() < FAILED_START_MILLIS)
+            .isPresent();
   }
 
   private static Dot dot(WorkerView worker) {

@@ -19,7 +19,12 @@ final class Findings {
    * @param runningOn the number of running workers by node
    */
   record Workers(
-      Map<String, Integer> runningOn, int idle, int stuck, int unreachable, int moving) {}
+      Map<String, Integer> runningOn,
+      int idle,
+      int stuck,
+      int unreachable,
+      int moving,
+      int cannotStart) {}
 
   private record Finding(String level, String text) {}
 
@@ -64,6 +69,7 @@ final class Findings {
     var suspects = in(State.SUSPECT);
     add(!suspects.isEmpty(), "warn", are(suspects) + " not responding");
     add(!notReady.isEmpty(), "warn", "%s is not ready (%s)".formatted(self, notReady));
+    add(workers.cannotStart > 0, "warn", count(workers.cannotStart, "worker") + " cannot start");
     add(workers.stuck > 0, "warn", workersAre(workers.stuck) + " not running");
     for (var node : where(it -> !it.relay().isEmpty())) {
       add(true, "warn", "%s reaches %s only through %s".formatted(self, node.name(), node.relay()));

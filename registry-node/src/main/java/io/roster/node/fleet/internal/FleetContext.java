@@ -44,6 +44,9 @@ final class FleetContext {
   final Part part;
   final NodeMeters meters;
   final FleetView view;
+  final HandlerWatch handlers;
+  final CallProbes probes;
+  final WorkerFailures failures;
   final DesiredTable table = new DesiredTable();
   final Map<String, WorkerType<?, ?, ?>> types = new ConcurrentHashMap<>();
 
@@ -62,6 +65,9 @@ final class FleetContext {
     self = system.node().name();
     meters = NodeMeters.of(system);
     part = Part.start(system, "workers");
+    handlers = new HandlerWatch(part.nowNanos());
+    probes = new CallProbes(this);
+    failures = WorkerFailures.of(system);
     view =
         new FleetView(
             ports.membership().self(), options, ports.records()::isCutOff, part.nowNanos());

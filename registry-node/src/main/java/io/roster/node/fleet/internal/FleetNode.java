@@ -86,6 +86,7 @@ public final class FleetNode implements Fleet {
     senders = new WaitingSenders(fleet, reconciliation);
     declared = new DeclaredWorkers(fleet);
     calls = new AsyncCalls(fleet);
+    workers.onFailed(senders::onFailed);
     drain = new Drain(fleet, workers);
     file = options.dataDirectory().map(folder -> new DesiredFile(folder, fleet));
   }
@@ -108,6 +109,7 @@ public final class FleetNode implements Fleet {
   /** Returns whether the fleet is idle. */
   private boolean tick() {
     sync.tick();
+    fleet.handlers.tick(fleet.now());
     file.ifPresent(saved -> saved.saveIfChanged(fleet.now()));
     reconciliation.tick();
     drain.tick();
@@ -360,7 +362,7 @@ public final class FleetNode implements Fleet {
   public void close() {
     calls.close();
     for (LocalWorker worker : query(workers::all, workers.all())) {
-      fleet.system.exit(worker.pid, new ExitReason.NodeLeaving(fleet.self));
+      fleet.system.exit(worker.process.pid(), new ExitReason.NodeLeaving(fleet.self));
     }
     isClosed = true;
     fleet.part.close();
@@ -382,7 +384,10 @@ public final class FleetNode implements Fleet {
           enqueue(() -> declared.onAnswer(from, id));
         }
         case FleetMessage.Update(var entries) -> enqueue(() -> entries.forEach(this::onUpdate));
-        case FleetMessage.Wake(var called) -> enqueue(() -> called.forEach(reconciliation::wake));
+        case FleetMessage.Wake(var called) -> enqueue(() -> senders.onWake(from.name(), called));
+        case FleetMessage.Failed failed -> enqueue(() -> senders.onFailed(failed));
+        case FleetMessage.Probe probe -> fleet.probes.deliver(probe);
+        case FleetMessage.CallFailed failed -> fleet.probes.deliver(failed);
         case FleetMessage.NotStarted(var name, var failure) ->
             enqueue(() -> starts.onNotStarted(name, failure));
       }
@@ -439,9 +444,10 @@ public final class FleetNode implements Fleet {
         };
     if (fleet.table.find(event.name()).isPresent()) {
       workers.restarts.onName(event);
+      owner.ifPresent(_ -> fleet.failures.onRunning(event.name()));
       workers
           .find(event.name())
-          .filter(worker -> !owner.equals(Optional.of(worker.pid)))
+          .filter(worker -> !owner.equals(Optional.of(worker.process.pid())))
           .ifPresent(worker -> worker.send(new WorkerInput.NameLost()));
       fleet.execute(
           () -> {

@@ -1,6 +1,8 @@
 package io.roster.node.fleet.internal;
 
 import com.google.common.collect.Iterables;
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Ref;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.Signal;
@@ -8,7 +10,10 @@ import io.roster.node.fleet.internal.protocol.MoveMessage.HeldMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,17 +32,39 @@ final class HeldMessages {
   private final ProcessSystem system;
   private final MessageCodec codec;
 
+  /** The origins other than {@code OTHERS}. Null until there is one. */
+  private @Nullable IdentityHashMap<Object, Origin> origins;
+
   HeldMessages(ProcessSystem system, MessageCodec codec) {
     this.system = system;
     this.codec = codec;
   }
 
-  void add(Object item) {
+  void add(Object item, Origin origin) {
     items.add(item);
+    if (origin != Origin.OTHERS) {
+      setOrigin(item, origin);
+    }
   }
 
-  void addFirst(Object body) {
-    backlog.addFirst(new Signal.Message(body));
+  /** Queues the continuation of {@code init} ahead of everything else. */
+  void addContinuation(Object body) {
+    var message = new Signal.Message(body);
+    backlog.addFirst(message);
+    setOrigin(message, Origin.INIT);
+  }
+
+  private void setOrigin(Object item, Origin origin) {
+    if (origins == null) {
+      origins = new IdentityHashMap<>(2);
+    }
+    origins.put(item, origin);
+  }
+
+  /** The origin of the item that {@link #next} has returned. Call it once. */
+  Origin takeOrigin(Object item) {
+    Origin origin = origins == null ? null : origins.remove(item);
+    return origin == null ? Origin.OTHERS : origin;
   }
 
   /** Removes the next signal or unexpired message. */
@@ -54,10 +81,25 @@ final class HeldMessages {
     return backlog.size() + items.size();
   }
 
-  void addBacklog(List<HeldMessage> messages) {
+  /** Whether a message with this monitor of its caller is held. */
+  boolean hasCall(Ref call) {
+    return Iterables.any(
+        items, item -> item instanceof Signal.Message message && call.equals(message.monitor()));
+  }
+
+  /** Drops what ends with the process. */
+  void keepOnlyOthers() {
+    if (origins != null && !origins.isEmpty()) {
+      items.removeIf(origins::containsKey);
+    }
+    origins = null;
+  }
+
+  /** {@code restoredCalls} gets the reply addresses in the messages. */
+  void addBacklog(List<HeldMessage> messages, Consumer<Alias> restoredCalls) {
     for (HeldMessage message : messages) {
       try {
-        Object body = codec.decode(message.body());
+        Object body = codec.decode(message.body(), restoredCalls);
         backlog.add(Signal.Message.withBudget(body, message.budgetMillis()));
       } catch (Exception e) {
         LOG.warn("dropped a message from the previous process: cannot decode it", e);
@@ -68,8 +110,10 @@ final class HeldMessages {
   /**
    * Encodes the messages for the next process. Messages and signals stay queued in case the move
    * fails.
+   *
+   * @param dropped gets each message that cannot be encoded, with the reason
    */
-  List<HeldMessage> encode() {
+  List<HeldMessage> encode(BiConsumer<Signal.Message, String> dropped) {
     var encoded = new ArrayList<HeldMessage>();
     var kept = new ArrayList<>();
     for (Object item = next(); item != null; item = next()) {
@@ -80,6 +124,7 @@ final class HeldMessages {
         kept.add(item);
       } catch (Exception e) {
         LOG.warn("dropped a message during a move: cannot encode {}", item, e);
+        dropped.accept((Signal.Message) item, String.valueOf(e.getMessage()));
       }
     }
     items.addAll(kept);
@@ -95,6 +140,7 @@ final class HeldMessages {
     Iterables.skip(Iterables.filter(items, Signal.Message.class), skipped).forEach(messages::add);
     backlog.clear();
     items.clear();
+    origins = null;
     return messages;
   }
 }

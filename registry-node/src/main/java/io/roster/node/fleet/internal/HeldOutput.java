@@ -10,9 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a worker's output until the corresponding state is stored. Messages are numbered from one.
- * Confined to the worker's process, except for {@link #execute}.
+ * One thread at a time may use it, except for its synchronized methods and {@link #execute}.
  */
 public final class HeldOutput implements Executor {
+
+  /** How many sends of one handler wait for its end, if they need not wait for a write. */
+  private static final int BRIEFLY_HELD_MAX = 10_000;
+
   private record Numbered<T>(long number, T value) {}
 
   private final Deque<Numbered<Signal.Message>> handled = new ArrayDeque<>();
@@ -22,9 +26,44 @@ public final class HeldOutput implements Executor {
   private long current;
   private long released;
 
+  private final int sendsMax;
+
+  /** Output that waits for a write. */
+  public HeldOutput() {
+    this(true);
+  }
+
+  HeldOutput(boolean waitsForWrite) {
+    sendsMax = waitsForWrite ? Integer.MAX_VALUE : BRIEFLY_HELD_MAX;
+  }
+
   /** Attributes all further output to the message {@code number}. */
   public synchronized void begin(long number) {
     current = number;
+  }
+
+  synchronized long current() {
+    return current;
+  }
+
+  /** Drops what the current message has sent so far. */
+  synchronized void dropCurrent() {
+    while (!sends.isEmpty() && sends.getLast().number == current) {
+      sends.removeLast();
+    }
+  }
+
+  /** Sends what is held, and keeps holding. Only for output that does not wait for a write. */
+  synchronized void flush() {
+    while (!sends.isEmpty()) {
+      sends.remove().value.run();
+    }
+  }
+
+  /** Like {@link #flush}, and holds nothing more of the current message. */
+  synchronized void stopHolding() {
+    flush();
+    released = current;
   }
 
   /** Keeps the current message in case another process has to handle it again. */
@@ -38,6 +77,9 @@ public final class HeldOutput implements Executor {
     synchronized (this) {
       if (current > released) {
         sends.add(new Numbered<>(current, send));
+        if (sends.size() >= sendsMax) {
+          flush();
+        }
         return;
       }
     }

@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal;
 
-import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
@@ -30,24 +29,21 @@ final class LocalWorker {
   final DesiredWorker desired;
   final WorkerType<?, ?, ?> type;
   final WorkerProcess<?, ?, ?> process;
-  final Pid pid;
   State state = State.STARTING;
   String notMovedReason = "the move had not started";
 
   /** Whether it has run here and has not moved away. */
   boolean isResident;
 
-  LocalWorker(
-      DesiredWorker desired, WorkerType<?, ?, ?> type, WorkerProcess<?, ?, ?> process, Pid pid) {
+  LocalWorker(DesiredWorker desired, WorkerType<?, ?, ?> type, WorkerProcess<?, ?, ?> process) {
     this.name = desired.name();
     this.desired = desired;
     this.type = type;
     this.process = process;
-    this.pid = pid;
   }
 
   void send(WorkerInput input) {
-    process.send(pid, input);
+    process.send(input);
   }
 
   void stop(ExitReason reason, boolean isFinal) {

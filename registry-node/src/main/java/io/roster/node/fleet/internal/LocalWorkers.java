@@ -3,7 +3,6 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.process.StartOptions;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.HybridClock;
 import io.roster.node.fleet.FleetStats;
@@ -11,6 +10,7 @@ import io.roster.node.fleet.internal.LocalWorker.State;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.node.fleet.internal.protocol.MoveMessage;
 import io.roster.node.fleet.internal.protocol.WorkerEffect.Event;
 import io.roster.node.fleet.internal.protocol.WorkerInput;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,6 +55,8 @@ final class LocalWorkers {
   private final PendingStarts starts;
   private final Consumer<ProcessName> reconcile;
   private final Epochs epochs;
+  private final Listener listener = new Listener();
+  private Consumer<FleetMessage.Failed> onFailed = _ -> {};
   private final Map<ProcessName, LocalWorker> byName = new ConcurrentHashMap<>();
   private long started;
   private int notMoved;
@@ -69,6 +70,22 @@ final class LocalWorkers {
     moves = new Moves(fleet);
     restarts = new RestartCounter(fleet);
     epochs = Epochs.of(fleet.system.node(), HybridClock.system());
+  }
+
+  /** Sets the receiver of this node's own failures. The other nodes get them as frames. */
+  void onFailed(Consumer<FleetMessage.Failed> receiver) {
+    onFailed = receiver;
+  }
+
+  /** Why a worker cannot start, while this node delays its next start. */
+  Optional<FleetMessage.Failed> startFailure(ProcessName name) {
+    return fleet
+        .failures
+        .find(name)
+        .filter(failures -> failures.cannotStart() && !byName.containsKey(name))
+        .filter(_ -> !backOff.isDue(name, fleet.now()))
+        .filter(_ -> fleet.api.placeOf(name).equals(Optional.of(fleet.self)))
+        .map(failures -> new FleetMessage.Failed(name, failures.reason(), Kind.STILL_CANNOT_START));
   }
 
   Optional<LocalWorker> find(ProcessName name) {
@@ -114,7 +131,6 @@ final class LocalWorkers {
   /** The process has no supervisor, because the reconciler decides where a worker restarts. */
   private LocalWorker spawn(
       DesiredWorker desired, WorkerType<?, ?, ?> type, Optional<MoveMessage.Offer> offer) {
-    ProcessName name = desired.name();
     Function<Pid, WorkerSetup> setup =
         pid ->
             new WorkerSetup(
@@ -126,20 +142,41 @@ final class LocalWorkers {
                 this::canPeerStore,
                 fleet.ports.records()::acceptsRanges,
                 offer);
-    BiConsumer<Pid, Event> listener =
-        (pid, event) -> execute(name, pid, worker -> onEvent(worker, event));
     var process = new WorkerProcess<>(fleet, desired, type, setup, listener);
-    var options = StartOptions.DEFAULT.withMailboxMax(type.mailboxMax());
-    Pid pid = process.begin(fleet.system, options).pid();
-    var local = new LocalWorker(desired, type, process, pid);
-    byName.put(name, local);
-    fleet.system.whenExited(pid, reason -> execute(name, pid, worker -> onExit(worker, reason)));
+    process.start();
+    var local = new LocalWorker(desired, type, process);
+    byName.put(desired.name(), local);
     return local;
   }
 
-  /** Runs a task on the part, unless the process has been removed by then. Thread-safe. */
-  private void execute(ProcessName name, Pid pid, Consumer<LocalWorker> task) {
-    fleet.execute(() -> find(name).filter(worker -> worker.pid.equals(pid)).ifPresent(task));
+  private final class Listener implements WorkerProcess.Listener {
+    @Override
+    public void onEvent(WorkerProcess<?, ?, ?> process, Event event) {
+      execute(process, worker -> LocalWorkers.this.onEvent(worker, event));
+    }
+
+    @Override
+    public void onRestart(WorkerProcess<?, ?, ?> process, ExitReason reason) {
+      execute(
+          process,
+          worker -> {
+            started++;
+            restarts.onFailure(worker.name);
+            restarts.onStart(worker.name);
+            report(worker, reason, Kind.RESTARTS);
+          });
+    }
+
+    @Override
+    public void onExit(WorkerProcess<?, ?, ?> process, ExitReason reason) {
+      execute(process, worker -> LocalWorkers.this.onExit(worker, reason));
+    }
+
+    /** Runs a task on the part, unless the process has been removed by then. */
+    private void execute(WorkerProcess<?, ?, ?> process, Consumer<LocalWorker> task) {
+      fleet.execute(
+          () -> find(process.name()).filter(it -> it.process.equals(process)).ifPresent(task));
+    }
   }
 
   private boolean canPeerStore(NodeId node) {
@@ -292,6 +329,9 @@ final class LocalWorkers {
         if (hasNeverRun) {
           onNotStarted(worker, Optional.of(reason.toString()));
         }
+        if (!reason.isRelinquished()) {
+          reportFailedStart(worker, reason);
+        }
       }
       case RUNNING, LEAVING -> {
         if (isFinal) {
@@ -300,7 +340,15 @@ final class LocalWorkers {
           backOff.succeeded(worker.name);
         } else if (!reason.isRelinquished()) {
           restarts.onFailure(worker.name);
+          if (worker.process.hasServed()) {
+            backOff.succeeded(worker.name);
+          }
           retryLater(worker);
+        }
+        if (worker.process.hasFailedToStart()) {
+          reportFailedStart(worker, reason);
+        } else if (!reason.isExpected() && !reason.isRelinquished()) {
+          report(worker, reason, Kind.RESTARTS);
         }
       }
       case ARRIVING, STOPPING -> {}
@@ -309,6 +357,19 @@ final class LocalWorkers {
       cleanUpStopped(worker.name); // the process has ignored a stop that came this late
     }
     reconcile.accept(worker.name);
+  }
+
+  /** Senders keep waiting for the first retry, which is immediate. */
+  private void reportFailedStart(LocalWorker worker, ExitReason reason) {
+    boolean isDelayed = !backOff.isDue(worker.name, fleet.now());
+    report(worker, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
+  }
+
+  private void report(LocalWorker worker, ExitReason reason, Kind kind) {
+    fleet.meters.ofType(worker.type.alias()).failures().increment();
+    var failed = new FleetMessage.Failed(worker.name, WorkerFailures.describe(reason), kind);
+    onFailed.accept(failed);
+    fleet.broadcast(failed);
   }
 
   private void remove(LocalWorker worker, Supplier<String> reason) {

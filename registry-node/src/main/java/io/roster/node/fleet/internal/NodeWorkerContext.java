@@ -2,16 +2,21 @@ package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessContext;
 import io.roster.core.server.ServerRef;
 import io.roster.core.time.Timers;
+import io.roster.node.groups.PublishResult;
+import io.roster.node.groups.Topics;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.toolbox.Toolbox;
 import io.roster.worker.ObjectSource;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 
-/** The services of this node for one worker. */
-record NodeWorkerContext(FleetContext fleet, ProcessName name, String id) implements WorkerContext {
+/** The services of this node for one process of a worker. */
+record NodeWorkerContext(FleetContext fleet, ProcessName name, String id, ProcessContext self)
+    implements WorkerContext {
 
   @Override
   public NodeName node() {
@@ -36,6 +41,27 @@ record NodeWorkerContext(FleetContext fleet, ProcessName name, String id) implem
   @Override
   public Timers timers() {
     return fleet.system.timers();
+  }
+
+  @Override
+  public void subscribe(String topic) {
+    var _ = topics().subscribe(topic, self.pid());
+  }
+
+  @Override
+  public void unsubscribe(String topic) {
+    var _ = topics().unsubscribe(topic, self.pid());
+  }
+
+  @Override
+  public void publish(String topic, Object message) {
+    if (topics().publish(topic, message) instanceof PublishResult.NotEncodable(String detail)) {
+      throw new IllegalArgumentException("cannot publish to " + topic + ": " + detail);
+    }
+  }
+
+  private Topics topics() {
+    return Toolbox.of(fleet.system).topics();
   }
 
   @Override

@@ -1,13 +1,16 @@
 package io.roster.node.fleet.internal;
 
 import com.google.common.collect.Lists;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.scheduler.Deadlines;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Senders that wait for a worker's process. For a worker with an id, waiting is what starts it:
  * this node declares the worker if it is new, and otherwise asks all nodes to wake it. The request
- * is repeated while a sender waits, so no other node has to remember it.
+ * is repeated while a sender waits, so no other node has to remember it. If the worker cannot
+ * start, its node replies with the reason, and the senders fail.
  *
  * <p>Confined to the fleet's part, except for {@link #locate}.
  */
@@ -38,7 +42,8 @@ final class WaitingSenders {
   private final List<ProcessName> unsent = new ArrayList<>();
   private boolean isRepeating;
 
-  private record Sender(Optional<Pid> gone, CompletableFuture<CallResult<Pid>> result) {}
+  private record Sender(
+      Optional<Pid> gone, long deadlineNanos, CompletableFuture<CallResult<Pid>> result) {}
 
   WaitingSenders(FleetContext fleet, Reconciliation reconciliation) {
     this.fleet = fleet;
@@ -52,7 +57,9 @@ final class WaitingSenders {
     if (found.isPresent()) {
       return CompletableFuture.completedFuture(found.get());
     }
-    var sender = new Sender(gone, new CompletableFuture<>());
+    var sender =
+        new Sender(
+            gone, Deadlines.after(Deadlines.saturatedNanos(timeout)), new CompletableFuture<>());
     fleet.execute(() -> add(name, sender));
     String late =
         "worker " + name + " did not run on a connected node within " + timeout.toMillis() + " ms";
@@ -122,25 +129,62 @@ final class WaitingSenders {
   private void repeat() {
     isRepeating = false;
     repeatLater(); // first, so that it continues after a crash
+    waiting.forEach(this::explainDelay);
     List.copyOf(waiting.keySet()).stream().filter(this::check).forEach(this::wake);
+  }
+
+  /** Gives the reason, if this node knows one, to the senders that would time out otherwise. */
+  private void explainDelay(ProcessName name, List<Sender> senders) {
+    for (Sender sender : senders) {
+      if (sender.deadlineNanos != Deadlines.NEVER
+          && sender.deadlineNanos - System.nanoTime() < 2 * REPEAT.toNanos()) {
+        obstacle(name).ifPresent(reason -> sender.result.complete(cannotStart(name, reason)));
+      }
+    }
+  }
+
+  /** Both can end at any moment, so senders wait for as long as they may. */
+  private Optional<String> obstacle(ProcessName name) {
+    if (fleet.api.isDesired(name) && fleet.api.placeOf(name).isEmpty()) {
+      return Optional.of("no node can run it; roles: " + fleet.view.describeRoles());
+    }
+    return fleet
+        .failures
+        .find(name)
+        .filter(WorkerFailures.Failures::cannotStart)
+        .map(WorkerFailures.Failures::reason);
+  }
+
+  /** Senders on the node {@code from} wait for these workers. */
+  void onWake(NodeName from, List<ProcessName> names) {
+    for (ProcessName name : names) {
+      reconciliation.wake(name);
+      reconciliation.workers.startFailure(name).ifPresent(failed -> fleet.send(from, failed));
+    }
+  }
+
+  /** Takes the report of any node, including this one. */
+  void onFailed(FleetMessage.Failed failed) {
+    if (failed.kind() != Kind.STILL_CANNOT_START) {
+      fleet.failures.add(failed.name(), failed.reason(), failed.kind() == Kind.CANNOT_START);
+    }
+    if (failed.kind() != Kind.RESTARTS) {
+      fail(failed.name(), failed.reason());
+    }
   }
 
   private void wake(ProcessName name) {
     Optional<DesiredWorker> desired = fleet.table.find(name).filter(DesiredWorker::isDesired);
     if (desired.isEmpty()) {
       typeByName(name).ifPresent(type -> declare(name, type));
-    } else if (desired.get().status() != DesiredWorker.Status.NEW && mayBeIdle(desired.get())) {
+    } else if (desired.get().status() != DesiredWorker.Status.NEW) {
       reconciliation.wake(name);
+      reconciliation.workers.startFailure(name).ifPresent(this::onFailed);
       unsent.add(name);
       if (unsent.size() == 1) {
         fleet.execute(this::flush);
       }
     }
-  }
-
-  /** A node that lacks the type cannot tell. */
-  private boolean mayBeIdle(DesiredWorker desired) {
-    return !fleet.types.containsKey(desired.workerType()) || fleet.isPerId(desired);
   }
 
   private void flush() {
@@ -173,8 +217,12 @@ final class WaitingSenders {
   }
 
   private void fail(ProcessName name, String reason) {
-    var failure = new CallFailure.NotSent("worker " + name + " cannot start: " + reason);
     Objects.requireNonNullElse(waiting.remove(name), List.<Sender>of())
-        .forEach(sender -> sender.result.complete(CallResult.failed(failure)));
+        .forEach(sender -> sender.result.complete(cannotStart(name, reason)));
+  }
+
+  private static CallResult<Pid> cannotStart(ProcessName name, String reason) {
+    return CallResult.failed(
+        new CallFailure.NotSent("worker " + name + " cannot start: " + reason));
   }
 }

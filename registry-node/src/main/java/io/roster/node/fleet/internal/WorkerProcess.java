@@ -1,18 +1,21 @@
 package io.roster.node.fleet.internal;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.HostedProcess;
 import io.roster.core.internal.process.Labelled;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Machine;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessExit;
 import io.roster.core.process.ProcessReport;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
+import io.roster.core.process.StartOptions;
 import io.roster.core.server.Follow;
 import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
@@ -22,6 +25,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.ExitReason.StateUnreachable;
 import io.roster.core.signal.Signal;
 import io.roster.core.time.Timers;
+import io.roster.node.fleet.internal.WorkerBoundary.OwnMessage;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.Phase;
 import io.roster.node.fleet.internal.protocol.WorkerEffect;
@@ -37,11 +41,12 @@ import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,15 +54,26 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * The process of one worker. It wraps the user's server in a {@link WorkerMachine}, which decides
- * when the server handles messages and when its output is sent. The package-private methods are
- * thread-safe.
+ * The process of one worker. It wraps the {@link UserServer} in a {@link WorkerMachine}, which
+ * decides when the server handles messages and when its output is sent. The package-private methods
+ * are thread-safe unless they say otherwise.
  *
  * <p>It runs the machine without a {@code Host}: results of the store must overtake the mailbox,
  * and timers must not be reset for every message.
+ *
+ * <p>If a handler throws, the process exits and this object continues in a new one, its heir. The
+ * machine, the record and the held messages and output stay, so a restart needs no write.
  */
-@SuppressWarnings("NullAway.Init") // init sets self and machine
-final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelled {
+@SuppressWarnings("NullAway.Init") // start and init set the process and the machine
+final class WorkerProcess<S, M, A>
+    implements GenServer<Object, Object>, Labelled, HandlerWatch.Watched {
+
+  /*
+   * Two threads use the machine, never at once. While user code runs, `run` is not zero, and the
+   * fleet's part may hold this object's lock to store states and release output. At all other
+   * times only the process does. The lock also keeps an heir waiting until its predecessor is done.
+   */
+
   static final ExitReason NOT_DESIRED = new ExitReason.Shutdown("no longer desired");
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
@@ -67,23 +83,44 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   private static final Duration WAKE_TIMEOUT = Duration.ofMillis(250);
   private static final long TIMER_MIN_NANOS = 1_000_000;
 
+  /**
+   * A restart that fails by itself within this time has not started. Others are not a busy loop.
+   */
+  private static final long START_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** Called on any thread. */
+  interface Listener {
+    void onEvent(WorkerProcess<?, ?, ?> process, Event event);
+
+    /** The process has exited, and an heir continues. */
+    void onRestart(WorkerProcess<?, ?, ?> process, ExitReason reason);
+
+    /** The last process has exited. */
+    void onExit(WorkerProcess<?, ?, ?> process, ExitReason reason);
+  }
+
   private enum Wake {
     RESULT,
-    TICK
+    TICK,
+    /** Follows the messages that an heir has inherited. */
+    INHERITED
   }
+
+  /** A failed handler, until the process exits. */
+  private record Crash(Object item, Throwable thrown) {}
 
   private final FleetContext fleet;
   private final ProcessSystem system;
-  private final MessageCodec codec;
   private final ProcessName name;
   private final DesiredWorker desired;
   private final WorkerType<S, M, A> type;
   private final Function<Pid, WorkerSetup> setup;
-  private final BiConsumer<Pid, Event> listener;
+  private final Listener listener;
   private final WorkerClock clock;
+  private final UserServer<S, M, A> server;
   private final HeldMessages held;
   private final MessageMeter meter;
-  private final HeldOutput output = new HeldOutput();
+  private final HeldOutput output;
 
   /** Results of the store and the names, added by any thread. */
   private final Queue<WorkerInput> asyncResults = new ConcurrentLinkedQueue<>();
@@ -92,9 +129,8 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   private final Queue<WorkerInput> results = new ArrayDeque<>();
 
   private ProcessContext self;
+  private HostedProcess hosted;
   private WorkerMachine machine;
-  private @Nullable GenServer<S, M> server;
-  private @Nullable S state;
   private boolean isServing;
   private boolean isRefusing;
   private long handled;
@@ -103,12 +139,45 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   private long tickNanos = Machine.NEVER;
   private Timers.Scheduled tick = () -> false;
 
+  /** The message or signal whose handler runs. */
+  private @Nullable Object current;
+
+  /** What the running code of the server handles. */
+  private Origin origin = Origin.INIT;
+
+  /**
+   * Calls that came with a state or a backlog. Their callers have followed a move, so the monitors
+   * do not look like those of calls. Null while there are none.
+   */
+  private @Nullable Set<Alias> restoredCalls;
+
+  private @Nullable Crash crash;
+
+  /** Whether the mailbox has messages from before the last restart. They are held first. */
+  private boolean isInheriting;
+
+  /** The number of the last message whose handler failed. */
+  private long failedNumber;
+
+  /** When an heir started its server. */
+  private long restartNanos;
+
   /** Whether another process may have got the held messages. */
   private boolean hasEncodedBacklog;
 
-  /** Thrown by the server, and rethrown after the preceding state is stored. */
+  /** Thrown by the server, and rethrown after the last good state is stored. */
   private @Nullable Throwable failure;
 
+  // Guarded by this.
+  private long runs;
+  private boolean isWatched;
+
+  /** The number of the current run of user code, or zero. Written under the lock. */
+  private volatile long run;
+
+  private volatile Pid pid;
+  private volatile boolean hasServed;
+  private volatile boolean hasFailedToStart;
   private volatile @Nullable ExitReason exitReason;
   private volatile @Nullable Epoch epoch;
 
@@ -117,23 +186,63 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       DesiredWorker desired,
       WorkerType<S, M, A> type,
       Function<Pid, WorkerSetup> setup,
-      BiConsumer<Pid, Event> listener) {
+      Listener listener) {
     this.fleet = fleet;
     this.desired = desired;
     this.type = type;
     this.setup = setup;
     this.listener = listener;
     system = fleet.system;
-    codec = fleet.ports.messages();
     name = desired.name();
     clock = new WorkerClock(system, fleet.part);
-    held = new HeldMessages(system, codec);
+    server = new UserServer<>(fleet, type, desired, this::addRestoredCall);
+    held = new HeldMessages(system, fleet.ports.messages());
     meter = new MessageMeter(fleet.meters.ofType(type.alias()));
+    output = new HeldOutput(type.durability().holdsAnswers());
+  }
+
+  synchronized void start() {
+    runAs(spawn());
+  }
+
+  private Pid spawn() {
+    return begin(system, StartOptions.DEFAULT.withMailboxMax(type.mailboxMax())).pid();
+  }
+
+  private void runAs(Pid process) {
+    pid = process;
+    system.whenExited(
+        process,
+        reason -> {
+          if (process.equals(pid)) {
+            listener.onExit(this, reason);
+          }
+        });
+  }
+
+  ProcessName name() {
+    return name;
+  }
+
+  /** Changes with each restart. */
+  Pid pid() {
+    return pid;
   }
 
   /** The sender is the process itself, so a full mailbox accepts the message. */
-  void send(Pid pid, Object message) {
-    var _ = SignalGateway.of(system).deliver(pid, pid, new Signal.Message(message));
+  void send(Object message) {
+    Pid to = pid;
+    var _ = SignalGateway.of(system).deliver(to, to, new Signal.Message(message));
+  }
+
+  /** Whether the last process has taken a message from another one. */
+  boolean hasServed() {
+    return hasServed;
+  }
+
+  /** Whether the process ends because {@code init}, or what it has set off, has failed. */
+  boolean hasFailedToStart() {
+    return hasFailedToStart;
   }
 
   /** Empty unless the process has decided to exit. */
@@ -161,17 +270,33 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
   }
 
   @Override
-  public Init<Object> init(ProcessContext self) {
+  public synchronized Init<Object> init(ProcessContext self) {
     this.self = self;
+    hosted = new HostedProcess(self);
     self.setLabel(name.value());
+    if (isInheriting) {
+      postponed = 0;
+      return Init.ok(name);
+    }
+    hosted.setBoundary(new WorkerBoundary(fleet, this, output, !type.durability().holdsAnswers()));
     machine = new WorkerMachine(setup.apply(self.pid()));
     return Init.<Object>ok(name).thenContinue(new WorkerInput.Start());
   }
 
   @Override
   public Next<Object> handle(Object message, Object unused) throws Exception {
-    boolean isInternal = message instanceof WorkerInput || message instanceof Wake;
-    return receive(isInternal ? message : self.envelope(message));
+    return switch (message) {
+      case WorkerInput _, Wake _ -> receive(message, Origin.PROCESS);
+      case OwnMessage own when isVoid(own) -> next();
+      case OwnMessage own -> receive(self.envelope(own.body()), own.origin());
+      default -> receive(self.envelope(message), Origin.OTHERS);
+    };
+  }
+
+  /** Whether it has ended with an earlier process, or a failed handler has sent it. */
+  private boolean isVoid(OwnMessage own) {
+    return !own.from().equals(pid)
+        && (own.origin() == Origin.PROCESS || own.number() == failedNumber);
   }
 
   @Override
@@ -179,19 +304,21 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     if (signal instanceof ServerSignal.IdleTimeout) {
       idleTimeoutNanos = Machine.NEVER;
     }
-    return receive(signal);
+    return receive(signal, Origin.PROCESS);
   }
 
   @SuppressWarnings("ReferenceEquality") // two messages may be equal
-  private Next<Object> receive(Object item) throws Exception {
+  private Next<Object> receive(Object item, Origin cause) throws Exception {
     try (var _ = MDC.putCloseable(MDC_KEY, name.value())) {
       if (item == Wake.TICK) {
         tickNanos = Machine.NEVER;
         performAll(machine.tick(clock.now()));
+      } else if (item == Wake.INHERITED) {
+        isInheriting = false;
       } else if (item instanceof WorkerInput input) {
         feed(input);
       } else if (item != Wake.RESULT) {
-        held.add(item);
+        held.add(item, cause);
         if (!isServing) {
           meter.hold(item);
         }
@@ -200,23 +327,33 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       if (isRefusing) {
         held.drain(0).forEach(call -> self.refuse(call, new StateUnreachable(name)));
       }
-      while (isServing && exitReason == null) {
+      if (mayServe() && !server.isStarted()) {
+        restartServer();
+      }
+      while (mayServe()) {
         Object next = held.next();
         if (next == null) {
           break;
         }
         serve(next, next == item);
+        if (crash != null) {
+          return exitToHeir(crash);
+        }
         feedAsyncResults();
       }
     }
     return next();
   }
 
+  private boolean mayServe() {
+    return isServing && !isInheriting && exitReason == null;
+  }
+
   private Next<Object> next() throws Exception {
-    Object visibleState = state == null ? name : state;
+    Object visibleState = server.state().<Object>map(state -> state).orElse(name);
     ExitReason reason = exitReason;
     if (reason != null) {
-      if (type.isPerId() && !hasEncodedBacklog) {
+      if (!hasEncodedBacklog) {
         // These calls have not run, so their senders try the next process.
         held.drain(0).forEach(call -> self.refuse(call, ExitReason.noProcess()));
       }
@@ -248,26 +385,29 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     if (wakeNanos < tickNanos) {
       long now = clock.now();
       tickNanos = Math.max(wakeNanos, now + TIMER_MIN_NANOS);
-      Pid pid = self.pid();
       var _ = tick.cancel();
-      tick = clock.timers().after(Duration.ofNanos(tickNanos - now), () -> send(pid, Wake.TICK));
+      tick = clock.timers().after(Duration.ofNanos(tickNanos - now), () -> wake(Wake.TICK));
     }
   }
 
   @Override
   public void terminate(ExitReason reason, Object unused) throws Exception {
     var _ = tick.cancel();
-    if (server != null && state != null) {
-      // After a move, only the new process may reply to the callers in the state.
-      self.sendThrough(reason instanceof ExitReason.Moved ? _ -> {} : Runnable::run);
-      try (var _ = MDC.putCloseable(MDC_KEY, name.value())) {
-        server.terminate(reason, state);
-      }
+    // After a move, only the new process may reply to the callers in the state.
+    self.sendThrough(reason instanceof ExitReason.Moved ? _ -> {} : Runnable::run);
+    try (var _ = MDC.putCloseable(MDC_KEY, name.value())) {
+      server.terminate(reason);
     }
   }
 
+  // Messages
+
   /** A message that was held is not fresh: its tracing span has ended, so it needs a new one. */
   private void serve(Object item, boolean isFresh) {
+    origin = held.takeOrigin(item);
+    if (origin == Origin.OTHERS && !hasServed) {
+      hasServed = true;
+    }
     long startNanos = meter.begin(item);
     if (machine.phase() == Phase.IDLE) {
       feed(new WorkerInput.Called()); // the handler may wait for this worker's name
@@ -275,25 +415,15 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     output.begin(handled + 1);
     Next<S> next;
     try {
-      next =
-          !isFresh && item instanceof Signal.Message late && late.isTraced()
-              ? system.tracing().handle(late.body(), late.traceparent(), () -> dispatch(item))
-              : dispatch(item);
-      while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
-          && system.isAlive(self.pid())) {
-        state = after;
-        next = dispatch(new Signal.Message(more));
-      }
-      state = next.state();
-    } catch (Throwable thrown) { // the output of this message is never released
-      failure = thrown;
-      feed(stop(new ExitReason.Crashed(String.valueOf(thrown))));
+      next = runHandler(item, isFresh);
+    } catch (Throwable thrown) {
+      onFailure(item, thrown);
       return;
     }
     if (item instanceof Signal.Message message && type.durability().holdsAnswers()) {
       output.remember(message);
     }
-    meter.end(item, startNanos, type.durability().holdsAnswers() ? output : Runnable::run);
+    meter.end(item, startNanos, output);
     feed(new WorkerInput.Handled(++handled));
     switch (next) {
       case Next.Proceed<S>(S _, Follow follow) -> follow(follow);
@@ -302,15 +432,49 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     }
   }
 
-  private Next<S> dispatch(Object item) throws Exception {
-    GenServer<S, M> loaded = requireNonNull(server);
-    S current = requireNonNull(state);
-    if (!(item instanceof Signal.Message message)) {
-      return loaded.handleSignal((ServerSignal) item, current);
+  /** If output waits for a write, a message and its continuations succeed or fail together. */
+  private Next<S> runHandler(Object item, boolean isFresh) throws Exception {
+    current = item;
+    enterUserCode();
+    try {
+      Next<S> next =
+          !isFresh && item instanceof Signal.Message late && late.isTraced()
+              ? system.tracing().handle(late.body(), late.traceparent(), () -> server.handle(item))
+              : server.handle(item);
+      while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
+          && system.isAlive(self.pid())) {
+        if (type.durability().holdsAnswers()) {
+          server.continueWith(after);
+        } else {
+          server.accept(after);
+          output.flush();
+        }
+        next = server.handle(new Signal.Message(more));
+      }
+      server.accept(next.state());
+      return next;
+    } finally {
+      leaveUserCode();
+      current = null;
     }
-    return type.messages().isInstance(message.body())
-        ? loaded.handle(type.messages().cast(message.body()), current)
-        : loaded.handleSignal(new ServerSignal.Stray(message.body()), current);
+  }
+
+  /** Confined to the process. */
+  Origin origin() {
+    return origin;
+  }
+
+  /** Where a call to this worker is. Confined to the process. */
+  CallProbes.Position positionOf(Ref call) {
+    if (!hosted.isAwaited(call)) {
+      return CallProbes.Position.ELSEWHERE;
+    }
+    if (current instanceof Signal.Message message && call.equals(message.monitor())) {
+      return CallProbes.Position.BEING_HANDLED;
+    }
+    return held.hasCall(call) || hosted.hasQueued(call)
+        ? CallProbes.Position.QUEUED
+        : CallProbes.Position.ELSEWHERE;
   }
 
   private void follow(Follow follow) {
@@ -318,7 +482,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       case Follow.IdleAfter(Duration timeout) ->
           idleTimeoutNanos = system.ticker().nowNanos() + timeout.toNanos();
       case Follow.Nothing _ -> idleTimeoutNanos = Machine.NEVER;
-      case Follow.Continue(Object message) -> held.addFirst(message);
+      case Follow.Continue(Object message) -> held.addContinuation(message);
     }
   }
 
@@ -337,9 +501,188 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     return new WorkerInput.Stop(reason, isFinal(reason));
   }
 
+  // Failed handlers
+
+  private void onFailure(Object item, Throwable thrown) {
+    output.dropCurrent();
+    ExitReason reason =
+        thrown instanceof ProcessExit exit
+            ? exit.reason()
+            : new ExitReason.Crashed(String.valueOf(thrown));
+    boolean isLoop =
+        origin == Origin.PROCESS
+            && failedNumber == handled
+            && failedNumber > 0
+            && system.ticker().nowNanos() - restartNanos < START_NANOS;
+    hasFailedToStart = !reason.isExpected() && (origin == Origin.INIT || isLoop);
+    boolean continues =
+        !hasFailedToStart && !isFinal(reason) && !reason.isExpected() && !reason.isRelinquished();
+    try {
+      server.rollBack();
+    } catch (RuntimeException e) {
+      thrown.addSuppressed(e);
+      continues = false;
+    }
+    if (continues && system.isAlive(self.pid())) {
+      crash = new Crash(item, thrown);
+    } else {
+      failure = thrown;
+      feed(stop(reason));
+    }
+  }
+
+  private Next<Object> exitToHeir(Crash cause) {
+    crash = null;
+    HostedProcess exiting = hosted;
+    ExitReason reason = terminateServer(exiting.reasonFor(cause.thrown));
+    failedNumber = ++handled;
+    feed(new WorkerInput.Handled(handled));
+    held.keepOnlyOthers();
+    idleTimeoutNanos = Machine.NEVER;
+    hasServed = false;
+    isInheriting = true;
+    Optional<Alias> caller = callerOf(cause.item);
+    synchronized (this) {
+      exiting.exitToHeir(
+          reason,
+          this::spawn,
+          this::isRestoredCall,
+          heir -> {
+            runAs(heir);
+            send(Wake.INHERITED);
+            listener.onRestart(this, reason);
+          });
+      caller.ifPresent(call -> fail(exiting, call, reason));
+    }
+    return Next.stop(reason, name);
+  }
+
+  /** What {@code terminate} sends is held like the output of a message. */
+  private ExitReason terminateServer(ExitReason reason) {
+    enterUserCode();
+    try {
+      server.terminate(reason);
+      return reason;
+    } catch (Throwable thrown) {
+      return hosted.reasonFor(thrown);
+    } finally {
+      leaveUserCode();
+    }
+  }
+
+  /** A message without a monitor has come with a move, or another process has passed it on. */
+  private Optional<Alias> callerOf(Object item) {
+    if (!(item instanceof Signal.Message message)) {
+      return Optional.empty();
+    }
+    Ref monitor = message.monitor();
+    return monitor == null
+        ? fleet.ports.messages().replyAddressOf(message.body())
+        : Optional.of(new Alias(monitor.node(), monitor.id()));
+  }
+
+  private void fail(HostedProcess process, Alias call, ExitReason reason) {
+    if (!process.fail(call, reason)) {
+      fleet.probes.failUnmonitored(call, reason);
+    }
+  }
+
+  private void addRestoredCall(Alias call) {
+    if (restoredCalls == null) {
+      restoredCalls = new HashSet<>();
+    }
+    restoredCalls.add(call);
+  }
+
+  /** The heir's monitors are marked as calls, so each address is needed only once. */
+  private boolean isRestoredCall(Ref monitor) {
+    return restoredCalls != null && restoredCalls.remove(new Alias(monitor.node(), monitor.id()));
+  }
+
+  private void restartServer() {
+    restoredCalls = null;
+    WorkerInput result = load(server.encoded());
+    restartNanos = system.ticker().nowNanos();
+    hasFailedToStart = result instanceof WorkerInput.Stop;
+    feed(result instanceof WorkerInput.Loaded ? new WorkerInput.Restarted() : result);
+  }
+
+  // The runtime beside user code
+
+  private void enterUserCode() {
+    synchronized (this) {
+      run = ++runs;
+      if (!isWatched) {
+        isWatched = true;
+        fleet.handlers.add(this);
+      }
+    }
+    // Either this sees a result, or the thread that adds it sees the run.
+    if (!asyncResults.isEmpty()) {
+      fleet.part.execute(this::assist);
+    }
+  }
+
+  private synchronized void leaveUserCode() {
+    run = 0;
+    Thread.interrupted(); // the code may have left the flag set; a kill has marked the process dead
+  }
+
+  @Override
+  public synchronized long currentRun() {
+    isWatched = run != 0;
+    return run;
+  }
+
+  /** Stores the last good state and releases the output that waits for it. */
+  @Override
+  public synchronized void assist() {
+    if (run == 0 || machine.phase() != Phase.RUNNING) {
+      return;
+    }
+    for (var pending = asyncResults.iterator(); pending.hasNext(); ) {
+      WorkerInput result = pending.next();
+      if (machine.allowsDuringHandler(result)) {
+        pending.remove();
+        feed(result);
+      }
+    }
+    performAll(machine.tickDuringHandler(clock.now()));
+  }
+
+  @Override
+  public void onLongRun(long longRun, Duration duration) {
+    HostedProcess process;
+    synchronized (this) {
+      if (run != longRun) {
+        return;
+      }
+      process = hosted;
+      if (!type.durability().holdsAnswers()) {
+        output.stopHolding();
+      }
+    }
+    var stack = new Throwable("the stack of worker " + name);
+    stack.setStackTrace(process.stack());
+    LOG.warn(
+        "worker {}: its code has been running for {} s, and its other messages wait",
+        name,
+        duration.toSeconds(),
+        stack);
+  }
+
+  private void wake(Wake cause) {
+    send(cause);
+    if (run != 0) {
+      fleet.part.execute(this::assist);
+    }
+  }
+
+  // The machine
+
   private void addAsyncResult(WorkerInput result) {
     asyncResults.add(result);
-    send(self.pid(), Wake.RESULT);
+    wake(Wake.RESULT);
   }
 
   private void feedAsyncResults() {
@@ -375,22 +718,24 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       case WorkerEffect.ReleaseName() -> fleet.ports.names().unregisterAsync(name, self.pid());
       case WorkerEffect.Resume() -> isServing = true;
       case WorkerEffect.Suspend() -> isServing = false;
-      case WorkerEffect.Encode() -> results.add(encode());
+      case WorkerEffect.Encode() ->
+          results.add(new WorkerInput.Encoded(server.encoded().orElseThrow()));
       case WorkerEffect.Release(long count) -> output.release(count);
       case WorkerEffect.Merge(var branches) -> results.add(merge(branches));
       case WorkerEffect.Send(var to, var message) -> fleet.send(to.name(), message);
       case WorkerEffect.EncodeBacklog() -> {
         hasEncodedBacklog = true;
-        results.add(new WorkerInput.BacklogEncoded(held.encode()));
+        results.add(new WorkerInput.BacklogEncoded(held.encode(this::refuseUnmovable)));
       }
-      case WorkerEffect.AddBacklog(var messages) -> held.addBacklog(messages);
+      case WorkerEffect.AddBacklog(var messages) ->
+          held.addBacklog(messages, this::addRestoredCall);
       case WorkerEffect.FindOwner(Epoch own) -> findOwner(own);
       case WorkerEffect.Forward(Pid to, int skipped, long uncertain) ->
           forward(to, skipped, uncertain);
       case WorkerEffect.Exit(ExitReason reason) -> exitReason = reason;
       case Event event -> {
         LOG.debug("worker {} {}: {}", name, self.pid(), event);
-        listener.accept(self.pid(), event);
+        listener.onEvent(this, event);
       }
     }
   }
@@ -404,51 +749,27 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
 
   private WorkerInput load(Optional<ByteString> stored) {
     isRefusing = false;
-    self.setLabel(name.value());
+    origin = Origin.INIT;
+    Init<S> init;
+    enterUserCode();
     try {
-      A args = type.args().cast(codec.decodeValue(type.args(), desired.args()));
-      var context = new NodeWorkerContext(fleet, name, type.idOf(name).orElse(name.value()));
-      GenServer<S, M> created = type.factory().create(context, args);
-      return switch (created.init(self)) {
-        case Init.Ok<S>(S first, Follow follow) -> {
-          server = created;
-          Optional<ByteString> initial = stored.or(() -> encodeInitial(first));
-          state = stored.isPresent() ? codec.decodeState(type, stored.get()) : first;
-          // A continuation applies only to the state that init created.
-          if (stored.isEmpty() || follow instanceof Follow.IdleAfter) {
-            follow(follow);
-          }
-          if (type.durability().holdsAnswers()) {
-            self.sendThrough(output);
-          }
-          yield new WorkerInput.Loaded(initial);
-        }
-        case Init.Ignore<S>() -> new WorkerInput.Ignored();
-        case Init.Stop<S>(ExitReason reason) -> new WorkerInput.Stop(reason, false);
-        case Init.Fail<S>(ExitReason reason) -> new WorkerInput.Stop(reason, false);
-      };
+      self.setLabel(name.value());
+      init = server.start(self, stored, output);
     } catch (Throwable thrown) {
       failure = thrown;
       return new WorkerInput.Stop(new ExitReason.Crashed(String.valueOf(thrown)), false);
+    } finally {
+      leaveUserCode();
     }
-  }
-
-  /** A state that cannot be stored fails the start instead of the first reply. */
-  private Optional<ByteString> encodeInitial(S first) {
-    try {
-      return type.isMovable() ? Optional.of(codec.encodeState(type, first)) : Optional.empty();
-    } catch (Exception e) {
-      throw new IllegalStateException("its state cannot be stored: " + e.getMessage(), e);
-    }
-  }
-
-  private WorkerInput encode() {
-    try {
-      return new WorkerInput.Encoded(codec.encodeState(type, requireNonNull(state)));
-    } catch (Exception e) {
-      LOG.error("worker {}: its state cannot be stored", name, e);
-      return stop(new ExitReason.Crashed("its state cannot be stored: " + e));
-    }
+    return switch (init) {
+      case Init.Ok<S>(S _, Follow follow) -> {
+        follow(follow);
+        yield new WorkerInput.Loaded(server.encoded());
+      }
+      case Init.Ignore<S>() -> new WorkerInput.Ignored();
+      case Init.Stop<S>(ExitReason reason) -> new WorkerInput.Stop(reason, false);
+      case Init.Fail<S>(ExitReason reason) -> new WorkerInput.Stop(reason, false);
+    };
   }
 
   private WorkerInput merge(List<Branch> branches) {
@@ -456,9 +777,7 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
     var kept = new ArrayList<Epoch>();
     for (Branch branch : branches) {
       try {
-        if (type.merge().isPresent()) {
-          S other = codec.decodeState(type, branch.state());
-          state = type.merge().get().apply(requireNonNull(state), other);
+        if (server.merge(branch.state())) {
           merged.add(branch.epoch());
           continue;
         }
@@ -468,6 +787,15 @@ final class WorkerProcess<S, M, A> implements GenServer<Object, Object>, Labelle
       kept.add(branch.epoch());
     }
     return new WorkerInput.Merged(merged, kept);
+  }
+
+  private void refuseUnmovable(Signal.Message message, String why) {
+    Ref caller = message.monitor();
+    if (caller != null) {
+      fleet.probes.refuse(
+          new Alias(caller.node(), caller.id()),
+          "worker %s moved, and the message cannot be encoded: %s".formatted(name, why));
+    }
   }
 
   private void registerName(Epoch by) {

@@ -39,7 +39,7 @@ public final class NodeMeters {
           .toList();
 
   /** The meters of one worker type. */
-  public record OfType(Counter messages, Timer calls) {}
+  public record OfType(Counter messages, Counter failures, Timer calls) {}
 
   public final CompositeMeterRegistry registry = new CompositeMeterRegistry();
 
@@ -75,6 +75,7 @@ public final class NodeMeters {
         _ ->
             new OfType(
                 counter("messages", "Calls and other messages handled by workers", "type", alias),
+                counter("failures", "Failed handlers, processes and starts", "type", alias),
                 Timer.builder(CALL_DURATION)
                     .description("From taking a call from the mailbox until its state is stored")
                     .tag("type", alias)

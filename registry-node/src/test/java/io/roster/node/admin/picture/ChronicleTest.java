@@ -45,6 +45,17 @@ class ChronicleTest {
   }
 
   @Test
+  void failures_of_workers_share_one_event_for_half_a_minute() {
+    chronicle.onFailure(ADA, "one", now);
+    chronicle.onFailure(JOE, "two", now + 29_000);
+    chronicle.onFailure(ADA, "three", now + 30_000);
+
+    assertThat(events())
+        .containsExactly(
+            "a started", "2 failures of workers; last, joe failed: two", "ada failed: three");
+  }
+
+  @Test
   void a_second_split_does_not_count_the_workers_of_the_first() {
     chronicle.onGone(ADA, B, true, now);
     after(100, B, State.CUT_OFF);

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FindingsTest {
 
   private static final Findings.Workers RUNNING =
-      new Findings.Workers(Map.of("a", 600, "c", 600), 0, 0, 0, 0);
+      new Findings.Workers(Map.of("a", 600, "c", 600), 0, 0, 0, 0, 0);
 
   @ParameterizedTest
   @CsvSource(
@@ -47,7 +47,7 @@ class FindingsTest {
             up("a"),
             new NodeStatus("b", State.DEAD, 0, 0, ""),
             new NodeStatus("c", State.DRAINING, 3, 0, "d"));
-    var workers = new Findings.Workers(Map.of("c", 2), 7, 1, 4, 2);
+    var workers = new Findings.Workers(Map.of("c", 2), 7, 1, 4, 2, 0);
 
     assertThat(Findings.verdict("a", "linked: no link to e", nodes, workers).line())
         .isEqualTo(

@@ -17,10 +17,10 @@ class HeldMessagesTest {
     try (var system = ProcessSystem.local("a")) {
       var codec = MessageCodec.of(MessageTypes.standard(), system);
       var held = new HeldMessages(system, codec);
-      held.add(new Signal.Message("sent"));
-      int sent = held.encode().size();
-      held.addBacklog(List.of(new HeldMessage(codec.encode("late"), 0)));
-      held.add(new Signal.Message("new"));
+      held.add(new Signal.Message("sent"), Origin.OTHERS);
+      int sent = held.encode((_, _) -> {}).size();
+      held.addBacklog(List.of(new HeldMessage(codec.encode("late"), 0)), _ -> {});
+      held.add(new Signal.Message("new"), Origin.OTHERS);
 
       assertThat(held.drain(sent)).extracting(Signal.Message::body).containsExactly("late", "new");
     }

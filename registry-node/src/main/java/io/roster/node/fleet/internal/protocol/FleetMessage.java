@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.protocol;
 
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +16,10 @@ public sealed interface FleetMessage
         FleetMessage.Answer,
         FleetMessage.Update,
         FleetMessage.Wake,
-        FleetMessage.NotStarted {
+        FleetMessage.NotStarted,
+        FleetMessage.Failed,
+        FleetMessage.Probe,
+        FleetMessage.CallFailed {
 
   /** The worker types that the sender can run, and the checksums of its {@link DesiredTable}. */
   record Digest(Set<String> types, List<Long> sums) implements FleetMessage {}
@@ -35,4 +40,22 @@ public sealed interface FleetMessage
 
   /** A worker's first {@code init} failed or, if there is no failure, returned "ignore". */
   record NotStarted(ProcessName name, Optional<String> failure) implements FleetMessage {}
+
+  /** A worker's handler, process or start has failed. */
+  record Failed(ProcessName name, String reason, Kind kind) implements FleetMessage {
+    public enum Kind {
+      /** The worker restarts at once. */
+      RESTARTS,
+      /** The next start is delayed, so senders must not wait for it. */
+      CANNOT_START,
+      /** The reply to a {@link Wake} during that delay. It is no further failure. */
+      STILL_CANNOT_START
+    }
+  }
+
+  /** Looks for a {@link CallCycle}. {@code to} is the receiver of the last call. */
+  record Probe(Pid to, List<CallCycle.Hop> hops) implements FleetMessage {}
+
+  /** Fails the call with this reply address. */
+  record CallFailed(Alias call, String reason, boolean mayHaveRun) implements FleetMessage {}
 }

@@ -107,13 +107,6 @@ final class RecordKeeper {
     needsCheck = true;
   }
 
-  /** Gives up the changes since the last write, because the state cannot be encoded. */
-  void dropUnwritten() {
-    covered = handled;
-    merged = List.of();
-    kept = List.of();
-  }
-
   boolean isWaiting() {
     return pending != null;
   }

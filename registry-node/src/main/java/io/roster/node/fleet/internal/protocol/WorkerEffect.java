@@ -40,7 +40,7 @@ public sealed interface WorkerEffect {
   /** Hold messages instead of handling them. */
   record Suspend() implements WorkerEffect {}
 
-  /** Encode the state. Immediate result: {@code Encoded} or {@code Stop}. */
+  /** Encode the last good state. Immediate result: {@code Encoded}. */
   record Encode() implements WorkerEffect {}
 
   /** Send the output of the first {@code count} messages that the process has handled. */

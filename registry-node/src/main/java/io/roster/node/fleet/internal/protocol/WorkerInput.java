@@ -31,6 +31,9 @@ public sealed interface WorkerInput {
   /** The server has handled {@code count} messages and signals in total. */
   record Handled(long count) implements WorkerInput {}
 
+  /** A handler has failed, and a new process continues with this machine. It has no name yet. */
+  record Restarted() implements WorkerInput {}
+
   record Encoded(ByteString state) implements WorkerInput {}
 
   /** The branches that are now part of the state, and those that could not be merged. */

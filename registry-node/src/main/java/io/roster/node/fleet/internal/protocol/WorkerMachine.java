@@ -109,6 +109,12 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       case WorkerInput.NameRegistered() -> onNameRegistered();
       case WorkerInput.NameLost() -> onNameLost();
       case WorkerInput.Handled(long count) -> onHandled(count);
+      case WorkerInput.Restarted() -> {
+        if (phase.isServing()) {
+          enter(Phase.RUNNING);
+          registerName();
+        }
+      }
       case WorkerInput.Encoded(var state) -> {
         isEncoding = false;
         if (phase == Phase.REPLACED) {
@@ -503,10 +509,6 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
   // Stopping
 
   private void stop(WorkerInput.Stop request) {
-    if (isEncoding) {
-      isEncoding = false;
-      keeper.dropUnwritten();
-    }
     if (phase == Phase.REPLACED && request.isFinal()) {
       finish(request.reason());
     } else if (stop == null && phase != Phase.HANDING_OVER && phase != Phase.REPLACED) {
@@ -557,6 +559,32 @@ public final class WorkerMachine implements Machine<WorkerInput, WorkerEffect> {
       retry();
     }
     advance();
+    return out;
+  }
+
+  /**
+   * Whether {@code input} may be passed while the server handles a message. Such an input changes
+   * no phase, and its effects are only {@code Release}, {@code Encode} and {@code Submit}.
+   */
+  public boolean allowsDuringHandler(WorkerInput input) {
+    return phase == Phase.RUNNING
+        && input instanceof WorkerInput.Answered(var answer)
+        && switch (answer) {
+          case RecordAnswer.Stored stored -> stored.unmerged().isEmpty();
+          case RecordAnswer.Unavailable _, RecordAnswer.Indeterminate _, RecordAnswer.Lost _ ->
+              true;
+          default -> false;
+        };
+  }
+
+  /** The part of {@link #tick} that may run while the server handles a message: writes. */
+  public List<WorkerEffect> tickDuringHandler(long nowNanos) {
+    now = nowNanos;
+    out = new ArrayList<>();
+    if (phase == Phase.RUNNING) {
+      keeper.dueRetry(now).ifPresent(this::submit);
+      advance();
+    }
     return out;
   }
 

@@ -10,14 +10,18 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.protocol.CallCycle;
+import io.roster.node.fleet.internal.protocol.CallCycle.Hop;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.node.fleet.internal.protocol.MoveMessage;
 import io.roster.node.fleet.internal.protocol.MoveMessage.HeldMessage;
 import io.roster.node.fleet.internal.record.Epoch;
 import io.roster.proto.fleet.DesiredEntry;
 import io.roster.proto.fleet.DesiredStatus;
 import io.roster.proto.fleet.FleetFrame;
+import io.roster.proto.fleet.FleetWake;
 import io.roster.proto.fleet.MoveBacklog;
 import io.roster.proto.fleet.MoveId;
 import java.util.Optional;
@@ -50,6 +54,28 @@ public final class FleetWire {
         var outcome = frame.getStartOutcomeBuilder().setName(name.value());
         failure.ifPresentOrElse(outcome::setFailed, () -> outcome.setIgnored(true));
       }
+      case FleetMessage.Failed(var name, var reason, var kind) ->
+          notice(frame)
+              .getFailureBuilder()
+              .setName(name.value())
+              .setReason(reason)
+              .setCannotStart(kind != Kind.RESTARTS)
+              .setRepeated(kind == Kind.STILL_CANNOT_START);
+      case FleetMessage.Probe(var to, var hops) -> {
+        var out = notice(frame).getProbeBuilder().setTo(toProto(to));
+        for (Hop hop : hops) {
+          out.addHopsBuilder()
+              .setWorker(hop.worker().value())
+              .setCall(toProto(hop.call()))
+              .setQueued(hop.isQueued());
+        }
+      }
+      case FleetMessage.CallFailed(var call, var reason, boolean mayHaveRun) ->
+          notice(frame)
+              .getCallFailureBuilder()
+              .setCall(toProto(call))
+              .setReason(reason)
+              .setMayHaveRun(mayHaveRun);
       case MoveMessage.Offer offer ->
           frame
               .getOfferBuilder()
@@ -74,6 +100,11 @@ public final class FleetWire {
     return frame.build().toByteString();
   }
 
+  /** A node that does not know the notice sees an empty wake, instead of an invalid frame. */
+  private static FleetFrame.Builder notice(FleetFrame.Builder frame) {
+    return frame.setWake(FleetWake.getDefaultInstance());
+  }
+
   public static FleetMessage decode(ByteString payload) throws WireException {
     try {
       return decode(FleetFrame.parseFrom(payload));
@@ -83,6 +114,38 @@ public final class FleetWire {
   }
 
   private static FleetMessage decode(FleetFrame frame) throws WireException {
+    return switch (frame.getNoticeCase()) {
+      case FAILURE -> {
+        var failure = frame.getFailure();
+        Kind delayed = failure.getRepeated() ? Kind.STILL_CANNOT_START : Kind.CANNOT_START;
+        yield new FleetMessage.Failed(
+            processName(failure.getName()),
+            failure.getReason(),
+            failure.getCannotStart() ? delayed : Kind.RESTARTS);
+      }
+      case PROBE -> {
+        var probe = frame.getProbe();
+        int hops = probe.getHopsCount();
+        expect(
+            hops > 0 && hops <= CallCycle.HOPS_MAX, "1 to " + CallCycle.HOPS_MAX + " hops", hops);
+        yield new FleetMessage.Probe(
+            fromProto(probe.getTo()),
+            StoreWire.decodeAll(
+                probe.getHopsList(),
+                hop ->
+                    new Hop(
+                        processName(hop.getWorker()), fromProto(hop.getCall()), hop.getQueued())));
+      }
+      case CALL_FAILURE -> {
+        var failure = frame.getCallFailure();
+        yield new FleetMessage.CallFailed(
+            fromProto(failure.getCall()), failure.getReason(), failure.getMayHaveRun());
+      }
+      case NOTICE_NOT_SET -> decodeKind(frame);
+    };
+  }
+
+  private static FleetMessage decodeKind(FleetFrame frame) throws WireException {
     return switch (frame.getKindCase()) {
       case DIGEST -> {
         var sums = frame.getDigest().getSumsList();

@@ -408,15 +408,5 @@ class WorkerMachineTest extends WorkerMachineProbe {
 
       assertThat(operation()).isInstanceOf(RecordOperation.Close.class);
     }
-
-    @Test
-    void replies_whose_state_cannot_be_encoded_are_dropped() {
-      run();
-
-      feed(new WorkerInput.Handled(1), new WorkerInput.Stop(reason, false));
-
-      assertThat(operation()).isInstanceOf(RecordOperation.Close.class);
-      assertThat(effects).noneMatch(WorkerEffect.Release.class::isInstance);
-    }
   }
 }

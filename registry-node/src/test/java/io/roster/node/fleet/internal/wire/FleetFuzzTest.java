@@ -12,7 +12,8 @@ class FleetFuzzTest {
   void frames_of_the_fleet() {
     var samples =
         Stream.concat(
-            FleetWireTest.tableMessages().map(FleetWire::encode),
+            Stream.concat(FleetWireTest.tableMessages(), FleetWireTest.notices())
+                .map(FleetWire::encode),
             FleetWireTest.moveMessages().map(FleetWire::encode));
 
     Fuzz.codec(

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
 import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.protocol.CallCycle;
 import io.roster.node.fleet.internal.protocol.DesiredWorker;
 import io.roster.node.fleet.internal.protocol.DesiredWorker.Status;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
@@ -56,6 +59,27 @@ final class FleetWireTest {
         new FleetMessage.Wake(List.of(NAME, new ProcessName("cart/ada"))),
         new FleetMessage.NotStarted(NAME, Optional.empty()),
         new FleetMessage.NotStarted(NAME, Optional.of("no such table")));
+  }
+
+  static Stream<FleetMessage> notices() {
+    return Stream.concat(
+        Stream.of(FleetMessage.Failed.Kind.values())
+            .map(kind -> new FleetMessage.Failed(NAME, "bad input", kind)),
+        Stream.of(
+            new FleetMessage.Probe(PID, List.of(new CallCycle.Hop(NAME, new Ref(A, 4), true))),
+            new FleetMessage.CallFailed(new Alias(A, 4), "call cycle", false),
+            new FleetMessage.CallFailed(new Alias(A, 4), "bad input", true)));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("notices")
+  void a_notice_is_an_empty_wake_for_a_node_that_does_not_know_it(FleetMessage notice)
+      throws Exception {
+    ByteString frame = FleetWire.encode(notice);
+    ByteString known = FleetFrame.parseFrom(frame).toBuilder().clearNotice().build().toByteString();
+
+    assertThat(FleetWire.decode(frame)).isEqualTo(notice);
+    assertThat(FleetWire.decode(known)).isEqualTo(new FleetMessage.Wake(List.of()));
   }
 
   static Stream<MoveMessage> moveMessages() {

@@ -1,0 +1,150 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.protocol.CallCycle;
+import io.roster.node.fleet.internal.protocol.CallCycle.Hop;
+import io.roster.node.fleet.internal.protocol.FleetMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries the probes of {@link CallCycle} to the waiting workers, and fails calls on other nodes.
+ * Thread-safe.
+ *
+ * <p>A worker handles probes on its own thread, inside its wait. It therefore cannot continue
+ * between finding a queued call and refusing it.
+ */
+final class CallProbes {
+
+  /** Most calls return sooner, and cost nothing. */
+  static final Duration FIRST_PROBE = Duration.ofMillis(20);
+
+  private static final Logger LOG = LoggerFactory.getLogger(CallProbes.class);
+
+  /** The last worker to wait finds a cycle with its first probe. Repeats replace lost probes. */
+  private static final long REPEAT_NANOS = Duration.ofMillis(500).toNanos();
+
+  private static final int PROBES_MAX = 1_000;
+
+  /** The state of a call at its receiver. */
+  enum Position {
+    QUEUED,
+    BEING_HANDLED,
+    /** Handled or abandoned. Its reply does not depend on the running handler. */
+    ELSEWHERE
+  }
+
+  private final FleetContext fleet;
+  private final SignalGateway gateway;
+  private final Map<Pid, Wait> waits = new ConcurrentHashMap<>();
+
+  CallProbes(FleetContext fleet) {
+    this.fleet = fleet;
+    gateway = SignalGateway.of(fleet.system);
+  }
+
+  /** Starts a wait on the thread of the worker's process. */
+  Wait begin(ProcessName name, Pid pid, Function<Ref, Position> calls) {
+    var wait = new Wait(name, pid, calls);
+    waits.put(pid, wait);
+    return wait;
+  }
+
+  /** Drops a probe for a process that does not wait: it sends its own when it begins to. */
+  void deliver(FleetMessage.Probe probe) {
+    Pid to = gateway.latest(probe.to());
+    if (!to.nodeName().equals(fleet.self)) {
+      fleet.send(to.nodeName(), new FleetMessage.Probe(to, probe.hops()));
+      return;
+    }
+    Wait wait = waits.get(to);
+    if (wait != null && wait.probes.offer(probe.hops())) {
+      LockSupport.unpark(wait.thread);
+    }
+  }
+
+  /** Fails a call on its caller's node. */
+  void deliver(FleetMessage.CallFailed failed) {
+    Alias call = failed.call();
+    if (!call.nodeName().equals(fleet.self)) {
+      fleet.send(call.nodeName(), failed);
+    } else if (failed.mayHaveRun()) {
+      gateway.replyLost(call, failed.reason());
+    } else {
+      gateway.refuseUnsent(call, failed.reason());
+    }
+  }
+
+  /** Fails a call whose caller monitors another process, because that one passed the call on. */
+  void failUnmonitored(Alias call, ExitReason reason) {
+    deliver(new FleetMessage.CallFailed(call, WorkerFailures.describe(reason), true));
+  }
+
+  /** Refuses a call that is queued here, so that it never runs. */
+  void refuse(Alias call, String reason) {
+    var _ = gateway.endMonitor(call);
+    deliver(new FleetMessage.CallFailed(call, reason, false));
+  }
+
+  /** One worker's wait for one reply. Confined to its thread. */
+  final class Wait {
+    private final ProcessName name;
+    private final Pid pid;
+    private final Function<Ref, Position> calls;
+    private final Thread thread = Thread.currentThread();
+    private final Queue<List<Hop>> probes = new LinkedBlockingQueue<>(PROBES_MAX);
+    private long probeNanos = System.nanoTime();
+
+    private Wait(ProcessName name, Pid pid, Function<Ref, Position> calls) {
+      this.name = name;
+      this.pid = pid;
+      this.calls = calls;
+    }
+
+    /** Sends and passes on probes. Returns the time until the next one is due. */
+    long poll(Ref own, Pid server) {
+      long now = System.nanoTime();
+      if (now - probeNanos >= 0) {
+        probeNanos = now + REPEAT_NANOS;
+        deliver(new FleetMessage.Probe(server, List.of(new Hop(name, own, false))));
+      }
+      for (List<Hop> hops = probes.poll(); hops != null; hops = probes.poll()) {
+        onProbe(hops, own, server);
+      }
+      return probeNanos - now;
+    }
+
+    private void onProbe(List<Hop> hops, Ref own, Pid server) {
+      Ref call = hops.getLast().call();
+      Position position = calls.apply(call);
+      if (position == Position.ELSEWHERE) {
+        return;
+      }
+      switch (CallCycle.next(hops, position == Position.QUEUED, name, own)) {
+        case CallCycle.Step.Drop() -> {}
+        case CallCycle.Step.Forward(var more) -> deliver(new FleetMessage.Probe(server, more));
+        case CallCycle.Step.Refuse(String reason) -> {
+          LOG.warn("worker {}: refused a call: {}", name, reason);
+          refuse(new Alias(call.node(), call.id()), reason);
+        }
+      }
+    }
+
+    void end() {
+      waits.remove(pid, this);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.roster.node.fleet.internal;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Finds the workers of this node whose code runs for long. A worker joins when it enters its code
+ * and is dropped by the next round that finds it outside, so idle workers cost nothing and a
+ * handler never reads the clock. Confined to the fleet's part, except for {@link #add}.
+ */
+final class HandlerWatch {
+
+  /** A caller with the default timeout has given up by then. */
+  static final Duration LONG = Duration.ofSeconds(5);
+
+  private static final long ROUND_NANOS = Duration.ofMillis(250).toNanos();
+
+  /** A worker's process. The methods run on the fleet's part. */
+  interface Watched {
+
+    /**
+     * Identifies the current run of user code. If there is none, returns zero, and the worker adds
+     * itself again before its next run.
+     */
+    long currentRun();
+
+    /** Does the work of the runtime that the running code delays. */
+    void assist();
+
+    /** Called after {@link #LONG}, and again each time the duration has doubled. */
+    void onLongRun(long run, Duration duration);
+  }
+
+  private record Run(long id, long sinceNanos, long reportAfterNanos) {}
+
+  private static final Run NOT_SEEN = new Run(0, 0, 0);
+
+  private final Queue<Watched> added = new ConcurrentLinkedQueue<>();
+  private Map<Watched, Run> watched = new HashMap<>();
+  private long lastRoundNanos;
+
+  HandlerWatch(long nowNanos) {
+    lastRoundNanos = nowNanos;
+  }
+
+  void add(Watched worker) {
+    added.add(worker);
+  }
+
+  void tick(long nowNanos) {
+    if (nowNanos - lastRoundNanos < ROUND_NANOS) {
+      return;
+    }
+    lastRoundNanos = nowNanos;
+    Map<Watched, Run> before = watched;
+    watched = new HashMap<>();
+    for (Watched worker = added.poll(); worker != null; worker = added.poll()) {
+      before.putIfAbsent(worker, NOT_SEEN);
+    }
+    before.forEach((worker, run) -> check(worker, run, nowNanos));
+  }
+
+  private void check(Watched worker, Run known, long nowNanos) {
+    long id = worker.currentRun();
+    if (id == 0) {
+      return;
+    }
+    Run run = id == known.id ? known : new Run(id, nowNanos, LONG.toNanos());
+    long nanos = nowNanos - run.sinceNanos;
+    boolean isDue = nanos >= run.reportAfterNanos;
+    watched.put(worker, isDue ? new Run(id, run.sinceNanos, 2 * nanos) : run);
+    worker.assist();
+    if (isDue) {
+      worker.onLongRun(id, Duration.ofNanos(nanos));
+    }
+  }
+}

@@ -1,0 +1,200 @@
+package io.roster.node.fleet.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.server.Follow;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
+import io.roster.core.server.ServerSignal;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.net.codec.CodecException;
+import io.roster.node.fleet.internal.protocol.DesiredWorker;
+import io.roster.worker.Worker;
+import io.roster.worker.WorkerType;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The user's server of one worker, its state, and a snapshot of the last good state. Only snapshots
+ * are stored, so a handler that changes the state in place and then throws leaves no trace.
+ *
+ * <p>Confined to the worker's process, except for {@link #encoded}.
+ */
+final class UserServer<S, M, A> {
+
+  private final FleetContext fleet;
+  private final MessageCodec codec;
+  private final WorkerType<S, M, A> type;
+  private final DesiredWorker desired;
+  private final Consumer<Alias> restoredCalls;
+
+  private @Nullable GenServer<S, M> server;
+  private @Nullable S state;
+
+  /** Null before the first start, and always if the type stores no state. */
+  private volatile @Nullable StateSnapshot snapshot;
+
+  /** {@code restoredCalls} gets the reply addresses of each state that is loaded. */
+  UserServer(
+      FleetContext fleet,
+      WorkerType<S, M, A> type,
+      DesiredWorker desired,
+      Consumer<Alias> restoredCalls) {
+    this.fleet = fleet;
+    this.type = type;
+    this.desired = desired;
+    this.restoredCalls = restoredCalls;
+    codec = fleet.ports.messages();
+  }
+
+  boolean isStarted() {
+    return server != null;
+  }
+
+  Optional<S> state() {
+    return Optional.ofNullable(state);
+  }
+
+  /** The last good state. Empty if the type stores none. */
+  Optional<ByteString> encoded() {
+    return Optional.ofNullable(snapshot).map(StateSnapshot::bytes);
+  }
+
+  /**
+   * Creates the server and runs its {@code init}. A stored state replaces the one from {@code
+   * init}, whose continuation then does not apply.
+   *
+   * @param output takes all that the server sends after {@code init}
+   */
+  Init<S> start(ProcessContext self, Optional<ByteString> stored, Executor output)
+      throws Exception {
+    A args = type.args().cast(codec.decodeValue(type.args(), desired.args()));
+    String id = type.idOf(desired.name()).orElse(desired.name().value());
+    var context = new NodeWorkerContext(fleet, desired.name(), id, self);
+    GenServer<S, M> created = type.factory().create(context, args);
+    Init<S> init = created.init(self);
+    if (!(init instanceof Init.Ok<S>(S first, Follow follow))) {
+      return requireNonNull(init, "expected init to return an Init, got: null");
+    }
+    server = created;
+    state = null;
+    if (stored.isPresent()) {
+      snapshot = StateSnapshot.of(stored.get());
+      rollBack();
+    } else {
+      accept(first); // a state that cannot be stored fails the start instead of the first reply
+    }
+    self.sendThrough(output);
+    S loaded = requireNonNull(state);
+    if (created instanceof Worker<S, M> worker) {
+      worker.onStart(context, loaded);
+    }
+    boolean applies = stored.isEmpty() || follow instanceof Follow.IdleAfter;
+    return applies ? new Init.Ok<>(loaded, follow) : Init.ok(loaded);
+  }
+
+  /** Passes a message or a {@link ServerSignal} to the server. Its result is not yet accepted. */
+  Next<S> handle(Object item) throws Exception {
+    GenServer<S, M> started = requireNonNull(server);
+    S current = requireNonNull(state);
+    Next<S> next;
+    if (!(item instanceof Signal.Message message)) {
+      next = started.handleSignal((ServerSignal) item, current);
+    } else if (type.messages().isInstance(message.body())) {
+      next = started.handle(type.messages().cast(message.body()), current);
+    } else {
+      next = started.handleSignal(new ServerSignal.Stray(message.body()), current);
+    }
+    return requireNonNull(next, "expected the handler to return a Next, got: null");
+  }
+
+  /** Sets the state for a continuation, without making it the last good one. */
+  void continueWith(S next) {
+    state = next;
+  }
+
+  /**
+   * Makes {@code next} the last good state.
+   *
+   * @throws IllegalStateException if it is too large or could not be loaded again
+   */
+  void accept(S next) {
+    if (type.isMovable()) {
+      try {
+        snapshot = capture(next);
+      } catch (CodecException e) {
+        String advice = e.kind() == CodecException.Kind.LIMIT ? " (withStateBytesMax)" : "";
+        throw new IllegalStateException(
+            "its state cannot be stored: " + e.getMessage() + advice, e);
+      }
+    }
+    state = next;
+  }
+
+  /** A state that was stored under a higher limit can still be read, and can shrink. */
+  private StateSnapshot capture(S next) throws CodecException {
+    StateSnapshot previous = snapshot;
+    int bytesMax = Math.max(type.stateBytesMax(), previous == null ? 0 : previous.size());
+    try {
+      return codec.snapshot(type, next, previous, bytesMax);
+    } catch (CodecException e) {
+      if (previous == null || e.kind() != CodecException.Kind.LIMIT) {
+        throw e;
+      }
+      // An earlier version may have encoded the same state in fewer bytes.
+      S before = codec.decodeState(type, previous.bytes());
+      int bytesBefore = codec.snapshot(type, before, null, Integer.MAX_VALUE).size();
+      if (bytesBefore <= bytesMax) {
+        throw e;
+      }
+      return codec.snapshot(type, next, previous, bytesBefore);
+    }
+  }
+
+  /** Replaces the state with a new copy of the last good one, if the type stores its state. */
+  void rollBack() {
+    StateSnapshot good = snapshot;
+    if (good != null) {
+      state = null;
+      try {
+        state = codec.decodeState(type, good.bytes(), restoredCalls);
+      } catch (CodecException e) {
+        throw new IllegalStateException("its state cannot be loaded: " + e.getMessage(), e);
+      }
+    }
+  }
+
+  /** Merges the state from the other side of a split. False if the type has no merge function. */
+  boolean merge(ByteString other) throws CodecException {
+    if (type.merge().isEmpty()) {
+      return false;
+    }
+    if (server == null) {
+      rollBack(); // terminate has had the state
+    }
+    S theirs = codec.decodeState(type, other, restoredCalls);
+    try {
+      accept(type.merge().get().apply(requireNonNull(state), theirs));
+      return true;
+    } catch (RuntimeException e) {
+      rollBack();
+      throw e;
+    }
+  }
+
+  /** Runs {@code terminate} at most once for each start. */
+  void terminate(ExitReason reason) throws Exception {
+    GenServer<S, M> started = server;
+    server = null;
+    if (started != null && state != null) {
+      started.terminate(reason, state);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Boundary;
+import org.jspecify.annotations.Nullable;
+
+/** What a worker's process does when its code sends, calls and waits. */
+final class WorkerBoundary implements Boundary {
+
+  /**
+   * A message of a worker to itself.
+   *
+   * @param from the process that sent it
+   * @param number the message whose handler sent it, or zero
+   */
+  record OwnMessage(Object body, Pid from, long number, Origin origin) implements Own {}
+
+  private final FleetContext fleet;
+  private final WorkerProcess<?, ?, ?> process;
+  private final HeldOutput output;
+
+  /** Whether output waits only for the end of the handler, and not for a write. */
+  private final boolean holdsBriefly;
+
+  /** Confined to the process. */
+  private CallProbes.@Nullable Wait wait;
+
+  WorkerBoundary(
+      FleetContext fleet, WorkerProcess<?, ?, ?> process, HeldOutput output, boolean holdsBriefly) {
+    this.fleet = fleet;
+    this.process = process;
+    this.output = output;
+    this.holdsBriefly = holdsBriefly;
+  }
+
+  @Override
+  public Object isolate(Object value) {
+    return fleet.ports.messages().isolate(value);
+  }
+
+  @Override
+  public Own wrapOwn(Object message, boolean isTimer) {
+    Pid pid = process.pid();
+    boolean isHandler = fleet.system.self().equals(pid);
+    boolean endsWithProcess = isTimer || (isHandler && process.origin() != Origin.OTHERS);
+    return new OwnMessage(
+        message,
+        pid,
+        isHandler ? output.current() : 0,
+        endsWithProcess ? Origin.PROCESS : Origin.OTHERS);
+  }
+
+  @Override
+  public boolean checksReceivers() {
+    return holdsBriefly;
+  }
+
+  /** The call must not overtake an earlier cast to the same server. */
+  @Override
+  public void beforeCall() {
+    if (holdsBriefly) {
+      output.flush();
+    }
+  }
+
+  @Override
+  public long firstWaitNanos() {
+    return CallProbes.FIRST_PROBE.toNanos();
+  }
+
+  @Override
+  public long whileWaiting(Ref call, Pid server) {
+    if (wait == null) {
+      wait = fleet.probes.begin(process.name(), process.pid(), process::positionOf);
+    }
+    return wait.poll(call, server);
+  }
+
+  @Override
+  public void afterWaiting() {
+    if (wait != null) {
+      wait.end();
+      wait = null;
+    }
+  }
+}

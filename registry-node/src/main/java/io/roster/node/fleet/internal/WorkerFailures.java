@@ -1,0 +1,81 @@
+package io.roster.node.fleet.internal;
+
+import com.google.common.base.Ascii;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.internal.text.Words;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+
+/** The recent failures of the cluster's workers, as their nodes report them. Thread-safe. */
+public final class WorkerFailures {
+
+  private static final int WORKERS_MAX = 10_000;
+  private static final Duration KEPT = Duration.ofDays(1);
+  private static final int REASON_CHARS_MAX = 1_000;
+
+  /**
+   * The failures of one worker.
+   *
+   * @param reason that of the last failure
+   * @param cannotStart whether it has not run since a failed start
+   * @param atMillis the wall-clock time of the last failure
+   */
+  public record Failures(long count, String reason, boolean cannotStart, long atMillis) {}
+
+  private final Cache<ProcessName, Failures> byWorker =
+      CacheBuilder.newBuilder().maximumSize(WORKERS_MAX).expireAfterWrite(KEPT).build();
+  private final List<BiConsumer<ProcessName, Failures>> listeners = new CopyOnWriteArrayList<>();
+
+  private WorkerFailures() {}
+
+  public static WorkerFailures of(ProcessSystem system) {
+    return system.extension(WorkerFailures.class, WorkerFailures::new);
+  }
+
+  /** An exit reason in words, short enough for a frame and a table. */
+  static String describe(ExitReason reason) {
+    String text = reason instanceof ExitReason.Crashed crash ? crash.summary() : Words.of(reason);
+    return Ascii.truncate(text, REASON_CHARS_MAX, "...");
+  }
+
+  public Optional<Failures> find(ProcessName worker) {
+    return Optional.ofNullable(byWorker.getIfPresent(worker));
+  }
+
+  /** Calls {@code listener} for each further failure. It must not block. */
+  public void watch(BiConsumer<ProcessName, Failures> listener) {
+    listeners.add(listener);
+  }
+
+  void add(ProcessName worker, String reason, boolean cannotStart) {
+    long now = System.currentTimeMillis();
+    Failures failures =
+        byWorker
+            .asMap()
+            .compute(
+                worker,
+                (_, known) ->
+                    new Failures(known == null ? 1 : known.count + 1, reason, cannotStart, now));
+    listeners.forEach(listener -> listener.accept(worker, failures));
+  }
+
+  void onRunning(ProcessName worker) {
+    find(worker)
+        .filter(Failures::cannotStart)
+        .ifPresent(
+            known ->
+                byWorker
+                    .asMap()
+                    .replace(
+                        worker,
+                        known,
+                        new Failures(known.count, known.reason, false, known.atMillis)));
+  }
+}
