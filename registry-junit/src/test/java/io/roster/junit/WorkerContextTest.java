@@ -82,7 +82,8 @@ class WorkerContextTest {
               cluster.worker(words.perId, "x"),
               turn -> turn.worker().publish("news", new Object()));
 
-      assertThat(failureOf(result).toString()).contains("cannot publish to news", "java.lang.Object");
+      assertThat(failureOf(result).toString())
+          .contains("cannot publish to news", "java.lang.Object");
     }
   }
 }

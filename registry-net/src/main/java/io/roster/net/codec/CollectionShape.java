@@ -7,6 +7,7 @@ import io.roster.net.codec.Slots.Slot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ final class CollectionShape implements Shape {
   public void write(WireWriter out, int number, Object value) throws CodecException {
     Inspection found = Inspection.of(value);
     StateWriter state = out.state();
-    CollectionTraits traits = state == null ? traitsToSend(found) : traitsToStore(found);
+    CollectionTraits traits = state == null ? traitsToSend(found) : traitsToStore(state, found);
     if (entry == null) {
       for (Object element : (Collection<?>) value) {
         out.countElement();
@@ -116,14 +117,18 @@ final class CollectionShape implements Shape {
     return traits;
   }
 
-  private static CollectionTraits traitsToStore(Inspection found) throws CodecException {
-    if (found.loss() != null) {
+  private CollectionTraits traitsToStore(StateWriter state, Inspection found)
+      throws CodecException {
+    if (found.loss() != null && !state.onLoss(found.loss())) {
       throw lost(found);
     }
-    if (!found.traits().hasKnownComparator()) {
+    Comparator<?> comparator = found.traits().comparator();
+    if (comparator != null
+        && !found.traits().hasKnownComparator()
+        && !state.onLoss(comparator.getClass())) {
       throw unknownComparator(found);
     }
-    return found.traits();
+    return traitsToSend(found);
   }
 
   private static CodecException lost(Inspection found) {

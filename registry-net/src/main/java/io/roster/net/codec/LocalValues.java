@@ -11,8 +11,11 @@ import io.roster.net.internal.codec.Conversion;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Copies messages within a node, and stores and loads states. */
@@ -60,6 +63,42 @@ record LocalValues(AliasTable table) implements LocalCodec<CodecException> {
       checkLoad(body, state, snapshot.origin != null, onLoad);
     }
     return snapshot;
+  }
+
+  @Override
+  public Optional<Snapshot> snapshotIfRebuilt(
+      Type type,
+      Object state,
+      int bytesMax,
+      Function<Alias, ReplyTo<?>> replies,
+      UnaryOperator<Object> onLoad)
+      throws CodecException {
+    MessageBody body = table.codecOf(type).body();
+    var lost = new ArrayList<Object>();
+    var rebuilt = new ArrayList<Object>();
+    StatePart snapshot = writeWithLosses(body, state, bytesMax, lost);
+    try {
+      Object loaded = onLoad.apply(loadState(type, snapshot.bytes(), replies));
+      var _ = writeWithLosses(body, loaded, Integer.MAX_VALUE, rebuilt);
+    } catch (CodecException | RuntimeException e) {
+      return Optional.empty();
+    }
+    return lost.equals(rebuilt) ? Optional.of(snapshot) : Optional.empty();
+  }
+
+  private static StatePart writeWithLosses(
+      MessageBody body, Object state, int bytesMax, List<Object> losses) throws CodecException {
+    var shared = new SharedParts();
+    var writer = new StateWriter(bytesMax, null, shared);
+    writer.allowLosses(losses);
+    StatePart snapshot = writer.write(body, state);
+    shared.requireNoViewOfOwnMap();
+    if (shared.isEmpty()) {
+      return snapshot;
+    }
+    var marking = new StateWriter(bytesMax, null, shared);
+    marking.allowLosses(new ArrayList<>());
+    return marking.write(body, state);
   }
 
   private static boolean isSame(StatePart snapshot, @Nullable StatePart before) {

@@ -31,12 +31,25 @@ final class StateWriter {
   private boolean isInConstant;
   private boolean needsLoadCheck;
 
+  /** The behaviour that the bytes lack, in order. Null if such a state is refused. */
+  private @Nullable List<Object> losses;
+
   StateWriter(int bytesMax, @Nullable StatePart previous, SharedParts shared) {
     this.previous =
         previous == null || previous.children.isEmpty() ? null : new PartIndex(previous);
     this.shared = shared;
     marksShared = !shared.isEmpty();
     out = new WireWriter(bytesMax, this);
+  }
+
+  /** Writes collections that cannot be restored, and lists what they lose in {@code found}. */
+  void allowLosses(List<Object> found) {
+    losses = found;
+  }
+
+  /** Returns whether the loss is allowed. */
+  boolean onLoss(Object behaviour) {
+    return losses != null && losses.add(behaviour);
   }
 
   StatePart write(MessageBody body, Object state) throws CodecException {

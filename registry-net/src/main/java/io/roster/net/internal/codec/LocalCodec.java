@@ -6,6 +6,7 @@ import io.roster.core.server.ReplyTo;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,20 @@ public interface LocalCodec<E extends Exception> {
       @Nullable Snapshot previous,
       int bytesMax,
       @Nullable Function<Object, ?> onLoad)
+      throws E;
+
+  /**
+   * Encodes a state that {@link #snapshot} refuses, such as one with a comparator, if loading gives
+   * it the same behaviour again. A record's constructor or {@code onLoad} can do that.
+   *
+   * @param onLoad converts a loaded value as its user does, and back
+   */
+  Optional<Snapshot> snapshotIfRebuilt(
+      Type type,
+      Object state,
+      int bytesMax,
+      Function<Alias, ReplyTo<?>> replies,
+      UnaryOperator<Object> onLoad)
       throws E;
 
   /** Decodes a state, without the limits for untrusted input. */

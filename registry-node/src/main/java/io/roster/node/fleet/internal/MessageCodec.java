@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Converts messages, states and arguments to bytes and back. Thread-safe. */
@@ -105,7 +106,19 @@ public final class MessageCodec {
     }
     Snapshot before = previous == null ? null : previous.encoded;
     var onLoad = form.from() == Function.identity() ? null : form.from();
-    Snapshot now = local.snapshot(form.type(), stored, before, bytesMax, onLoad);
+    Snapshot now;
+    try {
+      now = local.snapshot(form.type(), stored, before, bytesMax, onLoad);
+    } catch (CodecException e) {
+      if (e.kind() != CodecException.Kind.NOT_ENCODABLE || stored == null) {
+        throw e;
+      }
+      UnaryOperator<Object> reload = loaded -> form.to().apply(form.from().apply(loaded));
+      now =
+          local
+              .snapshotIfRebuilt(form.type(), stored, bytesMax, replies::replyTo, reload)
+              .orElseThrow(() -> e);
+    }
     return previous != null && now == before ? previous : new StateSnapshot(now);
   }
 

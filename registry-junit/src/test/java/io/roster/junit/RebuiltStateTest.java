@@ -1,0 +1,103 @@
+package io.roster.junit;
+
+import static io.roster.junit.Scripted.TIMEOUT;
+import static io.roster.junit.Scripted.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.server.CallResult;
+import io.roster.core.server.Next;
+import io.roster.core.server.ReplyTo;
+import io.roster.worker.Worker;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** A comparator cannot be stored, but a state may have one if its own code restores it. */
+class RebuiltStateTest {
+
+  record Add(String word, ReplyTo<List<String>> reply) {}
+
+  record Sorting(Set<String> words) {
+    Sorting {
+      words = byLength(words);
+    }
+  }
+
+  record Plain(Set<String> words) {}
+
+  static final class SortingWorker implements Worker<Sorting, Add> {
+    @Override
+    public Sorting initialState() {
+      return new Sorting(Set.of());
+    }
+
+    @Override
+    public Next<Sorting> handle(Add add, Sorting state) {
+      state.words().add(add.word());
+      add.reply().reply(List.copyOf(state.words()));
+      return Next.proceed(state);
+    }
+  }
+
+  static final class SetWorker implements Worker<Set<String>, Add> {
+    @Override
+    public Set<String> initialState() {
+      return byLength(Set.of());
+    }
+
+    @Override
+    public Next<Set<String>> handle(Add add, Set<String> words) {
+      words.add(add.word());
+      add.reply().reply(List.copyOf(words));
+      return Next.proceed(words);
+    }
+  }
+
+  private static final WorkerType<Set<String>, Add, String> SET =
+      WorkerType.perId("words", SetWorker.class, _ -> new SetWorker());
+
+  @Test
+  void the_constructor_of_a_record_can_restore_a_comparator() {
+    keepsItsOrder(WorkerType.perId("sorting", SortingWorker.class, _ -> new SortingWorker()));
+  }
+
+  @Test
+  void a_stored_form_can_restore_a_comparator() {
+    keepsItsOrder(SET.withStoredForm(Plain.class, Plain::new, form -> byLength(form.words())));
+  }
+
+  @Test
+  void a_stored_form_that_loses_the_comparator_is_refused() {
+    var type = SET.withStoredForm(Plain.class, Plain::new, Plain::words);
+    try (var cluster = TestCluster.start(1, type)) {
+      assertThat(failureOf(add(cluster.worker(type, "x"), "a")).toString())
+          .contains("the comparator of a TreeSet cannot be restored");
+    }
+  }
+
+  private static void keepsItsOrder(WorkerType<?, Add, String> type) {
+    try (var cluster = TestCluster.start(1, type)) {
+      var worker = cluster.worker(type, "x");
+      assertThat(add(worker, "aaa").orElseThrow()).containsExactly("aaa");
+
+      cluster.advance(Duration.ofMinutes(3));
+
+      assertThat(add(worker, "z").orElseThrow()).containsExactly("z", "aaa");
+    }
+  }
+
+  private static CallResult<List<String>> add(WorkerRef<Add> worker, String word) {
+    return worker.call((ReplyTo<List<String>> reply) -> new Add(word, reply), TIMEOUT);
+  }
+
+  private static Set<String> byLength(Set<String> words) {
+    var sorted = new TreeSet<>(Comparator.comparingInt(String::length));
+    sorted.addAll(words);
+    return sorted;
+  }
+}
