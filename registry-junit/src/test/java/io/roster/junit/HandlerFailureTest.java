@@ -431,6 +431,25 @@ class HandlerFailureTest {
     }
   }
 
+  @Test
+  void a_reply_that_is_too_large_for_the_link_leaves_the_previous_state() {
+    try (var cluster = TestCluster.start(2, words.perId)) {
+      var worker = caller(cluster, false).worker(words.perId, "x");
+      worker.cast(words.add("kept"));
+
+      var drained =
+          words.call(
+              worker,
+              turn -> {
+                turn.reply().reply(List.of("x".repeat(17 << 20)));
+                turn.words().clear();
+              });
+
+      assertThat(failureOf(drained).toString()).contains("reply", "TooLarge", "16777216");
+      assertThat(words.read(worker)).containsExactly("kept");
+    }
+  }
+
   /** Starts the worker, and returns its node or another one. */
   private RosterNode caller(TestCluster cluster, boolean isLocal) {
     assertThat(words.read(cluster.worker(words.perId, "x"))).isEmpty();

@@ -1,5 +1,6 @@
 package io.roster.core.internal.process;
 
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 
@@ -22,6 +23,9 @@ public interface Boundary {
 
   /** Whether a delayed send reports an exited or full local receiver. Thread-safe. */
   boolean checksReceivers();
+
+  /** The process replies to a caller that it knows only by its address, such as a remote one. */
+  void beforeReply(Alias call, Object reply);
 
   /** The process is about to send a call. Thread-safe. */
   void beforeCall();

@@ -31,10 +31,14 @@ final class SignalSender {
 
   SendResult send(ProcessCell from, Destination to, Object message) {
     Executor executor = executor(from, to);
-    if (executor == null && from.boundary() == null) {
+    Boundary boundary = from.boundary();
+    if (executor == null && boundary == null) {
       return sendIsolated(from.pid(), to, message);
     }
     Object taken = take(from, to, message, false);
+    if (boundary != null && to instanceof Alias call) {
+      boundary.beforeReply(call, taken);
+    }
     if (executor == null) {
       return sendNow(from.pid(), to, taken);
     }

@@ -44,6 +44,7 @@ final class FleetContext {
   final Part part;
   final NodeMeters meters;
   final FleetView view;
+  final int messageBytesMax;
   final HandlerWatch handlers;
   final CallProbes probes;
   final WorkerFailures failures;
@@ -65,6 +66,7 @@ final class FleetContext {
     self = system.node().name();
     meters = NodeMeters.of(system);
     part = Part.start(system, "workers");
+    messageBytesMax = options.messageBytesMax();
     handlers = new HandlerWatch(part.nowNanos());
     probes = new CallProbes(this);
     failures = WorkerFailures.of(system);

@@ -4,6 +4,7 @@ import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
@@ -67,6 +68,20 @@ public final class MessageCodec {
       restored.accept(alias);
       return replies.replyTo(alias);
     };
+  }
+
+  /** Describes the limit that a message exceeds, if any. */
+  Optional<String> findExcess(Object message, int bytesMax) {
+    try {
+      int bytes = types.encode(message).value().size();
+      return bytes > bytesMax
+          ? Optional.of(new SendResult.TooLarge(bytes, bytesMax).toString())
+          : Optional.empty();
+    } catch (CodecException e) {
+      return e.kind() == CodecException.Kind.LIMIT
+          ? Optional.ofNullable(e.getMessage())
+          : Optional.empty();
+    }
   }
 
   /** Empty if the message has no reply address or cannot be encoded. */

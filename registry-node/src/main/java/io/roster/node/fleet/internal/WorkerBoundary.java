@@ -1,8 +1,10 @@
 package io.roster.node.fleet.internal;
 
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.Boundary;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What a worker's process does when its code sends, calls and waits. */
@@ -23,8 +25,9 @@ final class WorkerBoundary implements Boundary {
   /** Whether output waits only for the end of the handler, and not for a write. */
   private final boolean holdsBriefly;
 
-  /** Confined to the process. */
+  // Confined to the process.
   private CallProbes.@Nullable Wait wait;
+  private @Nullable String excess;
 
   WorkerBoundary(
       FleetContext fleet, WorkerProcess<?, ?, ?> process, HeldOutput output, boolean holdsBriefly) {
@@ -54,6 +57,21 @@ final class WorkerBoundary implements Boundary {
   @Override
   public boolean checksReceivers() {
     return holdsBriefly;
+  }
+
+  /** Otherwise a handler that hands over its data and then deletes it would lose that data. */
+  @Override
+  public void beforeReply(Alias call, Object reply) {
+    if (process.canUndo(call)) {
+      fleet.ports.messages().findExcess(reply, fleet.messageBytesMax).ifPresent(it -> excess = it);
+    }
+  }
+
+  /** Why the running handler's reply exceeds a limit, if it does. Confined to the process. */
+  Optional<String> takeExcess() {
+    var found = Optional.ofNullable(excess);
+    excess = null;
+    return found;
   }
 
   /** The call must not overtake an earlier cast to the same server. */

@@ -121,6 +121,7 @@ final class WorkerProcess<S, M, A>
   private final HeldMessages held;
   private final MessageMeter meter;
   private final HeldOutput output;
+  private final WorkerBoundary boundary;
 
   /** Results of the store and the names, added by any thread. */
   private final Queue<WorkerInput> asyncResults = new ConcurrentLinkedQueue<>();
@@ -199,6 +200,7 @@ final class WorkerProcess<S, M, A>
     held = new HeldMessages(system, fleet.ports.messages());
     meter = new MessageMeter(fleet.meters.ofType(type.alias()));
     output = new HeldOutput(type.durability().holdsAnswers());
+    boundary = new WorkerBoundary(fleet, this, output, !type.durability().holdsAnswers());
   }
 
   synchronized void start() {
@@ -278,7 +280,7 @@ final class WorkerProcess<S, M, A>
       postponed = 0;
       return Init.ok(name);
     }
-    hosted.setBoundary(new WorkerBoundary(fleet, this, output, !type.durability().holdsAnswers()));
+    hosted.setBoundary(boundary);
     machine = new WorkerMachine(setup.apply(self.pid()));
     return Init.<Object>ok(name).thenContinue(new WorkerInput.Start());
   }
@@ -446,17 +448,33 @@ final class WorkerProcess<S, M, A>
         if (type.durability().holdsAnswers()) {
           server.continueWith(after);
         } else {
-          server.accept(after);
+          accept(after);
           output.flush();
         }
         next = server.handle(new Signal.Message(more));
       }
-      server.accept(next.state());
+      accept(next.state());
       return next;
     } finally {
       leaveUserCode();
       current = null;
+      var _ = boundary.takeExcess();
     }
+  }
+
+  private void accept(S state) {
+    Optional<String> excess = boundary.takeExcess();
+    if (excess.isPresent()) {
+      throw new IllegalStateException("the reply cannot be sent: " + excess.get());
+    }
+    server.accept(state);
+  }
+
+  /** Whether the handler of this call runs, and its changes can be discarded. */
+  boolean canUndo(Alias call) {
+    return type.isMovable()
+        && current instanceof Signal.Message message
+        && new Ref(call.node(), call.id()).equals(message.monitor());
   }
 
   /** Confined to the process. */
