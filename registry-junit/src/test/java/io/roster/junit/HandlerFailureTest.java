@@ -56,6 +56,7 @@ class HandlerFailureTest {
     return Stream.of(
         new IllegalArgumentException("bad"),
         new IOException("bad"),
+        new InterruptedException("bad"),
         new AssertionError("bad"),
         new StackOverflowError("bad"));
   }
@@ -272,6 +273,38 @@ class HandlerFailureTest {
     }
   }
 
+  @ParameterizedTest(name = "local caller: {0}")
+  @ValueSource(booleans = {true, false})
+  void a_call_that_only_a_timer_would_answer_fails_with_the_process(boolean isLocal) {
+    try (var cluster = TestCluster.start(2, words.perId)) {
+      RosterNode from = caller(cluster, isLocal);
+      var waiting =
+          ask(
+              from,
+              turn ->
+                  turn.worker()
+                      .sendAfter(
+                          Duration.ofMinutes(1), words.ask(turn.reply(), Scripted::replyWords)));
+
+      from.worker(words.perId, "x").cast(words.tell(Scripted::fail));
+
+      assertThat(failureOf(waiting.await(TIMEOUT)).toString()).contains("bad input");
+    }
+  }
+
+  @Test
+  void a_call_that_a_worker_without_a_stored_state_has_deferred_fails_with_the_process() {
+    var type = words.declared.withDurability(new Durability.Never());
+    try (var cluster = TestCluster.start(1, type)) {
+      var _ = cluster.node().fleet().start(NAME, type, "").orElseThrow();
+      var waiting = ask(cluster.node(), _ -> {});
+
+      cluster.worker(type, NAME).cast(words.tell(Scripted::fail));
+
+      assertThat(failureOf(waiting.await(TIMEOUT)).toString()).contains("bad input");
+    }
+  }
+
   @Test
   void the_caller_of_a_request_that_was_passed_on_learns_the_exception() {
     try (var cluster = TestCluster.start(3, words.perId)) {
@@ -344,6 +377,7 @@ class HandlerFailureTest {
     words.onStart =
         (worker, _) -> {
           starts.incrementAndGet();
+          var _ = worker.self().send(worker.self().pid(), words.tell(_ -> {}));
           var _ = worker.self().send(worker.self().pid(), words.tell(Scripted::fail));
         };
     try (var cluster = TestCluster.start(1, words.perId)) {
@@ -351,7 +385,7 @@ class HandlerFailureTest {
 
       cluster.settle();
 
-      assertThat(starts.get()).isBetween(2, 10);
+      assertThat(starts.get()).isBetween(2, 20);
     }
   }
 

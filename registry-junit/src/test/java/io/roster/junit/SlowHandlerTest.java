@@ -86,6 +86,28 @@ class SlowHandlerTest {
   }
 
   @Test
+  void without_a_write_to_wait_for_an_early_reply_leaves_a_long_handler() throws Exception {
+    var type = words.perId.withDurability(new Durability.OnMove());
+    try (var cluster = TestCluster.start(1, type)) {
+      assertThat(words.read(cluster.worker(type, "x"))).isEmpty();
+      var gate = new Gate();
+      var early =
+          ask(
+              cluster,
+              "x",
+              turn -> {
+                Scripted.replyWords(turn);
+                gate.pass();
+              });
+      gate.awaitEntered();
+
+      cluster.settle(); // skips the time of the protocols
+
+      assertThat(early.await(TIMEOUT)).isInstanceOf(CallResult.Replied.class);
+    }
+  }
+
+  @Test
   void without_a_write_to_wait_for_a_call_does_not_overtake_a_cast() {
     var type = words.perId.withDurability(new Durability.OnMove());
     try (var cluster = TestCluster.start(2, type)) {

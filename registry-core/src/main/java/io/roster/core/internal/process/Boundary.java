@@ -27,7 +27,7 @@ public interface Boundary {
   /** The process replies to a caller that it knows only by its address, such as a remote one. */
   void beforeReply(Alias call, Object reply);
 
-  /** The process is about to send a call. Thread-safe. */
+  /** The process is about to send a call, on its own thread. */
   void beforeCall();
 
   /** How long the process waits for a reply before the first {@link #whileWaiting}. */

@@ -319,7 +319,7 @@ final class Exits {
     };
   }
 
-  private static ExitReason crash(ProcessCell cell, Throwable thrown) {
+  static ExitReason crash(ProcessCell cell, Throwable thrown) {
     var reason = new ExitReason.Crashed(String.valueOf(thrown), detailOf(thrown));
     if (cell.isAlive()) {
       var report =

@@ -7,13 +7,14 @@ import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * What the host of a worker can do with its process, beyond {@link ProcessContext}. Confined to the
- * process, except for {@link #stack}.
+ * process, except for {@link #stack} and {@link #fail}.
  */
 public final class HostedProcess {
 
@@ -48,9 +49,17 @@ public final class HostedProcess {
     return system.isWaiting(call);
   }
 
+  /** The messages of the pending timers that end with the process. */
+  public List<Object> timerMessages() {
+    return system.timedSends.messagesFor(cell.pid());
+  }
+
   /** Converts an exception of the process's code to its exit reason, and reports a crash. */
   public ExitReason reasonFor(Throwable thrown) {
-    return Exits.reasonFor(cell, thrown);
+    // Only a kill interrupts on purpose, and that has marked the process dead.
+    return thrown instanceof InterruptedException && cell.isAlive()
+        ? Exits.crash(cell, thrown)
+        : Exits.reasonFor(cell, thrown);
   }
 
   /**

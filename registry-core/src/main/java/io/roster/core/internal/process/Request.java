@@ -186,7 +186,7 @@ public final class Request {
   /** Sends the request. Call it only once. */
   public Request send(Destination to, Object body) {
     Boundary own = callerBoundary();
-    if (own != null) {
+    if (own != null && requireNonNull(caller).runsOn(Thread.currentThread())) {
       own.beforeCall();
     }
     return resend(to, body);

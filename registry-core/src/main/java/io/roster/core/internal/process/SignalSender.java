@@ -173,7 +173,14 @@ final class SignalSender {
     }
     return system
         .movedTo(to)
-        .map(moved -> sendNow(from, moved, message, isShared))
+        // A message of a process to itself stays one, so that a full mailbox accepts it.
+        .map(
+            moved ->
+                sendNow(
+                    from.equals(to) && system.isHere(moved) ? moved : from,
+                    moved,
+                    message,
+                    isShared))
         .orElseGet(() -> new SendResult.NoSuchProcess(to));
   }
 

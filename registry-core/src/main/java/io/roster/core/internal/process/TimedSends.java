@@ -4,6 +4,7 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.Pid;
 import io.roster.core.time.Timers.Scheduled;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ final class TimedSends {
 
   TimedSend prepare(Pid from, Destination to, Object message) {
     return new TimedSend(from, to, message);
+  }
+
+  /** The messages of the pending timers for a local process. */
+  List<Object> messagesFor(Pid pid) {
+    return byTarget.of(pid).stream().map(timed -> timed.message).toList();
   }
 
   /** Counts finished timers that a process still retains. */

@@ -138,7 +138,7 @@ final class CallProbes {
         case CallCycle.Step.Forward(var more) -> deliver(new FleetMessage.Probe(server, more));
         case CallCycle.Step.Refuse(String reason) -> {
           LOG.warn("worker {}: refused a call: {}", name, reason);
-          refuse(new Alias(call.node(), call.id()), reason);
+          refuse(OpenCalls.addressOf(call), reason);
         }
       }
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class HandlerWatch {
 
   /** A caller with the default timeout has given up by then. */
-  static final Duration LONG = Duration.ofSeconds(5);
+  private static final Duration LONG = Duration.ofSeconds(5);
 
   private static final long ROUND_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -27,11 +27,12 @@ final class HandlerWatch {
      */
     long currentRun();
 
-    /** Does the work of the runtime that the running code delays. */
-    void assist();
-
-    /** Called after {@link #LONG}, and again each time the duration has doubled. */
-    void onLongRun(long run, Duration duration);
+    /**
+     * Called in each round that finds a run.
+     *
+     * @param isReportDue true after five seconds, and again each time the duration has doubled
+     */
+    void onRunning(long run, Duration duration, boolean isReportDue);
   }
 
   private record Run(long id, long sinceNanos, long reportAfterNanos) {}
@@ -72,9 +73,6 @@ final class HandlerWatch {
     long nanos = nowNanos - run.sinceNanos;
     boolean isDue = nanos >= run.reportAfterNanos;
     watched.put(worker, isDue ? new Run(id, run.sinceNanos, 2 * nanos) : run);
-    worker.assist();
-    if (isDue) {
-      worker.onLongRun(id, Duration.ofNanos(nanos));
-    }
+    worker.onRunning(id, Duration.ofNanos(nanos), isDue);
   }
 }

@@ -87,12 +87,16 @@ final class HeldMessages {
         items, item -> item instanceof Signal.Message message && call.equals(message.monitor()));
   }
 
-  /** Drops what ends with the process. */
-  void keepOnlyOthers() {
+  /** Drops what ends with the process, and returns the bodies of the messages among it. */
+  List<Object> keepOnlyOthers() {
+    var dropped = new ArrayList<Object>();
     if (origins != null && !origins.isEmpty()) {
       items.removeIf(origins::containsKey);
+      Iterables.filter(origins.keySet(), Signal.Message.class)
+          .forEach(it -> dropped.add(it.body()));
     }
     origins = null;
+    return dropped;
   }
 
   /** {@code restoredCalls} gets the reply addresses in the messages. */

@@ -41,12 +41,12 @@ import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,17 +62,12 @@ import org.slf4j.MDC;
  * and timers must not be reset for every message.
  *
  * <p>If a handler throws, the process exits and this object continues in a new one, its heir. The
- * machine, the record and the held messages and output stay, so a restart needs no write.
+ * machine, the record and the held messages and output stay, so a restart does not wait for the
+ * store. This object's lock keeps an heir waiting until its predecessor is done.
  */
 @SuppressWarnings("NullAway.Init") // start and init set the process and the machine
 final class WorkerProcess<S, M, A>
-    implements GenServer<Object, Object>, Labelled, HandlerWatch.Watched {
-
-  /*
-   * Two threads use the machine, never at once. While user code runs, `run` is not zero, and the
-   * fleet's part may hold this object's lock to store states and release output. At all other
-   * times only the process does. The lock also keeps an heir waiting until its predecessor is done.
-   */
+    implements GenServer<Object, Object>, Labelled, UserCodeRuns.Assistant {
 
   static final ExitReason NOT_DESIRED = new ExitReason.Shutdown("no longer desired");
 
@@ -87,6 +82,9 @@ final class WorkerProcess<S, M, A>
    * A restart that fails by itself within this time has not started. Others are not a busy loop.
    */
   private static final long START_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** How long a failed caller waits for the heir's name, so that its next call finds that name. */
+  private static final long RENAME_MILLIS = 250;
 
   /** Called on any thread. */
   interface Listener {
@@ -122,6 +120,8 @@ final class WorkerProcess<S, M, A>
   private final MessageMeter meter;
   private final HeldOutput output;
   private final WorkerBoundary boundary;
+  private final UserCodeRuns runs;
+  private final OpenCalls calls;
 
   /** Results of the store and the names, added by any thread. */
   private final Queue<WorkerInput> asyncResults = new ConcurrentLinkedQueue<>();
@@ -146,12 +146,6 @@ final class WorkerProcess<S, M, A>
   /** What the running code of the server handles. */
   private Origin origin = Origin.INIT;
 
-  /**
-   * Calls that came with a state or a backlog. Their callers have followed a move, so the monitors
-   * do not look like those of calls. Null while there are none.
-   */
-  private @Nullable Set<Alias> restoredCalls;
-
   private @Nullable Crash crash;
 
   /** Whether the mailbox has messages from before the last restart. They are held first. */
@@ -159,6 +153,12 @@ final class WorkerProcess<S, M, A>
 
   /** The number of the last message whose handler failed. */
   private long failedNumber;
+
+  /** The exit reason of the previous process. */
+  private ExitReason lastCrash = ExitReason.killed();
+
+  /** Completes when the last heir has the name. */
+  private @Nullable CompletableFuture<Boolean> renamed;
 
   /** When an heir started its server. */
   private long restartNanos;
@@ -168,13 +168,6 @@ final class WorkerProcess<S, M, A>
 
   /** Thrown by the server, and rethrown after the last good state is stored. */
   private @Nullable Throwable failure;
-
-  // Guarded by this.
-  private long runs;
-  private boolean isWatched;
-
-  /** The number of the current run of user code, or zero. Written under the lock. */
-  private volatile long run;
 
   private volatile Pid pid;
   private volatile boolean hasServed;
@@ -196,7 +189,9 @@ final class WorkerProcess<S, M, A>
     system = fleet.system;
     name = desired.name();
     clock = new WorkerClock(system, fleet.part);
-    server = new UserServer<>(fleet, type, desired, this::addRestoredCall);
+    runs = new UserCodeRuns(fleet, name, this);
+    calls = new OpenCalls(fleet);
+    server = new UserServer<>(fleet, type, desired, calls::addRestored);
     held = new HeldMessages(system, fleet.ports.messages());
     meter = new MessageMeter(fleet.meters.ofType(type.alias()));
     output = new HeldOutput(type.durability().holdsAnswers());
@@ -289,7 +284,10 @@ final class WorkerProcess<S, M, A>
   public Next<Object> handle(Object message, Object unused) throws Exception {
     return switch (message) {
       case WorkerInput _, Wake _ -> receive(message, Origin.PROCESS);
-      case OwnMessage own when isVoid(own) -> next();
+      case OwnMessage own when isVoid(own) -> {
+        calls.lostWith(own.body()).ifPresent(call -> calls.fail(hosted, call, lastCrash));
+        yield next();
+      }
       case OwnMessage own -> receive(self.envelope(own.body()), own.origin());
       default -> receive(self.envelope(message), Origin.OTHERS);
     };
@@ -418,7 +416,10 @@ final class WorkerProcess<S, M, A>
     Next<S> next;
     try {
       next = runHandler(item, isFresh);
+      // Not inside the run: a write must not contain a message that the machine has not counted.
+      accept(next.state());
     } catch (Throwable thrown) {
+      var _ = boundary.takeExcess();
       onFailure(item, thrown);
       return;
     }
@@ -427,6 +428,9 @@ final class WorkerProcess<S, M, A>
     }
     meter.end(item, startNanos, output);
     feed(new WorkerInput.Handled(++handled));
+    if (!type.isMovable()) {
+      calls.addIfDeferred(item, hosted);
+    }
     switch (next) {
       case Next.Proceed<S>(S _, Follow follow) -> follow(follow);
       case Next.Unhandled<S> _ -> reportUnhandled(item);
@@ -453,12 +457,10 @@ final class WorkerProcess<S, M, A>
         }
         next = server.handle(new Signal.Message(more));
       }
-      accept(next.state());
       return next;
     } finally {
-      leaveUserCode();
+      runs.leave();
       current = null;
-      var _ = boundary.takeExcess();
     }
   }
 
@@ -529,7 +531,7 @@ final class WorkerProcess<S, M, A>
             : new ExitReason.Crashed(String.valueOf(thrown));
     boolean isLoop =
         origin == Origin.PROCESS
-            && failedNumber == handled
+            && !hasServed
             && failedNumber > 0
             && system.ticker().nowNanos() - restartNanos < START_NANOS;
     hasFailedToStart = !reason.isExpected() && (origin == Origin.INIT || isLoop);
@@ -555,24 +557,41 @@ final class WorkerProcess<S, M, A>
     ExitReason reason = terminateServer(exiting.reasonFor(cause.thrown));
     failedNumber = ++handled;
     feed(new WorkerInput.Handled(handled));
-    held.keepOnlyOthers();
+    lastCrash = reason;
+    List<Alias> failed = failedCalls(cause.item);
+    var named = new CompletableFuture<Boolean>();
+    renamed = named;
     idleTimeoutNanos = Machine.NEVER;
     hasServed = false;
     isInheriting = true;
-    Optional<Alias> caller = callerOf(cause.item);
     synchronized (this) {
       exiting.exitToHeir(
           reason,
           this::spawn,
-          this::isRestoredCall,
+          calls::isRestored,
           heir -> {
             runAs(heir);
             send(Wake.INHERITED);
             listener.onRestart(this, reason);
           });
-      caller.ifPresent(call -> fail(exiting, call, reason));
     }
+    var _ =
+        named
+            .completeOnTimeout(false, RENAME_MILLIS, TimeUnit.MILLISECONDS)
+            .thenRun(() -> failed.forEach(call -> calls.fail(exiting, call, reason)));
     return Next.stop(reason, name);
+  }
+
+  /** The call of the failed message, and those whose reply address ends with the process. */
+  private List<Alias> failedCalls(Object item) {
+    var failed = new ArrayList<>(calls.takeDeferred(hosted));
+    calls.callerOf(item).ifPresent(failed::add);
+    var dropped = new ArrayList<>(held.keepOnlyOthers());
+    for (Object message : hosted.timerMessages()) {
+      dropped.add(message instanceof OwnMessage own ? own.body() : message);
+    }
+    dropped.forEach(body -> calls.lostWith(body).ifPresent(failed::add));
+    return failed;
   }
 
   /** What {@code terminate} sends is held like the output of a message. */
@@ -584,41 +603,12 @@ final class WorkerProcess<S, M, A>
     } catch (Throwable thrown) {
       return hosted.reasonFor(thrown);
     } finally {
-      leaveUserCode();
+      runs.leave();
     }
-  }
-
-  /** A message without a monitor has come with a move, or another process has passed it on. */
-  private Optional<Alias> callerOf(Object item) {
-    if (!(item instanceof Signal.Message message)) {
-      return Optional.empty();
-    }
-    Ref monitor = message.monitor();
-    return monitor == null
-        ? fleet.ports.messages().replyAddressOf(message.body())
-        : Optional.of(new Alias(monitor.node(), monitor.id()));
-  }
-
-  private void fail(HostedProcess process, Alias call, ExitReason reason) {
-    if (!process.fail(call, reason)) {
-      fleet.probes.failUnmonitored(call, reason);
-    }
-  }
-
-  private void addRestoredCall(Alias call) {
-    if (restoredCalls == null) {
-      restoredCalls = new HashSet<>();
-    }
-    restoredCalls.add(call);
-  }
-
-  /** The heir's monitors are marked as calls, so each address is needed only once. */
-  private boolean isRestoredCall(Ref monitor) {
-    return restoredCalls != null && restoredCalls.remove(new Alias(monitor.node(), monitor.id()));
   }
 
   private void restartServer() {
-    restoredCalls = null;
+    calls.forgetRestored();
     WorkerInput result = load(server.encoded());
     restartNanos = system.ticker().nowNanos();
     hasFailedToStart = result instanceof WorkerInput.Stop;
@@ -628,34 +618,16 @@ final class WorkerProcess<S, M, A>
   // The runtime beside user code
 
   private void enterUserCode() {
-    synchronized (this) {
-      run = ++runs;
-      if (!isWatched) {
-        isWatched = true;
-        fleet.handlers.add(this);
-      }
-    }
+    runs.enter(hosted);
     // Either this sees a result, or the thread that adds it sees the run.
     if (!asyncResults.isEmpty()) {
-      fleet.part.execute(this::assist);
+      runs.requestAssist();
     }
   }
 
-  private synchronized void leaveUserCode() {
-    run = 0;
-    Thread.interrupted(); // the code may have left the flag set; a kill has marked the process dead
-  }
-
   @Override
-  public synchronized long currentRun() {
-    isWatched = run != 0;
-    return run;
-  }
-
-  /** Stores the last good state and releases the output that waits for it. */
-  @Override
-  public synchronized void assist() {
-    if (run == 0 || machine.phase() != Phase.RUNNING) {
+  public void assist() {
+    if (machine.phase() != Phase.RUNNING) {
       return;
     }
     for (var pending = asyncResults.iterator(); pending.hasNext(); ) {
@@ -669,31 +641,15 @@ final class WorkerProcess<S, M, A>
   }
 
   @Override
-  public void onLongRun(long longRun, Duration duration) {
-    HostedProcess process;
-    synchronized (this) {
-      if (run != longRun) {
-        return;
-      }
-      process = hosted;
-      if (!type.durability().holdsAnswers()) {
-        output.stopHolding();
-      }
+  public void stopHolding() {
+    if (!type.durability().holdsAnswers()) {
+      output.stopHolding();
     }
-    var stack = new Throwable("the stack of worker " + name);
-    stack.setStackTrace(process.stack());
-    LOG.warn(
-        "worker {}: its code has been running for {} s, and its other messages wait",
-        name,
-        duration.toSeconds(),
-        stack);
   }
 
   private void wake(Wake cause) {
     send(cause);
-    if (run != 0) {
-      fleet.part.execute(this::assist);
-    }
+    runs.requestAssist();
   }
 
   // The machine
@@ -745,8 +701,7 @@ final class WorkerProcess<S, M, A>
         hasEncodedBacklog = true;
         results.add(new WorkerInput.BacklogEncoded(held.encode(this::refuseUnmovable)));
       }
-      case WorkerEffect.AddBacklog(var messages) ->
-          held.addBacklog(messages, this::addRestoredCall);
+      case WorkerEffect.AddBacklog(var messages) -> held.addBacklog(messages, calls::addRestored);
       case WorkerEffect.FindOwner(Epoch own) -> findOwner(own);
       case WorkerEffect.Forward(Pid to, int skipped, long uncertain) ->
           forward(to, skipped, uncertain);
@@ -777,7 +732,7 @@ final class WorkerProcess<S, M, A>
       failure = thrown;
       return new WorkerInput.Stop(new ExitReason.Crashed(String.valueOf(thrown)), false);
     } finally {
-      leaveUserCode();
+      runs.leave();
     }
     return switch (init) {
       case Init.Ok<S>(S _, Follow follow) -> {
@@ -811,13 +766,18 @@ final class WorkerProcess<S, M, A>
     Ref caller = message.monitor();
     if (caller != null) {
       fleet.probes.refuse(
-          new Alias(caller.node(), caller.id()),
+          OpenCalls.addressOf(caller),
           "worker %s moved, and the message cannot be encoded: %s".formatted(name, why));
     }
   }
 
   private void registerName(Epoch by) {
     var registration = fleet.ports.names().supersedeAsync(name, self.pid(), by.toText());
+    CompletableFuture<Boolean> named = renamed;
+    renamed = null;
+    if (named != null) {
+      var _ = registration.thenRun(() -> named.complete(true));
+    }
     var _ =
         registration.thenAccept(
             result ->
