@@ -13,7 +13,9 @@ import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +27,40 @@ class RebuiltStateTest {
   record Sorting(Set<String> words) {
     Sorting {
       words = byLength(words);
+    }
+  }
+
+  record Word(String text) {}
+
+  /** Its declared types need a comparator to be loaded at all. */
+  record Ranking(SortedSet<Word> set, PriorityQueue<Word> queue) {
+    private static final Comparator<Word> SHORT_FIRST =
+        Comparator.comparingInt(word -> word.text().length());
+
+    Ranking {
+      var sorted = new TreeSet<>(SHORT_FIRST);
+      sorted.addAll(set);
+      set = sorted;
+      var heap = new PriorityQueue<>(SHORT_FIRST);
+      heap.addAll(queue);
+      queue = heap;
+    }
+  }
+
+  static final class RankingWorker implements Worker<Ranking, Add> {
+    @Override
+    public Ranking initialState() {
+      return new Ranking(
+          new TreeSet<>(Ranking.SHORT_FIRST), new PriorityQueue<>(Ranking.SHORT_FIRST));
+    }
+
+    @Override
+    public Next<Ranking> handle(Add add, Ranking state) {
+      state.set().add(new Word(add.word()));
+      state.queue().add(new Word(add.word()));
+      assertThat(state.queue().peek()).isEqualTo(state.set().first());
+      add.reply().reply(state.set().stream().map(Word::text).toList());
+      return Next.proceed(state);
     }
   }
 
@@ -67,6 +103,11 @@ class RebuiltStateTest {
   }
 
   @Test
+  void a_constructor_can_restore_the_comparator_of_a_sorted_declaration() {
+    keepsItsOrder(WorkerType.perId("ranking", RankingWorker.class, _ -> new RankingWorker()));
+  }
+
+  @Test
   void a_stored_form_can_restore_a_comparator() {
     keepsItsOrder(SET.withStoredForm(Plain.class, Plain::new, form -> byLength(form.words())));
   }
@@ -84,10 +125,11 @@ class RebuiltStateTest {
     try (var cluster = TestCluster.start(1, type)) {
       var worker = cluster.worker(type, "x");
       assertThat(add(worker, "aaa").orElseThrow()).containsExactly("aaa");
+      assertThat(add(worker, "bb").orElseThrow()).containsExactly("bb", "aaa");
 
       cluster.advance(Duration.ofMinutes(3));
 
-      assertThat(add(worker, "z").orElseThrow()).containsExactly("z", "aaa");
+      assertThat(add(worker, "z").orElseThrow()).containsExactly("z", "bb", "aaa");
     }
   }
 

@@ -122,13 +122,17 @@ final class CollectionShape implements Shape {
     if (found.loss() != null && !state.onLoss(found.loss())) {
       throw lost(found);
     }
-    Comparator<?> comparator = found.traits().comparator();
-    if (comparator != null
-        && !found.traits().hasKnownComparator()
-        && !state.onLoss(comparator.getClass())) {
+    CollectionTraits traits = found.traits();
+    Comparator<?> comparator = traits.comparator();
+    if (comparator == null || traits.hasKnownComparator()) {
+      return traitsToSend(found);
+    }
+    if (comparator == CollectionTraits.AS_STORED || !state.onLoss(comparator.getClass())) {
       throw unknownComparator(found);
     }
-    return traitsToSend(found);
+    return declared.isAssignableFrom(traits.withoutComparator().kind().type)
+        ? traits.withoutComparator()
+        : new CollectionTraits(traits.kind(), traits.wrapper(), CollectionTraits.AS_STORED);
   }
 
   private static CodecException lost(Inspection found) {
@@ -145,8 +149,8 @@ final class CollectionShape implements Shape {
         "the comparator of a "
             + found.traits().kind().type.getSimpleName()
             + " cannot be restored; use natural order, Comparator.reverseOrder() or"
-            + " String.CASE_INSENSITIVE_ORDER, or convert it with withStoredForm or"
-            + " ModuleContext.codec");
+            + " String.CASE_INSENSITIVE_ORDER, or rebuild the collection in a record's"
+            + " constructor, with withStoredForm or with ModuleContext.codec");
   }
 
   @Override

@@ -31,6 +31,13 @@ record CollectionTraits(CollectionKind kind, Wrapper wrapper, @Nullable Comparat
 
   private static final List<Wrapper> WRAPPERS = List.of(Wrapper.values());
 
+  /**
+   * Keeps elements in the order in which they are added. It stands in for a comparator in a stored
+   * state, until the user's code rebuilds the collection.
+   */
+  @SuppressWarnings("UnnecessaryLambda") // compared by identity
+  static final Comparator<Object> AS_STORED = (_, _) -> 1;
+
   /** The comparators that can be encoded. The index is on the wire. */
   private static final List<@Nullable Comparator<?>> COMPARATORS =
       Arrays.<@Nullable Comparator<?>>asList(
@@ -40,7 +47,8 @@ record CollectionTraits(CollectionKind kind, Wrapper wrapper, @Nullable Comparat
           String.CASE_INSENSITIVE_ORDER,
           String.CASE_INSENSITIVE_ORDER.reversed(),
           Ordering.natural(),
-          Ordering.natural().reverse());
+          Ordering.natural().reverse(),
+          AS_STORED);
 
   CollectionTraits(CollectionKind kind) {
     this(kind, Wrapper.NONE, null);
@@ -64,7 +72,7 @@ record CollectionTraits(CollectionKind kind, Wrapper wrapper, @Nullable Comparat
   }
 
   boolean hasKnownComparator() {
-    return comparator == null || COMPARATORS.contains(comparator);
+    return COMPARATORS.contains(comparator) && !AS_STORED.equals(comparator);
   }
 
   /** Keeps the current order and the mutability. */

@@ -79,11 +79,13 @@ record LocalValues(AliasTable table) implements LocalCodec<CodecException> {
     StatePart snapshot = writeWithLosses(body, state, bytesMax, lost);
     try {
       Object loaded = onLoad.apply(loadState(type, snapshot.bytes(), replies));
-      var _ = writeWithLosses(body, loaded, Integer.MAX_VALUE, rebuilt);
+      int bytes = writeWithLosses(body, loaded, Integer.MAX_VALUE, rebuilt).size();
+      return lost.equals(rebuilt) && bytes == snapshot.size()
+          ? Optional.of(snapshot)
+          : Optional.empty();
     } catch (CodecException | RuntimeException e) {
       return Optional.empty();
     }
-    return lost.equals(rebuilt) ? Optional.of(snapshot) : Optional.empty();
   }
 
   private static StatePart writeWithLosses(
