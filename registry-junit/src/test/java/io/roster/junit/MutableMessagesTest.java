@@ -11,9 +11,11 @@ import io.roster.junit.Scripted.Message;
 import io.roster.node.RosterNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +98,31 @@ class MutableMessagesTest {
       buffer.clear();
 
       assertThat(pending.await(TIMEOUT).orElseThrow()).containsExactly("sent");
+    }
+  }
+
+  @Test
+  void a_cast_that_cannot_reach_another_node_fails_in_its_handler() {
+    try (var cluster = TestCluster.start(2, words.perId)) {
+      var ids = IntStream.range(0, 20).mapToObj(i -> "id" + i).toList();
+      ids.forEach(id -> words.read(cluster.worker(words.perId, id)));
+      var withNull = new Adopt(Arrays.asList("one", null));
+      String home = cluster.nodeOf(words.perId, ids.getFirst());
+      String remote =
+          ids.stream()
+              .filter(id -> !cluster.nodeOf(words.perId, id).equals(home))
+              .findFirst()
+              .orElseThrow();
+
+      var result =
+          words.call(
+              cluster.worker(words.perId, ids.getFirst()),
+              turn -> {
+                turn.worker().worker(words.perId, remote).cast(withNull);
+                Scripted.replyWords(turn);
+              });
+
+      assertThat(Scripted.failureOf(result).toString()).contains("NotEncodable", "got: null");
     }
   }
 

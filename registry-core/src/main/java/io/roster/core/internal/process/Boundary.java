@@ -3,6 +3,8 @@ package io.roster.core.internal.process;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.process.SendResult;
+import java.util.Optional;
 
 /**
  * Intercepts what enters and leaves a worker's process. Other processes have no boundary. See
@@ -23,6 +25,9 @@ public interface Boundary {
 
   /** Whether a delayed send reports an exited or full local receiver. Thread-safe. */
   boolean checksReceivers();
+
+  /** The refusal that a link would give {@code message}, if any. Thread-safe. */
+  Optional<SendResult> checkEncodable(Object message);
 
   /** The process replies to a caller that it knows only by its address, such as a remote one. */
   void beforeReply(Alias call, Object reply);

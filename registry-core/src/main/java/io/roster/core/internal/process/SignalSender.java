@@ -42,7 +42,7 @@ final class SignalSender {
     if (executor == null) {
       return sendNow(from.pid(), to, taken);
     }
-    SendResult refusal = checkReceiver(from, to);
+    SendResult refusal = refusalOfDelayed(boundary, to, taken);
     if (refusal != null) {
       return refusal;
     }
@@ -67,12 +67,16 @@ final class SignalSender {
     return boundary == null || message == null ? message : boundary.isolate(message);
   }
 
-  private @Nullable SendResult checkReceiver(ProcessCell from, Destination to) {
-    Boundary boundary = from.boundary();
-    if (boundary == null
-        || !boundary.checksReceivers()
-        || to instanceof Alias
-        || !system.isHere(to)) {
+  /** The sender does not learn the result of a delayed send, so this predicts it. */
+  private @Nullable SendResult refusalOfDelayed(
+      @Nullable Boundary boundary, Destination to, Object message) {
+    if (boundary == null || to instanceof Alias) {
+      return null;
+    }
+    if (!system.isHere(to)) {
+      return boundary.checkEncodable(message).orElse(null);
+    }
+    if (!boundary.checksReceivers()) {
       return null;
     }
     ProcessCell cell = system.find(to).orElse(null);

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -70,16 +71,17 @@ public final class MessageCodec {
     };
   }
 
-  /** Describes the limit that a message exceeds, if any. */
-  Optional<String> findExcess(Object message, int bytesMax) {
+  /** Why a link would refuse a message: its size, or a fault of encoding that {@code counts}. */
+  Optional<SendResult> refusalOf(
+      Object message, int bytesMax, Predicate<CodecException.Kind> counts) {
     try {
       int bytes = types.encode(message).value().size();
       return bytes > bytesMax
-          ? Optional.of(new SendResult.TooLarge(bytes, bytesMax).toString())
+          ? Optional.of(new SendResult.TooLarge(bytes, bytesMax))
           : Optional.empty();
     } catch (CodecException e) {
-      return e.kind() == CodecException.Kind.LIMIT
-          ? Optional.ofNullable(e.getMessage())
+      return counts.test(e.kind())
+          ? Optional.of(new SendResult.NotEncodable(String.valueOf(e.getMessage())))
           : Optional.empty();
     }
   }
@@ -176,7 +178,9 @@ public final class MessageCodec {
           type.form().type(),
           type
               + ": its state cannot be stored. Change it, convert it with withStoredForm, or"
-              + " choose Durability.Never if it may be lost. ");
+              + (type.isPerId()
+                  ? " add a codec with ModuleContext.codec. "
+                  : " choose Durability.Never if it may be lost. "));
     }
   }
 

@@ -4,6 +4,8 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.Boundary;
+import io.roster.core.process.SendResult;
+import io.roster.net.codec.CodecException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -59,11 +61,22 @@ final class WorkerBoundary implements Boundary {
     return holdsBriefly;
   }
 
+  @Override
+  public Optional<SendResult> checkEncodable(Object message) {
+    return fleet.ports.messages().refusalOf(message, fleet.messageBytesMax, _ -> true);
+  }
+
   /** Otherwise a handler that hands over its data and then deletes it would lose that data. */
   @Override
   public void beforeReply(Alias call, Object reply) {
     if (process.canUndo(call)) {
-      fleet.ports.messages().findExcess(reply, fleet.messageBytesMax).ifPresent(it -> excess = it);
+      fleet
+          .ports
+          .messages()
+          .refusalOf(reply, fleet.messageBytesMax, CodecException.Kind.LIMIT::equals)
+          .ifPresent(
+              it ->
+                  excess = it + (it instanceof SendResult.TooLarge ? " (roster.message-max)" : ""));
     }
   }
 
