@@ -2,6 +2,7 @@ package io.roster.node.hazelcast;
 
 import static io.roster.node.fleet.internal.record.Records.epoch;
 import static io.roster.node.fleet.internal.record.Records.state;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +21,7 @@ import io.roster.node.names.InMemoryCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -211,7 +213,13 @@ class HazelcastRecordStoreIT {
     var answer = new CompletableFuture<RecordAnswer>();
     try {
       HazelcastMembers.blockBackups(name.value(), released);
+      byte[] before = bytesAtOwner(name);
       arbiters.get(0).records().submit(write(opened, "a"), answer::complete);
+      // A write that runs only after the split may have no backup to wait for.
+      await()
+          .pollInterval(Duration.ofMillis(1))
+          .atMost(TIMEOUT)
+          .until(() -> !Arrays.equals(before, bytesAtOwner(name)));
 
       // The others get new replicas.
       cluster.split(List.of(nodes.get(2)));
@@ -390,6 +398,11 @@ class HazelcastRecordStoreIT {
 
     retry(arbiters.get(0), new Open(name, 2, true, Optional.empty(), 0, epoch(2)));
     assertThat(timeToLive(name)).isEqualTo(Long.MAX_VALUE);
+  }
+
+  private static byte[] bytesAtOwner(ProcessName name) {
+    var member = HazelcastMembers.memberOf("a#1");
+    return (byte[]) requireNonNull(member.getMap(HazelcastConfigs.RECORDS_MAP).get(name.value()));
   }
 
   private static long timeToLive(ProcessName name) {
