@@ -84,7 +84,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
   /**
    * The JVM has one thread for the timeouts of futures. It retains the class loader of its first
-   * user for ever, so that must not be the application's.
+   * user until the JVM exits, so that must not be the application's.
    */
   private static void startJdkTimer() {
     try (var _ = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
