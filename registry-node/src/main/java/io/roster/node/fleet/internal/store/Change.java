@@ -1,0 +1,47 @@
+package io.roster.node.fleet.internal.store;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import java.util.List;
+
+/**
+ * A write to one worker's row. It applies only while the store's header has the epoch and the owner
+ * of {@code lease}. Repeating it is harmless.
+ *
+ * @param base the version that it builds on; zero if there is no row
+ * @param state empty unless the kind is {@code PUT}
+ * @param merged the ids of kept states that are deleted with a {@code PUT}
+ */
+public record Change(
+    Header lease, ProcessName name, Kind kind, long base, ByteString state, List<String> merged) {
+
+  /** What happens to the row. */
+  public enum Kind {
+    /** Nothing. The result tells whether the lease still holds. */
+    CONFIRM,
+    /** It gets the state, and the version {@code base + 1}. */
+    PUT,
+    /**
+     * It is deleted with its kept states, whatever its version. So is the header of a declared
+     * worker.
+     */
+    DELETE,
+    /**
+     * Like {@code DELETE}, but a row without a state stays, with the version {@code base + 1}. It
+     * stops an earlier {@code PUT} that is still on its way. Not for declared workers.
+     */
+    ERASE
+  }
+
+  /** What the store has done with a change. */
+  public enum Result {
+    /** It is durable, now or from an earlier attempt: the row has version {@code base + 1}. */
+    COMMITTED,
+    /** The lease no longer holds. This attempt has changed nothing. */
+    FENCED,
+    /** The row has neither version {@code base} nor the next, as after a restore. */
+    CONFLICT,
+    /** The store cannot take this row, for example because of its size. It has logged why. */
+    REFUSED
+  }
+}

@@ -1,0 +1,268 @@
+package io.roster.node.fleet.internal.store;
+
+import com.google.common.primitives.UnsignedBytes;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+
+/** A database in one JVM, for test clusters and the simulator. It outlasts {@link #close}. */
+public final class InMemoryDatabase implements Database, NodeTable {
+
+  private static final Comparator<String> BY_BYTES =
+      Comparator.comparing(
+          name -> name.getBytes(StandardCharsets.UTF_8), UnsignedBytes.lexicographicalComparator());
+
+  private record Stored(long version, long generation, Optional<ByteString> state) {}
+
+  private final String id;
+  private final int shardsPerType;
+  private final Map<ShardId, Header> headers = new LinkedHashMap<>();
+  private final Map<ShardId, ByteString> args = new HashMap<>();
+  private final Map<String, NavigableMap<String, Stored>> rows = new HashMap<>();
+  private final Map<String, Long> counts = new HashMap<>();
+  private final List<Kept> kept = new ArrayList<>();
+  private final SequencedMap<NodeId, Presence> nodes = new LinkedHashMap<>();
+  private Side side = Side.NONE;
+  private long generations;
+
+  public InMemoryDatabase(String id, int shardsPerType) {
+    this.id = id;
+    this.shardsPerType = shardsPerType;
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public String location() {
+    return "a database in memory";
+  }
+
+  @Override
+  public List<String> warnings() {
+    return List.of();
+  }
+
+  @Override
+  public void close() {}
+
+  @Override
+  public int shardsPerType() {
+    return shardsPerType;
+  }
+
+  @Override
+  public synchronized List<Header> headers() {
+    return List.copyOf(headers.values());
+  }
+
+  @Override
+  public synchronized List<Header> headers(List<ShardId> shards) {
+    return shards.stream().distinct().map(headers::get).filter(Objects::nonNull).toList();
+  }
+
+  @Override
+  public synchronized List<Header> declare(List<Declaration> workers) {
+    for (Declaration worker : workers) {
+      if (headers.putIfAbsent(worker.header().shard(), worker.header()) == null) {
+        args.put(worker.header().shard(), worker.args());
+      }
+    }
+    return headers(workers.stream().map(worker -> worker.header().shard()).toList());
+  }
+
+  @Override
+  public synchronized void remove(List<Header> workers) {
+    for (Header worker : workers) {
+      Header stored = headers.get(worker.shard());
+      if (stored != null && stored.generation() == worker.generation()) {
+        delete(stored, worker.shard().key());
+      }
+    }
+  }
+
+  @Override
+  public synchronized List<Header> open(List<Opening> openings) {
+    for (Opening opening : openings) {
+      Header next = opening.next();
+      Header stored = headers.get(next.shard());
+      boolean isExpected =
+          stored == null
+              ? opening.over() == 0 && !next.shard().isDeclared()
+              : opening.over() == stored.epoch();
+      if (isExpected && side.nodes().contains(next.owner().orElseThrow())) {
+        headers.put(next.shard(), next);
+      }
+    }
+    return headers(openings.stream().map(opening -> opening.next().shard()).toList());
+  }
+
+  @Override
+  public synchronized void release(List<Header> leases) {
+    leases.forEach(lease -> headers.replace(lease.shard(), lease, lease.released()));
+  }
+
+  @Override
+  public synchronized List<Row> load(List<Load> loads) {
+    return loads.stream().map(this::load).toList();
+  }
+
+  private Row load(Load load) {
+    Stored row = rowsOf(load.lease().type()).get(load.name().value());
+    return new Row(
+        row == null ? 0 : row.version,
+        row == null ? Optional.empty() : row.state,
+        args.getOrDefault(load.lease().shard(), ByteString.EMPTY),
+        kept.stream()
+            .filter(it -> load.withKept() && isOf(it, load.lease(), load.name()))
+            .toList());
+  }
+
+  @Override
+  public synchronized List<Change.Result> commit(List<Change> changes) {
+    return changes.stream().map(this::commit).toList();
+  }
+
+  private Change.Result commit(Change change) {
+    if (!change.lease().equals(headers.get(change.lease().shard()))) {
+      return Change.Result.FENCED;
+    }
+    return switch (change.kind()) {
+      case CONFIRM -> Change.Result.COMMITTED;
+      case PUT, ERASE -> write(change);
+      case DELETE -> {
+        delete(change.lease(), change.name());
+        yield Change.Result.COMMITTED;
+      }
+    };
+  }
+
+  private Change.Result write(Change change) {
+    var table = rowsOf(change.lease().type());
+    Stored before = table.getOrDefault(change.name().value(), new Stored(0, 0, Optional.empty()));
+    if (before.version != change.base()) {
+      return before.version == change.base() + 1 ? Change.Result.COMMITTED : Change.Result.CONFLICT;
+    }
+    boolean isPut = change.kind() == Change.Kind.PUT;
+    long generation = before.state.isPresent() ? before.generation : ++generations;
+    var state = Optional.of(change.state()).filter(_ -> isPut);
+    table.put(change.name().value(), new Stored(change.base() + 1, generation, state));
+    count(change.lease(), (isPut ? 1 : 0) - (before.state.isPresent() ? 1 : 0));
+    kept.removeIf(
+        it ->
+            isOf(it, change.lease(), change.name())
+                && (!isPut || change.merged().contains(it.id())));
+    return Change.Result.COMMITTED;
+  }
+
+  private void delete(Header header, ProcessName name) {
+    Stored before = rowsOf(header.type()).remove(name.value());
+    count(header, before != null && before.state.isPresent() ? -1 : 0);
+    kept.removeIf(it -> isOf(it, header, name));
+    if (header.shard().isDeclared()) {
+      headers.remove(header.shard());
+      args.remove(header.shard());
+    }
+  }
+
+  private static boolean isOf(Kept state, Header header, ProcessName name) {
+    return state.name().equals(name) && state.type().equals(header.type());
+  }
+
+  private void count(Header header, long change) {
+    if (change != 0 && !header.shard().isDeclared()) {
+      counts.merge(header.type(), change, Long::sum);
+      counts.remove(header.type(), 0L);
+    }
+  }
+
+  private NavigableMap<String, Stored> rowsOf(String type) {
+    return rows.computeIfAbsent(type, _ -> new TreeMap<>(BY_BYTES));
+  }
+
+  @Override
+  public synchronized List<Listed> scan(String type, String after, int limit) {
+    return rowsOf(type).tailMap(after, false).entrySet().stream()
+        .filter(row -> row.getValue().state.isPresent())
+        .limit(limit)
+        .map(row -> new Listed(new ProcessName(row.getKey()), row.getValue().generation))
+        .toList();
+  }
+
+  @Override
+  public synchronized boolean exists(String type, ProcessName name) {
+    Stored row = rowsOf(type).get(name.value());
+    return row != null && row.state.isPresent();
+  }
+
+  @Override
+  public synchronized Map<String, Long> counts() {
+    return Map.copyOf(counts);
+  }
+
+  @Override
+  public synchronized void keep(Kept state) {
+    if (findKept(state.name(), state.id()).isEmpty()) {
+      kept.add(state);
+    }
+  }
+
+  @Override
+  public synchronized List<Kept.Summary> kept(int limit) {
+    return kept.stream().limit(limit).map(Kept::summary).toList();
+  }
+
+  @Override
+  public synchronized Optional<Kept> findKept(ProcessName name, String keptId) {
+    return kept.stream().filter(it -> it.name().equals(name) && it.id().equals(keptId)).findAny();
+  }
+
+  @Override
+  public synchronized boolean discard(ProcessName name, String keptId) {
+    return findKept(name, keptId).map(kept::remove).orElse(false);
+  }
+
+  @Override
+  public NodeTable nodes() {
+    return this;
+  }
+
+  @Override
+  public synchronized Roll beat(Presence own) {
+    nodes.putLast(own.node(), own);
+    return new Roll(List.copyOf(nodes.values()), side);
+  }
+
+  @Override
+  public synchronized Side choose(Side next) {
+    if (next.version() == side.version() + 1) {
+      side = next;
+    }
+    return side;
+  }
+
+  @Override
+  public synchronized void leave(NodeId node) {
+    nodes.remove(node);
+  }
+
+  @Override
+  public synchronized List<InetSocketAddress> seeds() {
+    return nodes.reversed().values().stream().limit(16).map(Presence::gossip).distinct().toList();
+  }
+}

@@ -1,0 +1,95 @@
+package io.roster.node.fleet.internal.store;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The shards and states of one cluster. Thread-safe. Every method blocks for a bounded time, and a
+ * write is durable when it returns.
+ *
+ * <p>A list is a batch of at most {@link #BATCH_MAX} independent items, with no shard or row twice
+ * unless the method only reads. Each item is atomic; the batch need not be. A row is identified by
+ * its type and name. A caller that stops between two of its own instructions must not block others.
+ */
+public interface WorkerStore {
+
+  int BATCH_MAX = 1_000;
+
+  /** A new declared worker. Its header has no owner. */
+  record Declaration(Header header, ByteString args) {}
+
+  /** Replaces the header of epoch {@code over} by {@code next}, which has an owner. */
+  record Opening(long over, Header next) {}
+
+  /** The row of a worker in the shard of {@code lease}. */
+  record Load(Header lease, ProcessName name, boolean withKept) {}
+
+  /** A stored worker. {@code generation} is higher each time that its row is created. */
+  record Listed(ProcessName name, long generation) {}
+
+  /** The number of shards of each type with ids. It never changes. */
+  int shardsPerType();
+
+  /** All headers. */
+  List<Header> headers() throws StoreException;
+
+  /** The headers of those shards that have one, in any order. */
+  List<Header> headers(List<ShardId> shards) throws StoreException;
+
+  /** Creates the headers that do not exist. Returns the current ones, in any order. */
+  List<Header> declare(List<Declaration> workers) throws StoreException;
+
+  /** Deletes declared workers with their rows and kept states, if the generation is the same. */
+  void remove(List<Header> workers) throws StoreException;
+
+  /**
+   * Opens shards by compare-and-set, and returns the current headers of those that exist, in any
+   * order. An opening over epoch zero creates a missing header, except for a declared worker.
+   * Nothing is opened for a node that is not on the {@linkplain NodeTable.Side working side}.
+   *
+   * <p>When it returns, no change under an earlier epoch of these shards can apply any more, and
+   * {@link #load} sees all that did.
+   */
+  List<Header> open(List<Opening> openings) throws StoreException;
+
+  /** Removes the owner of each header that still equals its lease. The epoch stays. */
+  void release(List<Header> leases) throws StoreException;
+
+  /** One row for each request, in their order. A store may ignore the lease's epoch. */
+  List<Row> load(List<Load> loads) throws StoreException;
+
+  /** One result for each change, in their order. A refused change does not affect the others. */
+  List<Change.Result> commit(List<Change> changes) throws StoreException;
+
+  /**
+   * Up to {@code limit} workers of a type that have a state and whose names follow {@code after},
+   * in the order of their UTF-8 bytes. The time does not depend on the number of workers.
+   */
+  List<Listed> scan(String type, String after, int limit) throws StoreException;
+
+  /** Whether the worker has a state. It does not read the state. */
+  boolean exists(String type, ProcessName name) throws StoreException;
+
+  /**
+   * For each type, how many of its ids have a state. Leaves out declared workers and types without
+   * any id. The time does not depend on the number of ids.
+   */
+  Map<String, Long> counts() throws StoreException;
+
+  /** Adds a kept state, unless its id exists. */
+  void keep(Kept state) throws StoreException;
+
+  /** The oldest kept states. */
+  List<Kept.Summary> kept(int limit) throws StoreException;
+
+  Optional<Kept> findKept(ProcessName name, String id) throws StoreException;
+
+  /** Returns whether it existed. */
+  boolean discard(ProcessName name, String id) throws StoreException;
+
+  /** The nodes that use this store. */
+  NodeTable nodes();
+}
