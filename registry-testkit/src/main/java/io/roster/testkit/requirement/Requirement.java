@@ -1,6 +1,7 @@
 package io.roster.testkit.requirement;
 
 import io.roster.testkit.network.NetnsSupport;
+import io.roster.testkit.postgres.LocalPostgres;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,9 @@ public enum Requirement {
 
   PROMTOOL("install promtool, which is part of Prometheus"),
 
-  SYSTEMD("install systemd 250 or newer");
+  SYSTEMD("install systemd 250 or newer"),
+
+  POSTGRES("install the PostgreSQL server, which need not run");
 
   /** The environment variable that lists the mandatory requirements, separated by commas. */
   public static final String VARIABLE = "ROSTER_REQUIRE";
@@ -43,6 +46,7 @@ public enum Requirement {
       case DOCKER -> DockerProbe.dockerEngine(System.getenv());
       case PROMTOOL -> missingProgram("promtool");
       case SYSTEMD -> missingProgram("systemd-analyze");
+      case POSTGRES -> LocalPostgres.missing();
     };
   }
 

@@ -1,0 +1,62 @@
+package io.roster.testkit.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the installed server programs of PostgreSQL. */
+final class PostgresBinaries {
+
+  static final String MISSING =
+      "initdb and postgres are not on the PATH, in the folder of pg_config --bindir or in"
+          + " /usr/lib/postgresql/*/bin";
+
+  private PostgresBinaries() {}
+
+  static Optional<Path> folder() {
+    return onPath()
+        .or(PostgresBinaries::fromPgConfig)
+        .or(PostgresBinaries::newestOfDebian)
+        .map(Path::toAbsolutePath);
+  }
+
+  private static Optional<Path> onPath() {
+    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+        .map(Path::of)
+        .filter(PostgresBinaries::hasServer)
+        .findFirst();
+  }
+
+  private static Optional<Path> fromPgConfig() {
+    var command = new ProcessBuilder("pg_config", "--bindir");
+    try (var output = command.redirectErrorStream(true).start().inputReader(UTF_8)) {
+      return output.lines().findFirst().map(Path::of).filter(PostgresBinaries::hasServer);
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Path> newestOfDebian() {
+    try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
+      return versions
+          .filter(version -> version.getFileName().toString().matches("\\d+"))
+          .filter(version -> hasServer(version.resolve("bin")))
+          .max(Comparator.comparing(version -> Integer.valueOf(version.getFileName().toString())))
+          .map(version -> version.resolve("bin"));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean hasServer(Path folder) {
+    return Files.isExecutable(folder.resolve("initdb"))
+        && Files.isExecutable(folder.resolve("postgres"));
+  }
+}
