@@ -1,5 +1,6 @@
 package io.roster.node.cli;
 
+import io.roster.node.config.internal.StoreUrl;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ public final class Main implements Runnable {
   private static int onBadArguments(ParameterException problem, String[] args) {
     var line = problem.getCommandLine();
     var err = line.getErr();
-    err.println("roster: " + expectation(problem));
+    err.println("roster: " + StoreUrl.hideIn(expectation(problem)));
     if (problem instanceof UnmatchedArgumentException unmatched) {
       unmatched.getSuggestions().stream()
           .findFirst()

@@ -15,7 +15,7 @@ final class NodeFlags {
   private NodeFlags() {}
 
   static CommandSpec addTo(CommandSpec command) {
-    Stream.of(clusterFlags(), securityFlags(), localFlags())
+    Stream.of(clusterFlags(), securityFlags(), storeFlags(), localFlags())
         .flatMap(List::stream)
         .forEach(flag -> command.addOption(flag.build()));
     return command;
@@ -72,6 +72,21 @@ final class NodeFlags {
             "FILE",
             "admin.token-file",
             "File with the admin token. Default: ROSTER_ADMIN_TOKEN."));
+  }
+
+  private static List<OptionSpec.Builder> storeFlags() {
+    return List.of(
+        flag(
+            "--store",
+            "URL",
+            "store",
+            "Database for workers: jdbc:postgresql://HOST/DATABASE or jdbc:sqlite:FILE. Default: memory."),
+        flag("--store-user", "NAME", "store-user", "Database user. Default: from the URL."),
+        flag(
+            "--store-password-file",
+            "FILE",
+            "store-password-file",
+            "File with the database password. Default: ROSTER_STORE_PASSWORD, or from the URL."));
   }
 
   private static List<OptionSpec.Builder> localFlags() {

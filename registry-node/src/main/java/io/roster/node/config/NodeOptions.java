@@ -7,6 +7,7 @@ import com.google.common.collect.Range;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.Limits;
 import io.roster.net.membership.internal.discovery.SeedName;
+import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.names.NamesOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 
 /**
  * The options of a node. Each {@code with} method returns a changed copy, or throws {@link
@@ -49,6 +51,10 @@ public final class NodeOptions {
     String adminToken = "";
     boolean adminAllowsHttp;
     Optional<Path> dataDirectory = Optional.empty();
+    Optional<String> storeUrl = Optional.empty();
+    Optional<DataSource> storeDataSource = Optional.empty();
+    String storeUser = "";
+    String storePassword = "";
     List<Path> modules = List.of();
     int weight = 1;
     SortedSet<String> roles = ImmutableSortedSet.of();
@@ -201,6 +207,44 @@ public final class NodeOptions {
     return with(next -> next.dataDirectory = Optional.of(directory));
   }
 
+  /**
+   * Keeps workers in a database instead of in memory. All nodes of a cluster need the same one, and
+   * the artifact {@code registry-sql}.
+   *
+   * @param url {@code jdbc:postgresql://HOST/DATABASE}, with any parameters of the driver, or
+   *     {@code jdbc:sqlite:FILE} if all nodes are on one machine
+   */
+  public NodeOptions withStore(String url) {
+    var _ = StoreUrl.parse(url);
+    return with(
+        next -> {
+          next.storeUrl = Optional.of(url);
+          next.storeDataSource = Optional.empty();
+        });
+  }
+
+  /**
+   * Like {@link #withStore(String)}, with the application's connections to PostgreSQL or SQLite.
+   * The node borrows up to six at a time, and does not close the data source.
+   */
+  public NodeOptions withStore(DataSource dataSource) {
+    return with(
+        next -> {
+          next.storeUrl = Optional.empty();
+          next.storeDataSource = Optional.of(dataSource);
+        });
+  }
+
+  /** Sets the user for a PostgreSQL URL. Empty: the URL's parameter {@code user}. */
+  public NodeOptions withStoreUser(String user) {
+    return with(next -> next.storeUser = user);
+  }
+
+  /** Sets the password for a PostgreSQL URL. Empty: the URL's parameter {@code password}. */
+  public NodeOptions withStorePassword(String password) {
+    return with(next -> next.storePassword = password);
+  }
+
   /** Sets jars that contain a {@code RosterModule}. */
   public NodeOptions withModules(List<Path> jars) {
     return with(next -> next.modules = List.copyOf(jars));
@@ -339,6 +383,23 @@ public final class NodeOptions {
 
   public Optional<Path> dataDirectory() {
     return values.dataDirectory;
+  }
+
+  /** The URL as it was given. It can contain a password. */
+  public Optional<String> storeUrl() {
+    return values.storeUrl;
+  }
+
+  public Optional<DataSource> storeDataSource() {
+    return values.storeDataSource;
+  }
+
+  public String storeUser() {
+    return values.storeUser;
+  }
+
+  public String storePassword() {
+    return values.storePassword;
   }
 
   public List<Path> modules() {

@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.roster.core.process.Limits;
 import io.roster.net.tls.Certificates;
+import io.roster.node.config.internal.StoreUrl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
@@ -110,7 +111,13 @@ public final class OptionsReader {
     options = duration("roster.arbiter.rebuild-after", options::withRebuildAfter);
     options = options.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax));
     options = size("roster.message-max", options::withMessageBytesMax);
-    return withAddresses(options);
+    return withAddresses(withStore(options));
+  }
+
+  private NodeOptions withStore(NodeOptions options) {
+    return parse("roster.store", url -> url.isEmpty() ? options : options.withStore(url))
+        .withStoreUser(text("roster.store-user"))
+        .withStorePassword(textOrFile("roster.store-password"));
   }
 
   private NodeOptions withAddresses(NodeOptions options) {
@@ -275,7 +282,7 @@ public final class OptionsReader {
     } catch (ConfigException e) {
       var got = config.hasPath(key) ? config.getValue(key).render() : "nothing";
       throw new BadOption(
-          key, expected, key.contains("secret") || key.contains("token") ? "something else" : got);
+          key, expected, key.matches(".*(secret|token|store).*") ? "something else" : got);
     }
   }
 
@@ -290,7 +297,8 @@ public final class OptionsReader {
     try {
       parsed = ConfigFactory.parseFile(file.toFile()).resolve();
     } catch (ConfigException e) {
-      throw new BadOption("--config", "a HOCON file", String.valueOf(e.getMessage()));
+      throw new BadOption(
+          "--config", "a HOCON file", StoreUrl.hideIn(String.valueOf(e.getMessage())));
     }
     for (var entry : parsed.entrySet()) {
       if (!reference.hasPathOrNull(entry.getKey())) {

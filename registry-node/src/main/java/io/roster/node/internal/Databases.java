@@ -1,0 +1,41 @@
+package io.roster.node.internal;
+
+import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.StoreException;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
+/** Opens the database that a node's options name. The drivers are in another artifact. */
+public final class Databases {
+
+  /** The service that {@code registry-sql} provides. */
+  public interface Provider {
+
+    /** The options have a URL or a data source. */
+    Database open(NodeOptions options) throws StoreException;
+  }
+
+  private Databases() {}
+
+  /**
+   * Connects, and creates or upgrades the tables. Blocks for a bounded time.
+   *
+   * @return empty if the options name no store
+   * @throws StoreException with one line for the operator
+   */
+  public static Optional<Database> open(NodeOptions options) throws StoreException {
+    if (options.storeUrl().isEmpty() && options.storeDataSource().isEmpty()) {
+      return Optional.empty();
+    }
+    var provider = ServiceLoader.load(Provider.class, Provider.class.getClassLoader()).findFirst();
+    if (provider.isEmpty()) {
+      throw new StoreException(
+          "option roster.store needs the artifact io.roster:registry-sql; add it to the"
+              + " application's dependencies",
+          false,
+          null);
+    }
+    return Optional.of(provider.get().open(options));
+  }
+}
