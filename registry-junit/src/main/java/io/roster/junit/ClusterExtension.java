@@ -62,7 +62,8 @@ final class ClusterExtension implements ParameterResolver, AfterEachCallback {
         annotation.modules().length == 0
             ? defaultModules(context)
             : Stream.of(annotation.modules()).flatMap(ClusterExtension::modulesOf).toList();
-    return TestCluster.start(annotation.nodes(), modules.toArray(RosterModule[]::new));
+    return TestCluster.start(
+        annotation.nodes(), annotation.store(), modules.toArray(RosterModule[]::new));
   }
 
   /** The contexts of the method, its class and the classes that enclose a nested test. */

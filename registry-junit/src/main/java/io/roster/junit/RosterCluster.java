@@ -30,6 +30,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ClusterExtension.class)
 public @interface RosterCluster {
 
+  /** The {@link #store} that behaves like a database, but needs none. */
+  String DATABASE = "database";
+
+  /**
+   * Where workers are stored: {@link #DATABASE}, or a URL as for {@code roster.store}, which needs
+   * {@code registry-sql}. Each test starts without workers, and leaves its rows in that database.
+   * Default: the system property {@code roster.test.store}, or else the memory of the nodes.
+   */
+  String store() default "";
+
   /** The number of nodes. They are named a, b, c and so on. */
   int nodes() default 3;
 

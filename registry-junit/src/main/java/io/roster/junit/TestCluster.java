@@ -13,6 +13,8 @@ import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.shard.ShardNode.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
 import io.roster.worker.RosterModule;
@@ -22,6 +24,7 @@ import io.roster.worker.Workers;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,31 +61,49 @@ public final class TestCluster implements AutoCloseable {
   private static final Duration SETTLE_MAX = Duration.ofSeconds(45);
 
   private final List<RosterModule> modules;
+  private final TestStore store;
   private final ClusterLoop loop = new ClusterLoop();
   private final Topology topology = new Topology(loop);
   private final TestClock clock = new TestClock(Instant.now(), loop.testTime);
   private final IdleWait idle =
       new IdleWait(loop, () -> topology.nodes().stream().map(node -> node.system).toList());
   private final Map<TestNode, RosterNode> handles = new ConcurrentHashMap<>();
+  private final Map<TestNode, NodeFleet> fleets = new ConcurrentHashMap<>();
   private final Set<NodeName> usedNames = new HashSet<>();
   private long incarnations;
   private volatile boolean isClosed;
 
-  private TestCluster(List<RosterModule> modules) {
+  private TestCluster(List<RosterModule> modules, TestStore store) {
+    this.store = store;
     this.modules = modules;
   }
 
   /** Starts nodes named a, b, c and so on, each with these modules. */
   public static TestCluster start(int nodes, RosterModule... modules) {
-    checkArgument(nodes >= 1, "expected one node or more, got: %s", nodes);
-    return start(
-        IntStream.range(0, nodes).mapToObj(i -> NodeOptions.loopback(nameAt(i))).toList(), modules);
+    return start(nodes, "", modules);
   }
 
-  /** Starts one node for each of the options. See {@link #addNode(NodeOptions)}. */
+  /** Like {@link #start(int, RosterModule...)}, with a {@linkplain RosterCluster#store store}. */
+  public static TestCluster start(int nodes, String store, RosterModule... modules) {
+    checkArgument(nodes >= 1, "expected one node or more, got: %s", nodes);
+    return start(
+        IntStream.range(0, nodes).mapToObj(i -> NodeOptions.loopback(nameAt(i))).toList(),
+        TestStore.of(store),
+        modules);
+  }
+
+  /**
+   * Starts one node for each of the options. See {@link #addNode(NodeOptions)}. All nodes use the
+   * store of the first.
+   */
   public static TestCluster start(List<NodeOptions> nodes, RosterModule... modules) {
     checkArgument(!nodes.isEmpty(), "expected one node or more, got: none");
-    var cluster = new TestCluster(List.of(modules));
+    return start(nodes, TestStore.of(nodes.getFirst()), modules);
+  }
+
+  private static TestCluster start(
+      List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
+    var cluster = new TestCluster(List.of(modules), store);
     try {
       nodes.forEach(cluster::startNode);
       cluster.settle();
@@ -102,9 +123,13 @@ public final class TestCluster implements AutoCloseable {
     return running().map(this::handle).toList();
   }
 
-  /** The oldest node that runs, for calls that may start on any node. */
+  /**
+   * The oldest node that runs, for calls that may start on any node. With a database, it is on the
+   * working side of a split.
+   */
   public RosterNode node() {
     return running()
+        .sorted(Comparator.comparing(node -> standing(node) == Standing.OUTSIDE))
         .findFirst()
         .map(this::handle)
         .orElseThrow(() -> new IllegalStateException("expected a running node, got: " + this));
@@ -177,11 +202,12 @@ public final class TestCluster implements AutoCloseable {
     var setup = ModuleSetup.of(modules);
     var node = new TestNode(options, ++incarnations, loop, topology);
     try {
-      NodeServices services = node.start(setup, topology, clock);
+      NodeServices services = node.start(setup, topology, clock, store.open());
       var handle =
           RosterNode.withoutPorts(
               options, services, () -> drainAndLeave(node, services), () -> crash(node));
       handles.put(node, handle);
+      fleets.put(node, services.fleet());
       topology.add(node);
       for (RosterModule module : modules) {
         if (module instanceof NodeModule started) {
@@ -215,6 +241,23 @@ public final class TestCluster implements AutoCloseable {
             runProtocols();
           });
     }
+  }
+
+  /**
+   * Kills all nodes at once, and starts them again with their names and options. With a database,
+   * all acknowledged work is kept. Without one, all workers are lost.
+   */
+  public synchronized void restartAll() {
+    awaitIdle();
+    List<TestNode> all = topology.nodes();
+    StopThread.run(
+        "test-cluster",
+        () -> {
+          all.forEach(node -> node.inbox.close());
+          all.forEach(node -> remove(node, State.KILLED));
+        });
+    all.forEach(node -> startNode(node.options));
+    runProtocols();
   }
 
   /** Stops a node like SIGTERM: its workers move first. Same as {@link RosterNode#leave}. */
@@ -268,8 +311,9 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Separates these nodes from all others until {@link #heal}. Both sides continue, and each has
-   * the states of all workers. Call it again to split a side further.
+   * Separates these nodes from all others until {@link #heal}. With a database, only the larger
+   * side runs workers. Without one, both continue, and each has the states of all workers. Call it
+   * again to split a side further.
    */
   public synchronized void split(String... names) {
     List<TestNode> separated = Stream.of(names).map(this::find).distinct().toList();
@@ -376,17 +420,28 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Optional<String> unsettled(TestNode node) {
-    var fleet = handle(node).fleet();
+    NodeFleet fleet = requireNonNull(fleets.get(node));
+    if (standing(node) != Standing.WORKING) {
+      return Optional.of("node %s to join the working side".formatted(node.name()))
+          .filter(_ -> standing(node) == Standing.JOINING);
+    }
     if (fleet.stats().movesRunning() > 0) {
       return Optional.of("no moves on node %s, got: %s".formatted(node.name(), fleet.moves()));
     }
-    return fleet.workers().stream()
+    return fleet.activeWorkers().stream()
         .filter(worker -> !isSettled(worker, node))
         .findFirst()
         .map(
             worker ->
                 "worker %s to run on node %s, got: no process. The log has the reason"
                     .formatted(worker.name(), worker.belongsOn().orElseThrow()));
+  }
+
+  private Standing standing(TestNode node) {
+    return Optional.ofNullable(fleets.get(node))
+        .flatMap(NodeFleet::storeStatus)
+        .map(NodeFleet.StoreStatus::standing)
+        .orElse(Standing.WORKING);
   }
 
   private boolean isSettled(WorkerView worker, TestNode observer) {

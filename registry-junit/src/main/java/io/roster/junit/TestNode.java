@@ -12,6 +12,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
@@ -19,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** One incarnation of a node, with its in-memory ports. */
 final class TestNode {
@@ -77,7 +79,9 @@ final class TestNode {
     return isRunning() && other.isRunning() && stores.side.equals(other.stores.side);
   }
 
-  NodeServices start(ModuleSetup modules, Topology topology, TestClock clock) {
+  NodeServices start(
+      ModuleSetup modules, Topology topology, TestClock clock, Optional<Database> database) {
+    database.ifPresent(opened -> stops.push("store", opened));
     Map<Class<?>, Object> provided =
         Map.copyOf(Maps.transformValues(modules.provided(), clock::replaceSystemClock));
     var ports =
@@ -89,7 +93,8 @@ final class TestNode {
             view,
             stores,
             stores,
-            provided);
+            provided,
+            database.map(opened -> new NodePorts.Storage(opened, _ -> inbox)));
     return NodeServices.start(ports, modules, options, stops);
   }
 

@@ -10,6 +10,7 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,6 +30,7 @@ import java.util.function.Function;
 public final class WorkerType<S, M, A> implements RosterModule {
 
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
+  private static final int IDS_MAX = 100_000;
   private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(365);
 
   private final String alias;
@@ -44,7 +46,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Optional<BinaryOperator<S>> merge = Optional.empty();
     Restart restart = Restart.TRANSIENT;
     int mailboxMax;
-    int idsMax = 100_000;
+    OptionalInt idsMax = OptionalInt.empty();
     int stateBytesMax = 16 << 20;
     Optional<String> role = Optional.empty();
     Optional<Duration> idleTimeout = Optional.empty();
@@ -219,13 +221,14 @@ public final class WorkerType<S, M, A> implements RosterModule {
   }
 
   /**
-   * Limits the number of {@linkplain #perId ids}, including those of idle workers, because each
-   * takes memory until its worker is stopped. Messages for further ids fail. Default: 100,000.
+   * Limits the number of {@linkplain #perId ids}, including those of idle workers. Messages for
+   * further ids fail. Default: no limit with a database. Without one it is 100,000, because each id
+   * takes memory until its worker is stopped.
    */
   public WorkerType<S, M, A> withIdsMax(int idsMax) {
     requirePerId();
     checkArgument(idsMax > 0, "expected a limit of one id or more, got: %s", idsMax);
-    return with(next -> next.idsMax = idsMax);
+    return with(next -> next.idsMax = OptionalInt.of(idsMax));
   }
 
   /**
@@ -279,8 +282,14 @@ public final class WorkerType<S, M, A> implements RosterModule {
     return options.mailboxMax;
   }
 
+  /** The limit that holds without a database. */
   public int idsMax() {
-    return options.idsMax;
+    return options.idsMax.orElse(IDS_MAX);
+  }
+
+  /** Whether {@link #withIdsMax} has set a limit, which holds with a database too. */
+  public boolean hasIdsMax() {
+    return options.idsMax.isPresent();
   }
 
   public int stateBytesMax() {

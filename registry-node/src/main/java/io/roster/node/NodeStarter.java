@@ -14,9 +14,13 @@ import io.roster.net.tls.Certificates;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.ShardFleet;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.port.MemberSecurity;
+import io.roster.node.internal.Databases;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
@@ -28,16 +32,20 @@ import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** Starts the parts of a node in order: gossip, links, names, groups, workers, clients, admin. */
 record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, StopStack stops) {
 
-  RosterNode start() throws IOException {
+  RosterNode start() throws IOException, StoreException {
     startJdkTimer();
     // With an unusable certificate, the node would become a member that no other can link to.
     options.security().certificates().ifPresent(Certificates::requireNode);
-    var gossipSetup = stops.push("seeds", new GossipSetup(options));
+    var database = Databases.open(options).map(opened -> stops.push("store", opened));
+    var gossipSetup = stops.push("seeds", new GossipSetup(options, database.map(Database::nodes)));
     var system = stops.push("processes", processes(gossipSetup.chooseId()));
     var transport = stops.push("link port", MemberLinks.bind(system.node(), options));
     var replacedBy = new CompletableFuture<NodeId>();
@@ -63,7 +71,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             links.beforeMonitors(),
             store,
             arbiter.records(),
-            modules.provided());
+            modules.provided(),
+            database.map(opened -> new NodePorts.Storage(opened, this::storeThread)));
     var services = NodeServices.start(ports, modules, options, stops);
 
     // clients
@@ -73,6 +82,9 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             transport,
             services.types(),
             new WorkerResolver(services.names(), services.fleet()));
+    if (services.fleet() instanceof ShardFleet shards) {
+      shards.whileOutside(side -> clients.sendAway(links.addressesOf(side)));
+    }
     links.open(clients::members);
 
     // admin
@@ -90,6 +102,23 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     try (var _ = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
       var _ = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MILLISECONDS);
     }
+  }
+
+  private Executor storeThread(String name) {
+    var factory = Thread.ofPlatform().daemon().name(name + "@" + options.name()).factory();
+    var thread =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            factory,
+            new ThreadPoolExecutor.DiscardPolicy());
+    // Now, so that the thread inherits the class loader of the thread that starts the node.
+    thread.prestartCoreThread();
+    var _ = stops.<AutoCloseable>push("thread " + name, thread::shutdown);
+    return thread;
   }
 
   private ProcessSystem processes(NodeId id) {

@@ -126,7 +126,8 @@ public final class RosterNode implements Workers, AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    String reason = node.refused.getNow(node.view().readiness().failing());
+    String failing = node.refused.getNow(node.view().readiness().failing());
+    String reason = node.services.fleet().refusal().getNow(failing);
     node.leave();
     throw new NodeStartException(
         "node " + options.name() + " did not become ready: " + reason, null);
@@ -379,8 +380,8 @@ public final class RosterNode implements Workers, AutoCloseable {
   }
 
   /**
-   * Completes only if this node has stopped because the others refused its links at startup, for
-   * example because of its certificate.
+   * Completes only if this node has stopped because the others refused it at startup, for example
+   * because of its certificate or its store.
    */
   public CompletableFuture<String> refused() {
     return refused.copy();
@@ -427,6 +428,7 @@ public final class RosterNode implements Workers, AutoCloseable {
     var _ = network().parts.replacedBy().thenAcceptAsync(this::onReplaced, thread);
     system().whenExited(Part.supervisor(system()), why -> thread.execute(() -> onFailed(why)));
     thread.execute(this::stopIfRefused);
+    var _ = services.fleet().refusal().thenAcceptAsync(this::onRefused, thread);
   }
 
   /** The other nodes now ignore this one, so it can neither move workers nor leave. */
@@ -451,13 +453,15 @@ public final class RosterNode implements Workers, AutoCloseable {
               network().parts.transport(),
               membership(),
               () -> stopping.get() || view().readiness().ready());
-      if (refusal.isPresent()
-          && stopBecause(
-              "the other nodes refuse this one: " + refusal.get(), network().stopper::leave)) {
-        refused.complete(refusal.get());
-      }
+      refusal.ifPresent(this::onRefused);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void onRefused(String reason) {
+    if (stopBecause("the other nodes refuse this one: " + reason, network().stopper::leave)) {
+      refused.complete(reason);
     }
   }
 

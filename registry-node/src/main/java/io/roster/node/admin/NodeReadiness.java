@@ -7,6 +7,7 @@ import io.roster.net.transport.internal.netty.LinkProblem;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
+import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.internal.NodeParts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,10 +34,25 @@ final class NodeReadiness {
   Readiness now() {
     var replaced = replaced();
     // A replaced node has a stale view, and its parts are closing.
-    return Readiness.of(
-        replaced.ok()
-            ? List.of(replaced, joined(), linked(), arbiter(), healed())
-            : List.of(replaced));
+    if (!replaced.ok()) {
+      return Readiness.of(List.of(replaced));
+    }
+    var checks = new ArrayList<>(List.of(replaced, joined(), linked(), arbiter(), healed()));
+    parts.fleet().storeStatus().map(NodeReadiness::side).ifPresent(checks::add);
+    return Readiness.of(checks);
+  }
+
+  /**
+   * An outage of the store leaves a node ready: it still has names, and tells callers the reason.
+   */
+  private static Check side(NodeFleet.StoreStatus store) {
+    return switch (store.standing()) {
+      case WORKING -> new Check("side", true, "it is among the nodes that run the workers");
+      case JOINING ->
+          new Check(
+              "side", false, store.problem().orElse("joining the nodes that run the workers"));
+      case OUTSIDE -> new Check("side", false, "cut off from the nodes that run the workers");
+    };
   }
 
   private Check replaced() {

@@ -1,5 +1,8 @@
 package io.roster.node.fleet;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -7,6 +10,7 @@ import io.roster.core.server.CallResult;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Workers that run somewhere in the cluster, each under a global name. Thread-safe.
  *
- * <p>Every node knows which workers are <em>desired</em>. A worker stays desired until it is {@link
- * #stop stopped} or exits without a restart. A consistent-hash ring selects its node. It restarts
- * elsewhere when that node fails, and moves with its state when nodes join or leave.
+ * <p>A worker is <em>desired</em> until it is {@link #stop stopped} or exits without a restart. A
+ * consistent-hash ring selects its node. It restarts elsewhere when that node fails, and moves with
+ * its state when nodes join or leave.
  */
 public interface Fleet extends Workers, AutoCloseable {
 
@@ -64,6 +68,11 @@ public interface Fleet extends Workers, AutoCloseable {
     return stop(new ProcessName(name));
   }
 
+  /**
+   * Whether the worker is declared, or is an id that has been used and not stopped.
+   *
+   * @throws IllegalStateException if that takes the database, and it does not answer
+   */
   boolean isDesired(ProcessName name);
 
   /** Same as {@link #isDesired(ProcessName)}. */
@@ -82,8 +91,31 @@ public interface Fleet extends Workers, AutoCloseable {
    */
   CompletableFuture<CallResult<Pid>> locate(ProcessName name, Optional<Pid> gone, Duration timeout);
 
-  /** All desired workers that this node knows, sorted by name. */
+  /**
+   * All desired workers, sorted by name. With a database, it reads every id: prefer {@link
+   * #workers(String, int)}.
+   *
+   * @throws IllegalStateException if the database does not answer
+   */
   List<WorkerView> workers();
+
+  /**
+   * One page of {@link #workers()}, in the order of the names' UTF-8 bytes.
+   *
+   * @param after the last name of the previous page; empty for the first page
+   * @param limit 1 to 10,000. A shorter page is the last
+   */
+  default List<WorkerView> workers(String after, int limit) {
+    checkArgument(limit >= 1 && limit <= 10_000, "expected a limit of 1 to 10000, got: %s", limit);
+    Comparator<String> byBytes =
+        Comparator.comparing(
+            ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
+    return workers().stream()
+        .filter(worker -> byBytes.compare(worker.name().value(), after) > 0)
+        .sorted(Comparator.comparing(worker -> worker.name().value(), byBytes))
+        .limit(limit)
+        .toList();
+  }
 
   /** The current and recent moves to and from this node. */
   List<MoveView> moves();

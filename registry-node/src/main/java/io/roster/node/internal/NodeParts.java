@@ -6,7 +6,7 @@ import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.fleet.KeptStates;
-import io.roster.node.fleet.internal.FleetNode;
+import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.toolbox.Toolbox;
@@ -34,7 +34,7 @@ public record NodeParts(
     return services.toolbox();
   }
 
-  public FleetNode fleet() {
+  public NodeFleet fleet() {
     return services.fleet();
   }
 

@@ -15,7 +15,9 @@ import io.roster.node.fleet.internal.FleetNode;
 import io.roster.node.fleet.internal.FleetOptions;
 import io.roster.node.fleet.internal.FleetPorts;
 import io.roster.node.fleet.internal.MessageCodec;
-import io.roster.node.fleet.internal.StoredKeptStates;
+import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.ShardFleet;
+import io.roster.node.fleet.internal.ShardSetup;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.locks.Locks;
@@ -31,7 +33,7 @@ public record NodeServices(
     MessageTypes types,
     GlobalNames names,
     Toolbox toolbox,
-    FleetNode fleet,
+    NodeFleet fleet,
     KeptStates keptStates) {
 
   /** Starts remote signals, names, the toolbox and workers, on a transport without links. */
@@ -67,11 +69,24 @@ public record NodeServices(
             ports.records(),
             messages,
             ports.provided());
-    var fleet = stops.push("workers", FleetNode.start(fleetPorts, fleetOptions(options)));
+    NodeFleet fleet = stops.push("workers", startFleet(ports, fleetPorts, options));
     modules.workerTypes().forEach(fleet::register);
-    var kept =
-        new StoredKeptStates(ports.records(), messages, fleet::workers, modules.workerTypes());
-    return new NodeServices(ports, types, names, toolbox, fleet, kept);
+    return new NodeServices(ports, types, names, toolbox, fleet, fleet.keptStates());
+  }
+
+  private static NodeFleet startFleet(NodePorts ports, FleetPorts fleetPorts, NodeOptions options) {
+    if (ports.storage().isEmpty()) {
+      return FleetNode.start(fleetPorts, fleetOptions(options));
+    }
+    var setup =
+        new ShardSetup(
+            ports.storage().get().database(),
+            ports.storage().get().threads(),
+            ports.beforeMonitors(),
+            ports.network(),
+            !options.seeds().isEmpty() || !options.srvNames().isEmpty(),
+            options.limits().processesMax());
+    return ShardFleet.start(fleetPorts, setup, fleetOptions(options));
   }
 
   private static FleetOptions fleetOptions(NodeOptions options) {

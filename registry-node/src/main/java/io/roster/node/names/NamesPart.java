@@ -32,6 +32,7 @@ import io.roster.node.names.internal.NamesMessage.TransferAnswer;
 import io.roster.node.names.internal.NamesMessage.TransferRequest;
 import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
+import io.roster.node.names.internal.WorkerNames;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import java.time.Duration;
@@ -60,7 +61,7 @@ final class NamesPart {
   /** Further frames are dropped. The table detects the gap and requests them again. */
   private static final int QUEUED_FRAMES_MAX = 50_000;
 
-  final Replica replica = new Replica();
+  final Replica replica;
   final Watches watches = new Watches();
   final ProcessSystem system;
   final NamesOptions options;
@@ -93,6 +94,7 @@ final class NamesPart {
     this.store = store;
     this.options = options;
     self = transport.self();
+    replica = new Replica(WorkerNames.of(system));
     part = Part.start(system, "names");
     host =
         new Host<>(new NameTable(self, options.resolver(), part.nowNanos()), part, this::perform);
@@ -105,6 +107,7 @@ final class NamesPart {
         Transport.LinkListener.of(linkUp, peer -> host.send(new NamesInput.LinkDown(peer))));
     transport.peers().forEach(linkUp);
     membership.subscribe(this::memberEvent);
+    replica.workers.onEvents(() -> part.execute(() -> replica.workers.takeEvents(this::onWorker)));
     store.onRepair(affected -> host.send(new NamesInput.StoreRepaired(affected)));
     system.whenExited(Part.supervisor(system), _ -> close());
   }
@@ -124,6 +127,13 @@ final class NamesPart {
     if (closed) {
       return completedFuture(
           new Registration.Refused(name, "node " + self.name() + " is stopping"));
+    }
+    Optional<Pid> worker = replica.workers.whereis(name);
+    if (worker.isPresent() && !(mode instanceof Mode.Replace) && !replica.isRegistered(name)) {
+      return completedFuture(
+          worker.get().equals(pid)
+              ? new Registration.Registered(name, pid)
+              : new Registration.AlreadyRegistered(name, worker.get()));
     }
     if (!pid.node().equals(self)) {
       return registerRemotely(name, pid, checked, mode);
@@ -184,6 +194,13 @@ final class NamesPart {
   private void release(Pid pid) {
     replica.processExited(pid);
     host.send(new NamesInput.Exited(pid));
+  }
+
+  private void onWorker(WorkerNames.Event event) {
+    if (!replica.isRegistered(event.name())) {
+      watches.changed(
+          event.name(), Optional.ofNullable(event.before()), Optional.ofNullable(event.now()));
+    }
   }
 
   private void memberEvent(MemberEvent event) {

@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.WorkerNames;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,20 +23,37 @@ final class Replica {
   /** Local processes, from their first registration until they exit. */
   private final Map<Pid, AtomicBoolean> processes = new ConcurrentHashMap<>();
 
+  /** They count where no process has registered the name. */
+  final WorkerNames workers;
+
+  Replica(WorkerNames workers) {
+    this.workers = workers;
+  }
+
   private record Entry(Claim claim, Optional<Pid> owner, AtomicBoolean alive) {}
 
   Optional<Pid> whereis(ProcessName name) {
     var entry = entries.get(name);
-    return entry != null && entry.alive.get() ? entry.owner : Optional.empty();
+    return entry != null && entry.alive.get() ? entry.owner : workers.whereis(name);
   }
 
   Optional<Claim> claim(ProcessName name) {
     var entry = entries.get(name);
-    return entry != null && entry.alive.get() ? Optional.of(entry.claim) : Optional.empty();
+    return entry != null && entry.alive.get() ? Optional.of(entry.claim) : workers.claim(name);
+  }
+
+  boolean isRegistered(ProcessName name) {
+    var entry = entries.get(name);
+    return entry != null && entry.alive.get();
   }
 
   Stream<Claim> claims() {
-    return entries.values().stream().filter(entry -> entry.alive.get()).map(Entry::claim);
+    return Stream.concat(
+        entries.values().stream().filter(entry -> entry.alive.get()).map(Entry::claim),
+        workers
+            .names()
+            .filter(name -> !isRegistered(name))
+            .flatMap(name -> workers.claim(name).stream()));
   }
 
   void publish(ProcessName name, Optional<Claim> claim, NodeId self) {

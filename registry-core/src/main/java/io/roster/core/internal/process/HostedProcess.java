@@ -35,6 +35,10 @@ public final class HostedProcess {
     return cell.thread().map(Thread::getStackTrace).orElseGet(() -> new StackTraceElement[0]);
   }
 
+  public boolean isMailboxEmpty() {
+    return cell.mailbox().isEmpty();
+  }
+
   /** Whether this call waits in the mailbox. */
   public boolean hasQueued(Ref call) {
     return cell.mailbox()

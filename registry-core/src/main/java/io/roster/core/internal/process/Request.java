@@ -3,9 +3,11 @@ package io.roster.core.internal.process;
 import static java.lang.invoke.ConstantBootstraps.fieldVarHandle;
 import static java.lang.invoke.MethodHandles.lookup;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
@@ -96,6 +98,12 @@ public final class Request {
    */
   private volatile @Nullable Pid server;
 
+  /** Finds the server of a request that a router sends, for as long as {@link #server} is null. */
+  private @Nullable Supplier<Pid> finder;
+
+  /** The sender of the signal that removes the remote monitor, if that is not the caller. */
+  private volatile @Nullable Pid lane;
+
   private volatile @Nullable Thread waiter;
   private volatile @Nullable ProcessCell watched;
   private volatile @Nullable Ref remoteRef;
@@ -178,18 +186,82 @@ public final class Request {
 
   /** Sends {@code body} to {@code to} and waits for the outcome. */
   public Outcome call(Destination to, Object body, Duration timeout) {
-    var _ = within(timeout).send(to, body);
+    return within(timeout).send(to, body).awaitDeadline(timeout);
+  }
+
+  /** Waits for the outcome until the deadline that {@link #within} has set. */
+  public Outcome awaitDeadline(Duration timeout) {
     return (timeout.isPositive() ? awaitUntil(deadlineNanos) : outcome())
         .orElseGet(() -> timedOut(timeout));
   }
 
   /** Sends the request. Call it only once. */
   public Request send(Destination to, Object body) {
+    beforeCall();
+    return resend(to, body);
+  }
+
+  private void beforeCall() {
     Boundary own = callerBoundary();
     if (own != null && requireNonNull(caller).runsOn(Thread.currentThread())) {
       own.beforeCall();
     }
-    return resend(to, body);
+  }
+
+  /**
+   * Takes the place of {@link #send} for a request that a router sends, with {@link #deliver} or
+   * {@link #transmit}, and again after each {@link #recall}.
+   *
+   * @param finder the process that probably has the request
+   */
+  public Request prepare(Object body, Supplier<Pid> finder) {
+    beforeCall();
+    this.body = body;
+    this.finder = finder;
+    boundary = callerBoundary();
+    return this;
+  }
+
+  /** Puts the request into the mailbox of a local process. */
+  public void deliver(Pid to, Object message) {
+    var _ = resend(to, message);
+  }
+
+  /**
+   * Watches another node, and runs {@code send}. That node must accept the call's monitor.
+   *
+   * @param laneKey that of the lane which {@code send} uses
+   * @return the result of {@code send}. It does not complete the request
+   */
+  public SendResult transmit(NodeId to, long laneKey, Supplier<SendResult> send) {
+    var from = new Pid(system.node(), laneKey);
+    lane = from;
+    SendResult sent = system.gateway.watch(newRemoteRef(), Pid.outside(to), from, this, send);
+    if (outcome != null) {
+      stopRemoteWatch();
+    }
+    return sent;
+  }
+
+  /** Stops watching a process or node that has not run the request, and never will. */
+  public void recall() {
+    ProcessCell cell = watched;
+    watched = null;
+    server = null;
+    if (cell != null) {
+      cell.removeWatcher(this);
+    }
+    system.gateway.forgetMonitor(alias());
+  }
+
+  /** Completes a request that has not run. */
+  public void refuse(Outcome why) {
+    complete(why);
+  }
+
+  /** The message with its deadline and trace context. Call it after the request was sent. */
+  public Signal.Message message() {
+    return new Signal.Message(requireNonNull(body), deadlineNanos, null, traceparent);
   }
 
   private Request resend(Destination to, Object body) {
@@ -396,7 +468,7 @@ public final class Request {
       return outcome();
     }
     waiter = current;
-    Boundary own = owner == null || server == null ? null : owner.boundary();
+    Boundary own = owner == null || (server == null && finder == null) ? null : owner.boundary();
     if (own != null) {
       parkObserved(own, owner, deadline);
     } else {
@@ -419,7 +491,9 @@ public final class Request {
     try {
       while (outcome == null && !Deadlines.hasPassed(deadline)) {
         var call = new Ref(system.node(), alias().id());
-        park(owner, earlier(deadline, observer.whileWaiting(call, requireNonNull(server))));
+        Pid known = server;
+        Pid to = known == null ? requireNonNull(finder).get() : known;
+        park(owner, earlier(deadline, observer.whileWaiting(call, to)));
       }
     } finally {
       observer.afterWaiting();
@@ -533,7 +607,7 @@ public final class Request {
   private void stopRemoteWatch() {
     Ref ref = remoteRef;
     if (ref != null) {
-      system.gateway.unwatch(ref, from());
+      system.gateway.unwatch(ref, requireNonNullElseGet(lane, this::from));
     }
   }
 
@@ -578,6 +652,7 @@ public final class Request {
       case ExitReason.Moved moved when !endsWithMove -> {
         watched = null;
         stopRemoteWatch();
+        lane = null;
         lastMove = moved;
         Pid to = system.gateway.latest(moved.to());
         if (this.server != null) {

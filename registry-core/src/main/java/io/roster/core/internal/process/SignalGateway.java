@@ -69,6 +69,21 @@ public final class SignalGateway {
     return SendResult.delivered();
   }
 
+  /** Like {@link #deliver} for a message, but it never yields, so a lock may be held. */
+  public SendResult offer(Destination to, Signal.Message message) {
+    return system.sender.sendAtOnce(system.outside, to, content(to, message), false);
+  }
+
+  /** Queues a message that the host of a local process sends to it. It never yields either. */
+  public void inform(Pid to, Object message) {
+    var _ = system.sender.sendAtOnce(to, to, message, false);
+  }
+
+  /** The request that waits for a reply to {@code alias}. */
+  public Optional<Request> request(Alias alias) {
+    return system.aliases.request(alias);
+  }
+
   /** Accepts the monitor of a remote caller. Unlike other monitors, it passes to a {@link Heir}. */
   public void acceptCall(Ref monitor, Destination to) {
     var _ = acceptMonitor(monitor, to, true);

@@ -148,6 +148,10 @@ final class SignalSender {
 
   private SendResult sendNow(Pid from, Destination to, Object message, boolean isShared) {
     Carriers.step();
+    return sendAtOnce(from, to, message, isShared);
+  }
+
+  SendResult sendAtOnce(Pid from, Destination to, Object message, boolean isShared) {
     if (!system.isHere(to)) {
       Object body = message instanceof Boundary.Own own ? own.body() : message;
       return system.router.route(from, to, Signal.Message.of(body));
@@ -180,7 +184,7 @@ final class SignalSender {
         // A message of a process to itself stays one, so that a full mailbox accepts it.
         .map(
             moved ->
-                sendNow(
+                sendAtOnce(
                     from.equals(to) && system.isHere(moved) ? moved : from,
                     moved,
                     message,

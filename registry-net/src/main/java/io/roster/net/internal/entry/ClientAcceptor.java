@@ -69,6 +69,20 @@ public final class ClientAcceptor {
     return deserted.copy();
   }
 
+  /**
+   * Asks the connected clients to try these nodes instead. Those that reach none of them come back.
+   */
+  public void sendAway(Collection<InetSocketAddress> addresses) {
+    ByteString better = announcement(new Result.Members(List.copyOf(addresses)));
+    part.execute(
+        () -> {
+          for (ClientConversation conversation : conversations.values()) {
+            conversation.send(better);
+            conversation.send(LEAVING);
+          }
+        });
+  }
+
   private void completeIfDeserted() {
     if (leaving && conversations.isEmpty()) {
       deserted.complete(null);

@@ -25,6 +25,7 @@ import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Result;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,6 +51,9 @@ final class Delivery {
 
   /** Set by {@link #start}. */
   private volatile SendOrder<Recipient>.@Nullable Ticket ticket;
+
+  /** Null if the message is sent to a pid. */
+  private volatile @Nullable WorkerRoute route;
 
   // Guarded by this.
   private int retries;
@@ -85,6 +89,15 @@ final class Delivery {
   }
 
   private CompletionStage<Optional<Pid>> lookUp(ProcessName name, Optional<Pid> gone) {
+    WorkerRoute byName = node.names.route(name, message.workerType()).orElse(null);
+    route = byName;
+    if (byName != null) {
+      // One placeholder for all processes of the worker, because the route keeps the order.
+      var anywhere = Optional.of(Pid.outside(system.node()));
+      return message.isCall()
+          ? CompletableFuture.completedFuture(anywhere)
+          : byName.wake(remaining()).thenApply(CallResult::orElseThrow).thenApply(_ -> anywhere);
+    }
     if (!message.workerType().isEmpty()) {
       return node.names.resolveDeclared(name, message.workerType(), gone, remaining());
     }
@@ -138,6 +151,11 @@ final class Delivery {
     // The client would get no error if only the owner's node refused the type.
     node.types.require(message.type());
     var signal = new Signal.Message(body(to, Optional.empty())).withTrace(span.traceparent());
+    WorkerRoute byName = route;
+    if (byName != null) {
+      byName.send(signal).ifPresentOrElse(this::fail, () -> finish(new Result.Delivered()));
+      return;
+    }
     var result = SignalGateway.of(system).deliver(Pid.outside(system.node()), to, signal);
     if (result instanceof SendResult.Delivered) {
       finish(new Result.Delivered());
@@ -171,14 +189,20 @@ final class Delivery {
         request.cancel();
       }
     }
-    request.within(remaining()).send(to, body);
-    sender.set(null);
+    WorkerRoute byName = route;
+    if (byName != null && body instanceof Encoded encoded) {
+      sender.set(null);
+      byName.call(request.within(remaining()), encoded);
+    } else {
+      request.within(remaining()).send(to, body);
+      sender.set(null);
+    }
   }
 
   /** A message for another node is forwarded without decoding. */
   private Object body(Destination to, Optional<Alias> replyTo) throws CodecException {
     var encoded = new Encoded(message.type(), message.value(), replyTo);
-    return to.nodeName().equals(system.node().name())
+    return route == null && to.nodeName().equals(system.node().name())
         ? node.types.decodeFromClient(encoded, system)
         : encoded;
   }
@@ -196,7 +220,7 @@ final class Delivery {
 
   private void onFailure(Destination to, CallFailure failure, boolean wasSent) {
     if (failure instanceof CallFailure.ServerDown(var _, ExitReason.NoProcess())
-        || failure instanceof CallFailure.NoSuchName) {
+        || (failure instanceof CallFailure.NoSuchName && route == null)) {
       retry(to);
     } else if (!wasSent && failure instanceof CallFailure.ConnectionLost(var peer)) {
       fail(new CallFailure.NotSent("no link to node " + peer));

@@ -23,6 +23,15 @@ public interface NameResolver {
   /** Looks the name up again because {@code gone} has exited. Never returns {@code gone}. */
   CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget);
 
+  /**
+   * Present if messages for this name need no pid.
+   *
+   * @param workerType that of a declared worker; empty for any owner of the name
+   */
+  default Optional<WorkerRoute> route(ProcessName name, String workerType) {
+    return Optional.empty();
+  }
+
   /** Finds a declared worker of this type. Default: any owner of the name. */
   default CompletionStage<Optional<Pid>> resolveDeclared(
       ProcessName name, String workerType, Optional<Pid> gone, Duration budget) {

@@ -157,7 +157,7 @@ public final class ClusterPicture {
   /** Runs on the thread of the names. */
   private void onName(NameEvent event) {
     var name = event.name();
-    if (!parts.fleet().isDesired(name)) {
+    if (!parts.fleet().isWorker(name)) {
       return;
     }
     long now = System.currentTimeMillis();

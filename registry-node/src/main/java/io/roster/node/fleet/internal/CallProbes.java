@@ -47,11 +47,11 @@ final class CallProbes {
     ELSEWHERE
   }
 
-  private final FleetContext fleet;
+  private final WorkerRuntime fleet;
   private final SignalGateway gateway;
   private final Map<Pid, Wait> waits = new ConcurrentHashMap<>();
 
-  CallProbes(FleetContext fleet) {
+  CallProbes(WorkerRuntime fleet) {
     this.fleet = fleet;
     gateway = SignalGateway.of(fleet.system);
   }

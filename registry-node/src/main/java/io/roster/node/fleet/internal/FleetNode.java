@@ -1,7 +1,5 @@
 package io.roster.node.fleet.internal;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.common.annotations.VisibleForTesting;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
@@ -17,8 +15,8 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.DrainReport;
-import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.FleetStats;
+import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
@@ -39,9 +37,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -51,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * The fleet of one node. Passes API calls, frames and cluster events to the part "workers", whose
  * thread owns the fleet's state.
  */
-public final class FleetNode implements Fleet {
+public final class FleetNode implements NodeFleet {
   private static final Logger LOG = LoggerFactory.getLogger(FleetNode.class);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
   private static final int QUEUE_MAX = 1_000_000;
@@ -59,7 +54,6 @@ public final class FleetNode implements Fleet {
   private final FleetContext fleet;
   private final GlobalNames names;
   private final Duration startTimeout;
-  private final int argsBytesMax;
   private final Pid supervisor;
   private final DesiredSync sync;
   private final PendingStarts starts;
@@ -77,7 +71,6 @@ public final class FleetNode implements Fleet {
     fleet = new FleetContext(this, ports, options, this::tick);
     names = ports.names();
     startTimeout = options.startTimeout();
-    argsBytesMax = DesiredSync.argsBytesMax(options.messageBytesMax());
     supervisor = Part.supervisor(fleet.system);
     sync = new DesiredSync(fleet);
     starts = new PendingStarts(fleet.self);
@@ -118,12 +111,7 @@ public final class FleetNode implements Fleet {
 
   @Override
   public void register(WorkerType<?, ?, ?> type) {
-    fleet.ports.messages().requireEncodable(type);
-    var _ = fleet.meters.ofType(type.alias()); // a series must exist before it can show a rate
-    var known = fleet.types.putIfAbsent(type.alias(), type);
-    if (known != null && !known.equals(type)) {
-      throw new IllegalArgumentException(type + ": already registered on this node");
-    }
+    fleet.register(type);
     fleet.execute(
         () -> {
           fleet.view.updateTypes(fleet.system.node(), types(), fleet.now());
@@ -145,7 +133,7 @@ public final class FleetNode implements Fleet {
   @Override
   public WorkerStart start(ProcessName name, String workerType, Object args) {
     var noReply = new WorkerStart.Pending("interrupted, or the fleet of this node did not reply");
-    return await(startAsync(name, workerType, args), startTimeout.multipliedBy(2), noReply);
+    return Waits.await(startAsync(name, workerType, args), startTimeout.multipliedBy(2), noReply);
   }
 
   @Override
@@ -158,12 +146,7 @@ public final class FleetNode implements Fleet {
       return result;
     }
     try {
-      ByteString encoded = fleet.ports.messages().encodeValue(type.args(), args);
-      checkArgument(
-          encoded.size() <= argsBytesMax,
-          "expected arguments of at most %s bytes (see roster.message-max), got: %s",
-          argsBytesMax,
-          encoded.size());
+      ByteString encoded = fleet.encodeArgs(type, args);
       fleet.execute(() -> declare(name, type, encoded, result));
     } catch (Exception e) {
       result.complete(new WorkerStart.BadArguments(String.valueOf(e)));
@@ -243,6 +226,30 @@ public final class FleetNode implements Fleet {
     return fleet.table.find(name).filter(DesiredWorker::isDesired).isPresent();
   }
 
+  @Override
+  public boolean isWorker(ProcessName name) {
+    return isDesired(name);
+  }
+
+  @Override
+  public List<WorkerView> activeWorkers() {
+    return workers();
+  }
+
+  @Override
+  public KeptStates keptStates() {
+    return new StoredKeptStates(
+        fleet.ports.records(),
+        fleet.ports.messages(),
+        this::workers,
+        List.copyOf(fleet.types.values()));
+  }
+
+  @Override
+  public CompletableFuture<String> refusal() {
+    return fleet.refusal.copy();
+  }
+
   @VisibleForTesting
   boolean hasNew() {
     return fleet.table.all().stream().anyMatch(DesiredWorker::isNew);
@@ -250,14 +257,7 @@ public final class FleetNode implements Fleet {
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    ProcessName name = type.isPerId() ? type.nameOf(id) : new ProcessName(id);
-    var known = fleet.types.get(type.alias());
-    if (known == null || known.isPerId() != type.isPerId()) {
-      throw new IllegalArgumentException(
-          "expected a module of node %s to register %s %s ids, got: %s"
-              .formatted(
-                  fleet.self, type, type.isPerId() ? "with" : "without", fleet.types.keySet()));
-    }
+    ProcessName name = fleet.nameOf(type, id);
     return type.isPerId()
         ? ref(name)
         : new NodeWorkerRef<>(
@@ -267,12 +267,12 @@ public final class FleetNode implements Fleet {
             (_, gone, timeout) -> locateDeclared(name, type.alias(), gone, timeout));
   }
 
-  /** A reference to any owner of a global name. It waits if the name is a worker's. */
+  @Override
   public <M> WorkerRef<M> ref(ProcessName name) {
     return new NodeWorkerRef<>(fleet.system, calls, name, this::locate);
   }
 
-  /** Like {@link #locate}, but fails unless the name is declared with this type. */
+  @Override
   public CompletableFuture<CallResult<Pid>> locateDeclared(
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
     return declared.locate(name, workerType, gone, timeout);
@@ -317,20 +317,8 @@ public final class FleetNode implements Fleet {
   private <T> T query(Supplier<T> query, T ifClosed) {
     return isClosed || !fleet.system.isAlive(supervisor)
         ? ifClosed
-        : await(CompletableFuture.supplyAsync(query, fleet::execute), QUERY_TIMEOUT, ifClosed);
-  }
-
-  private static <T> T await(CompletableFuture<T> result, Duration timeout, T fallback) {
-    try {
-      return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return fallback;
-    } catch (TimeoutException e) {
-      return fallback;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e);
-    }
+        : Waits.await(
+            CompletableFuture.supplyAsync(query, fleet::execute), QUERY_TIMEOUT, ifClosed);
   }
 
   @Override
@@ -386,6 +374,7 @@ public final class FleetNode implements Fleet {
         case FleetMessage.Update(var entries) -> enqueue(() -> entries.forEach(this::onUpdate));
         case FleetMessage.Wake(var called) -> enqueue(() -> senders.onWake(from.name(), called));
         case FleetMessage.Failed failed -> enqueue(() -> senders.onFailed(failed));
+        case FleetMessage.Store _ -> fleet.onOtherStore(from, "memory", "a database");
         case FleetMessage.Probe probe -> fleet.probes.deliver(probe);
         case FleetMessage.CallFailed failed -> fleet.probes.deliver(failed);
         case FleetMessage.NotStarted(var name, var failure) ->

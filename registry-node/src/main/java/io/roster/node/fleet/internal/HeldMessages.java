@@ -14,6 +14,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,10 +26,10 @@ final class HeldMessages {
   private static final Logger LOG = LoggerFactory.getLogger(HeldMessages.class);
 
   /** Messages from the previous process. They are handled first. */
-  private final Deque<Signal.Message> backlog = new ArrayDeque<>();
+  private final Deque<Signal.Message> backlog = new ArrayDeque<>(0);
 
   /** Messages and {@link ServerSignal}s. */
-  private final Deque<Object> items = new ArrayDeque<>();
+  private final Deque<Object> items = new ArrayDeque<>(0);
 
   private final ProcessSystem system;
   private final MessageCodec codec;
@@ -79,6 +81,19 @@ final class HeldMessages {
 
   int size() {
     return backlog.size() + items.size();
+  }
+
+  /** The held messages. */
+  Stream<Signal.Message> messages() {
+    return items.stream().filter(Signal.Message.class::isInstance).map(Signal.Message.class::cast);
+  }
+
+  /** Removes and returns the messages that match. */
+  List<Signal.Message> remove(Predicate<Signal.Message> isUnwanted) {
+    var removed = new ArrayList<Signal.Message>();
+    items.removeIf(
+        it -> it instanceof Signal.Message one && isUnwanted.test(one) && removed.add(one));
+    return removed;
   }
 
   /** Whether a message with this monitor of its caller is held. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a worker's output until the corresponding state is stored. Messages are numbered from one.
- * One thread at a time may use it, except for its synchronized methods and {@link #execute}.
+ * Thread-safe, but only one thread at a time may {@link #release}.
  */
 public final class HeldOutput implements Executor {
 
@@ -19,10 +19,9 @@ public final class HeldOutput implements Executor {
 
   private record Numbered<T>(long number, T value) {}
 
-  private final Deque<Numbered<Signal.Message>> handled = new ArrayDeque<>();
-
   // Guarded by this.
-  private final Deque<Numbered<Runnable>> sends = new ArrayDeque<>();
+  private final Deque<Numbered<Signal.Message>> handled = new ArrayDeque<>(0);
+  private final Deque<Numbered<Runnable>> sends = new ArrayDeque<>(0);
   private long current;
   private long released;
 
@@ -67,7 +66,7 @@ public final class HeldOutput implements Executor {
   }
 
   /** Keeps the current message in case another process has to handle it again. */
-  public void remember(Signal.Message message) {
+  public synchronized void remember(Signal.Message message) {
     handled.add(new Numbered<>(current, message));
   }
 
@@ -91,9 +90,6 @@ public final class HeldOutput implements Executor {
     for (Runnable send = next(count); send != null; send = next(count)) {
       send.run();
     }
-    while (!handled.isEmpty() && handled.element().number <= count) {
-      handled.remove();
-    }
   }
 
   private synchronized @Nullable Runnable next(long count) {
@@ -101,11 +97,14 @@ public final class HeldOutput implements Executor {
       return sends.remove().value;
     }
     released = Math.max(released, count);
+    while (!handled.isEmpty() && handled.element().number <= count) {
+      handled.remove();
+    }
     return null;
   }
 
   /** Removes and returns the unreleased messages among the first {@code count}. */
-  public List<Signal.Message> forget(long count) {
+  public synchronized List<Signal.Message> forget(long count) {
     var messages = new ArrayList<Signal.Message>();
     while (!handled.isEmpty() && handled.element().number <= count) {
       messages.add(handled.remove().value);
@@ -115,13 +114,18 @@ public final class HeldOutput implements Executor {
 
   /** Drops the output of all but the first {@code kept} messages, and returns all messages. */
   public synchronized List<Signal.Message> drop(long kept) {
-    var messages = handled.stream().map(Numbered::value).toList();
+    var messages = messages();
     handled.clear();
     sends.removeIf(send -> send.number > kept);
     return messages;
   }
 
-  int size() {
+  /** The messages whose output is held. */
+  synchronized List<Signal.Message> messages() {
+    return handled.stream().map(Numbered::value).toList();
+  }
+
+  synchronized int size() {
     return handled.size();
   }
 }

@@ -340,12 +340,12 @@ final class LocalWorkers {
           backOff.succeeded(worker.name);
         } else if (!reason.isRelinquished()) {
           restarts.onFailure(worker.name);
-          if (worker.process.hasServed()) {
+          if (worker.process.hasServed) {
             backOff.succeeded(worker.name);
           }
           retryLater(worker);
         }
-        if (worker.process.hasFailedToStart()) {
+        if (worker.process.hasFailedToStart) {
           reportFailedStart(worker, reason);
         } else if (!reason.isExpected() && !reason.isRelinquished()) {
           report(worker, reason, Kind.RESTARTS);

@@ -40,6 +40,10 @@ public final class MessageCodec {
     return new MessageCodec(types, to -> ReplyTo.of(system, to));
   }
 
+  MessageTypes types() {
+    return types;
+  }
+
   /** Format: the length of the type's alias in one byte, the alias, the message. */
   public ByteString encode(Object message) throws Exception {
     Encoded encoded = types.encode(message);

@@ -15,7 +15,7 @@ import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 
 /** The services of this node for one process of a worker. */
-record NodeWorkerContext(FleetContext fleet, ProcessName name, String id, ProcessContext self)
+record NodeWorkerContext(WorkerRuntime fleet, ProcessName name, String id, ProcessContext self)
     implements WorkerContext {
 
   @Override

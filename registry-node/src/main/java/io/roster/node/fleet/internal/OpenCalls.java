@@ -10,15 +10,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of a worker's unanswered calls outlast a restart. All do, unless the worker has
  * certainly lost their reply address. Confined to the worker's process, except for {@link #fail}.
  */
-final class OpenCalls {
+final class OpenCalls implements Consumer<Alias> {
 
-  private final FleetContext fleet;
+  private final WorkerRuntime fleet;
 
   /**
    * Calls that came with a state or a backlog. Their callers may have followed a move, and their
@@ -31,7 +32,7 @@ final class OpenCalls {
 
   private int pruneAt = 16;
 
-  OpenCalls(FleetContext fleet) {
+  OpenCalls(WorkerRuntime fleet) {
     this.fleet = fleet;
   }
 
@@ -40,7 +41,9 @@ final class OpenCalls {
     return new Alias(monitor.node(), monitor.id());
   }
 
-  void addRestored(Alias call) {
+  /** Adds a restored call. */
+  @Override
+  public void accept(Alias call) {
     if (restored == null) {
       restored = new HashSet<>();
     }

@@ -31,7 +31,7 @@ final class UserCodeRuns implements HandlerWatch.Watched {
     void stopHolding();
   }
 
-  private final FleetContext fleet;
+  private final WorkerRuntime fleet;
   private final ProcessName name;
   private final Assistant assistant;
 
@@ -43,7 +43,7 @@ final class UserCodeRuns implements HandlerWatch.Watched {
   /** The number of the current run, or zero. Written under the lock. */
   private volatile long run;
 
-  UserCodeRuns(FleetContext fleet, ProcessName name, Assistant assistant) {
+  UserCodeRuns(WorkerRuntime fleet, ProcessName name, Assistant assistant) {
     this.fleet = fleet;
     this.name = name;
     this.assistant = assistant;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.Follow;
 import io.roster.core.server.GenServer;
@@ -13,7 +14,7 @@ import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
-import io.roster.node.fleet.internal.protocol.DesiredWorker;
+import io.roster.net.internal.codec.Snapshot;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
@@ -29,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class UserServer<S, M, A> {
 
-  private final FleetContext fleet;
+  private final WorkerRuntime fleet;
   private final MessageCodec codec;
   private final WorkerType<S, M, A> type;
-  private final DesiredWorker desired;
+  private final ProcessName name;
   private final Consumer<Alias> restoredCalls;
 
   private @Nullable GenServer<S, M> server;
@@ -43,13 +44,13 @@ final class UserServer<S, M, A> {
 
   /** {@code restoredCalls} gets the reply addresses of each state that is loaded. */
   UserServer(
-      FleetContext fleet,
+      WorkerRuntime fleet,
       WorkerType<S, M, A> type,
-      DesiredWorker desired,
+      ProcessName name,
       Consumer<Alias> restoredCalls) {
     this.fleet = fleet;
     this.type = type;
-    this.desired = desired;
+    this.name = name;
     this.restoredCalls = restoredCalls;
     codec = fleet.ports.messages();
   }
@@ -60,6 +61,12 @@ final class UserServer<S, M, A> {
 
   Optional<S> state() {
     return Optional.ofNullable(state);
+  }
+
+  /** The last good state, which is not encoded again; null if the type stores none. */
+  @Nullable Snapshot snapshot() {
+    StateSnapshot good = snapshot;
+    return good == null ? null : good.encoded;
   }
 
   /** The last good state. Empty if the type stores none. */
@@ -73,11 +80,12 @@ final class UserServer<S, M, A> {
    *
    * @param output takes all that the server sends after {@code init}
    */
-  Init<S> start(ProcessContext self, Optional<ByteString> stored, Executor output)
+  Init<S> start(
+      ProcessContext self, ByteString encodedArgs, Optional<ByteString> stored, Executor output)
       throws Exception {
-    A args = type.args().cast(codec.decodeValue(type.args(), desired.args()));
-    String id = type.idOf(desired.name()).orElse(desired.name().value());
-    var context = new NodeWorkerContext(fleet, desired.name(), id, self);
+    A args = type.args().cast(codec.decodeValue(type.args(), encodedArgs));
+    String id = type.idOf(name).orElse(name.value());
+    var context = new NodeWorkerContext(fleet, name, id, self);
     GenServer<S, M> created = type.factory().create(context, args);
     Init<S> init = created.init(self);
     if (!(init instanceof Init.Ok<S>(S first, Follow follow))) {
@@ -187,6 +195,11 @@ final class UserServer<S, M, A> {
       rollBack();
       throw e;
     }
+  }
+
+  /** Replaces the state with one that continues it. */
+  void adopt(ByteString later) throws CodecException {
+    accept(codec.decodeState(type, later, restoredCalls));
   }
 
   /** Runs {@code terminate} at most once for each start. */

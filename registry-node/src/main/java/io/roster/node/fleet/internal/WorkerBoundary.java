@@ -20,8 +20,8 @@ final class WorkerBoundary implements Boundary {
    */
   record OwnMessage(Object body, Pid from, long number, Origin origin) implements Own {}
 
-  private final FleetContext fleet;
-  private final WorkerProcess<?, ?, ?> process;
+  private final WorkerRuntime fleet;
+  private final ServerHost<?, ?, ?> process;
   private final HeldOutput output;
 
   /** Whether output waits only for the end of the handler, and not for a write. */
@@ -32,7 +32,7 @@ final class WorkerBoundary implements Boundary {
   private @Nullable String excess;
 
   WorkerBoundary(
-      FleetContext fleet, WorkerProcess<?, ?, ?> process, HeldOutput output, boolean holdsBriefly) {
+      WorkerRuntime fleet, ServerHost<?, ?, ?> process, HeldOutput output, boolean holdsBriefly) {
     this.fleet = fleet;
     this.process = process;
     this.output = output;

@@ -5,7 +5,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.internal.entry.NameResolver;
-import io.roster.node.fleet.internal.FleetNode;
+import io.roster.net.internal.entry.WorkerRoute;
+import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.names.GlobalNames;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * Resolves names for clients without blocking. An unregistered name fails at once, unless it is the
  * name of a worker: then the client waits for it to start. Thread-safe.
  */
-public record WorkerResolver(GlobalNames names, FleetNode fleet) implements NameResolver {
+public record WorkerResolver(GlobalNames names, NodeFleet fleet) implements NameResolver {
 
   @Override
   public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration timeout) {
@@ -32,6 +33,11 @@ public record WorkerResolver(GlobalNames names, FleetNode fleet) implements Name
   public CompletionStage<Optional<Pid>> resolveDeclared(
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
     return fleet.locateDeclared(name, workerType, gone, timeout).thenApply(WorkerResolver::owner);
+  }
+
+  @Override
+  public Optional<WorkerRoute> route(ProcessName name, String workerType) {
+    return fleet.route(name, workerType);
   }
 
   @Override

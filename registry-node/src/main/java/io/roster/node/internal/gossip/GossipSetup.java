@@ -16,11 +16,15 @@ import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.config.GossipKeyFile;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,8 +43,11 @@ public final class GossipSetup implements AutoCloseable {
   private final Supplier<Keyring> configuredKeys;
   private final Keyring keyring;
   private final DnsSeeds seeds;
+  private final Optional<NodeTable> table;
 
-  public GossipSetup(NodeOptions options) throws IOException {
+  /** {@code table} lists further seeds. */
+  public GossipSetup(NodeOptions options, Optional<NodeTable> table) throws IOException {
+    this.table = table;
     this.options = options;
     memory =
         options.dataDirectory().map(folder -> new NodeMemory(folder, options.name()).checked());
@@ -107,10 +114,26 @@ public final class GossipSetup implements AutoCloseable {
                     .withRoles(options.roles())
                     .withProtocols(protocols))
             .withNextKeys(configuredKeys)
-            .withSeeds(seeds)
+            .withSeeds(this::findSeeds)
             .withBackground(part)
             .onSuperseded(onReplaced);
     return GossipMembership.start(memory.map(settings::withMemory).orElse(settings));
+  }
+
+  /**
+   * {@link #chooseId} does not ask the store's seeds: another cluster may have such an address now,
+   * and its refusal must not stop the start.
+   */
+  private List<InetSocketAddress> findSeeds() {
+    var all = new LinkedHashSet<>(seeds.find());
+    try {
+      if (table.isPresent()) {
+        all.addAll(table.get().seeds());
+      }
+    } catch (StoreException e) {
+      LOG.debug("seeds: cannot read the store: {}", e.getMessage());
+    }
+    return List.copyOf(all);
   }
 
   static GossipOptions timing(NodeOptions options) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -96,6 +97,15 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
   private List<InetSocketAddress> addressesForClients() {
     return membership.members().stream()
         .filter(member -> member.isUp() && !member.metadata().leaving())
+        .flatMap(member -> member.metadata().linkAddress().stream())
+        .toList();
+  }
+
+  /** The last known link addresses of these nodes, even if they seem to have failed. */
+  public List<InetSocketAddress> addressesOf(Set<NodeId> nodes) {
+    return nodes.stream()
+        .filter(node -> !node.equals(system.node()))
+        .flatMap(node -> membership.member(node.name()).stream())
         .flatMap(member -> member.metadata().linkAddress().stream())
         .toList();
   }

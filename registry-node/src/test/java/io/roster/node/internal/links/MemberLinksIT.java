@@ -7,6 +7,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.gossip.GossipSetup;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,7 +18,7 @@ class MemberLinksIT {
   void early_listeners_run_first_and_on_the_same_thread() throws Exception {
     var options = NodeOptions.loopback("a");
     var calls = new LinkedBlockingQueue<String>();
-    try (var setup = new GossipSetup(options);
+    try (var setup = new GossipSetup(options, Optional.empty());
         var system = ProcessSystem.builder(setup.chooseId()).build();
         var transport = MemberLinks.bind(system.node(), options);
         var gossip = setup.start(system.node(), Part.start(system, "gossip"), _ -> {});

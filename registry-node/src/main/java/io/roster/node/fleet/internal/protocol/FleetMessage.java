@@ -18,6 +18,7 @@ public sealed interface FleetMessage
         FleetMessage.Wake,
         FleetMessage.NotStarted,
         FleetMessage.Failed,
+        FleetMessage.Store,
         FleetMessage.Probe,
         FleetMessage.CallFailed {
 
@@ -52,6 +53,9 @@ public sealed interface FleetMessage
       STILL_CANNOT_START
     }
   }
+
+  /** The sender keeps its workers in the database with this id. */
+  record Store(String id) implements FleetMessage {}
 
   /** Looks for a {@link CallCycle}. {@code to} is the receiver of the last call. */
   record Probe(Pid to, List<CallCycle.Hop> hops) implements FleetMessage {}

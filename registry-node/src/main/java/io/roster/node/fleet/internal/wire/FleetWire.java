@@ -61,6 +61,7 @@ public final class FleetWire {
               .setReason(reason)
               .setCannotStart(kind != Kind.RESTARTS)
               .setRepeated(kind == Kind.STILL_CANNOT_START);
+      case FleetMessage.Store(String id) -> notice(frame).setStore(id);
       case FleetMessage.Probe(var to, var hops) -> {
         var out = notice(frame).getProbeBuilder().setTo(toProto(to));
         for (Hop hop : hops) {
@@ -123,6 +124,7 @@ public final class FleetWire {
             failure.getReason(),
             failure.getCannotStart() ? delayed : Kind.RESTARTS);
       }
+      case STORE -> new FleetMessage.Store(frame.getStore());
       case PROBE -> {
         var probe = frame.getProbe();
         int hops = probe.getHopsCount();

@@ -1,0 +1,68 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallResult;
+import io.roster.net.internal.entry.NameResolver;
+import io.roster.net.internal.entry.WorkerRoute;
+import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.KeptStates;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.worker.WorkerRef;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** What the other parts of a node need of its fleet. No method waits for a database. */
+public interface NodeFleet extends Fleet {
+
+  /**
+   * How this node and its database are doing.
+   *
+   * @param location without any password
+   * @param problem why the database does not answer, if it does not
+   * @param side the nodes that run the workers
+   * @param ids the number of stored ids of each type, a few seconds ago
+   * @param warnings settings of the database that weaken the guarantees
+   */
+  record StoreStatus(
+      String location,
+      ShardNode.Standing standing,
+      Optional<String> problem,
+      Set<NodeId> side,
+      Map<String, Long> ids,
+      List<String> warnings) {}
+
+  /** A reference to any owner of a global name. It waits if the name is a worker's. */
+  <M> WorkerRef<M> ref(ProcessName name);
+
+  /** Like {@link #locate}, but fails unless the name is declared with this type. */
+  CompletableFuture<CallResult<Pid>> locateDeclared(
+      ProcessName name, String workerType, Optional<Pid> gone, Duration timeout);
+
+  /** See {@link NameResolver#route}. */
+  default Optional<WorkerRoute> route(ProcessName name, String workerType) {
+    return Optional.empty();
+  }
+
+  /** Like {@link #isDesired}, but with a database, any id counts. */
+  boolean isWorker(ProcessName name);
+
+  /** Like {@link #workers()}, but with a database, it leaves out idle ids, and is not sorted. */
+  List<WorkerView> activeWorkers();
+
+  KeptStates keptStates();
+
+  /** Empty without a database. */
+  default Optional<StoreStatus> storeStatus() {
+    return Optional.empty();
+  }
+
+  /** Completes if this node must stop, because its cluster has another store. */
+  CompletableFuture<String> refusal();
+}

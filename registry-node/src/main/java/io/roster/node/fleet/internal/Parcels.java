@@ -1,0 +1,478 @@
+package io.roster.node.fleet.internal;
+
+import com.google.common.util.concurrent.RateLimiter;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Named;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Request;
+import io.roster.core.internal.process.Request.Outcome;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.codec.ReplyAddresses;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Router;
+import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
+import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.internal.text.Words;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries messages between the {@link Router}, other nodes and the workers' mailboxes. */
+final class Parcels implements Router.Host {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Parcels.class);
+
+  /** How long a cast or a stop waits for an owner. */
+  private static final long CAST_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** How long casts are refused here after another node has found a mailbox full. */
+  private static final Duration FULL_PAUSE = Duration.ofMillis(20);
+
+  /** The body of a wake or a stop. */
+  static final Object NO_BODY = "";
+
+  /** A worker with its shard, and the alias that its type must have, if any. */
+  record Address(ShardId shard, ProcessName worker, String type) {}
+
+  private final ShardHost host;
+  private final ProcessSystem system;
+  private final SignalGateway gateway;
+  private final MessageTypes types;
+  private final ReplyAddresses replies;
+  private final Map<ProcessName, CallFailure> full = new ConcurrentHashMap<>();
+  private final RateLimiter warnings = RateLimiter.create(1);
+
+  Parcels(ShardHost host) {
+    this.host = host;
+    system = host.runtime.system;
+    gateway = SignalGateway.of(system);
+    types = host.runtime.ports.messages().types();
+    replies = alias -> ReplyTo.of(system, alias);
+  }
+
+  static Lane laneOf(ShardId shard) {
+    return Lane.data(laneKey(shard));
+  }
+
+  private static long laneKey(ShardId shard) {
+    return shard.hashCode() & Integer.MAX_VALUE;
+  }
+
+  // Sending. Thread-safe, like everything here.
+
+  /** The request has its deadline. An {@link Encoded} body is a client's. */
+  void call(Address to, Parcel.Kind kind, Request request, Object body) {
+    var _ = request.prepare(body, () -> host.processOf(to.worker));
+    host.router.send(to.shard, new Outgoing(to, kind, request, request.message()));
+  }
+
+  /** Returns the failure, if there is one at once. An {@link Encoded} body is a client's. */
+  Optional<CallFailure> cast(Address to, Parcel.Kind kind, Signal.Message message) {
+    CallFailure refusal = full.isEmpty() ? null : full.get(to.worker);
+    if (refusal != null && kind == Parcel.Kind.MESSAGE) {
+      return Optional.of(refusal);
+    }
+    var parcel = new Outgoing(to, kind, null, message);
+    parcel.sender = Thread.currentThread();
+    host.router.send(to.shard, parcel);
+    parcel.sender = null;
+    return Optional.ofNullable(parcel.failure);
+  }
+
+  @Override
+  public boolean offer(Header lease, Parcel parcel) {
+    return offer(lease.shard(), lease.epoch(), parcel);
+  }
+
+  private boolean offer(ShardId id, long epoch, Parcel parcel) {
+    Shard shard = host.node.find(id).orElse(null);
+    return shard != null && shard.offer(epoch, parcel);
+  }
+
+  @Override
+  public boolean sendMarker(Header lease) {
+    return host.send(lease.owner().orElseThrow(), new ShardTraffic.Marker(lease, false))
+        instanceof Sent.Queued;
+  }
+
+  @Override
+  public void onHolding(ShardId shard) {
+    host.execute(() -> host.node.onHolding(shard));
+  }
+
+  /** Sends a message of a worker that moves to its successor, on the lane of their shard. */
+  void forward(Header lease, Pid to, Signal.Message message) {
+    if (system.dropIfExpired(message)) {
+      return;
+    }
+    var from = new Pid(system.node(), laneKey(lease.shard()));
+    SendResult result = gateway.deliver(from, to, message);
+    Ref call = message.monitor();
+    if (!(result instanceof SendResult.Delivered)) {
+      String reason = "worker %s moved, and the message cannot follow: %s".formatted(to, result);
+      LOG.warn("{}", reason);
+      if (call != null) {
+        host.runtime.probes.refuse(OpenCalls.addressOf(call), reason);
+      }
+    }
+  }
+
+  /** Detaches a message from a process that exits without having run it. */
+  Optional<Parcel> takeBack(Slot slot, Signal.Message message) {
+    var to = new Address(slot.lease().shard(), slot.name(), slot.lease().type());
+    Ref monitor = message.monitor();
+    if (monitor == null) {
+      return Optional.of(new Outgoing(to, Parcel.Kind.MESSAGE, null, message));
+    }
+    Alias call = OpenCalls.addressOf(monitor);
+    if (call.node().equals(system.node())) {
+      return gateway.request(call).map(request -> recall(to, Parcel.Kind.MESSAGE, request));
+    }
+    var letter =
+        new Letter(to.shard, 0, to.worker, Parcel.Kind.MESSAGE, to.type, call.id(), Contents.NONE);
+    return gateway.endMonitor(call)
+        ? Optional.of(new Incoming(call.node(), letter, message))
+        : Optional.empty();
+  }
+
+  private Parcel recall(Address to, Parcel.Kind kind, Request request) {
+    request.recall();
+    return new Outgoing(to, kind, request, request.message());
+  }
+
+  // Receiving, on an I/O thread
+
+  void onLetter(NodeId from, Letter letter) {
+    Contents contents = letter.contents();
+    Optional<Alias> call =
+        letter.call() == 0 ? Optional.empty() : Optional.of(new Alias(from, letter.call()));
+    Object body;
+    try {
+      body = letter.kind() == Parcel.Kind.MESSAGE ? decode(contents, call) : NO_BODY;
+    } catch (CodecException e) {
+      refuse(from, letter, new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+      return;
+    }
+    var message =
+        Signal.Message.withBudget(body, contents.budgetMillis())
+            .withMonitor(letter.call() == 0 ? null : new Ref(from, letter.call()))
+            .withTrace(contents.traceparent());
+    if (!offer(letter.shard(), letter.epoch(), new Incoming(from, letter, message))) {
+      giveBack(from, letter, letter.epoch());
+    }
+  }
+
+  private Object decode(Contents contents, Optional<Alias> call) throws CodecException {
+    return contents.isFromClient()
+        ? types.decodeFromClient(new Encoded(contents.type(), contents.value(), call), system)
+        : types.decode(contents.type(), contents.value(), replies);
+  }
+
+  private void giveBack(NodeId to, Letter letter, long epoch) {
+    Contents contents = letter.call() == 0 ? letter.contents() : Contents.NONE;
+    var back =
+        new Letter(
+            letter.shard(),
+            epoch,
+            letter.worker(),
+            letter.kind(),
+            letter.type(),
+            letter.call(),
+            contents);
+    var _ = host.send(to, new ShardTraffic.Returned(back));
+  }
+
+  /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
+  private void refuse(NodeId to, Letter letter, CallFailure failure) {
+    var refusal = new ShardTraffic.Refusal(letter.worker(), letter.call(), failure);
+    var _ = letter.call() == 0 ? host.offer(to, Lane.data(0), refusal) : host.send(to, refusal);
+  }
+
+  void onReturned(Letter letter) {
+    var to = new Address(letter.shard(), letter.worker(), letter.type());
+    Optional<Parcel> parcel;
+    if (letter.call() != 0) {
+      parcel = request(letter.call()).map(request -> recall(to, letter.kind(), request));
+    } else {
+      parcel = reread(to, letter);
+    }
+    parcel.ifPresent(it -> host.router.onReturned(letter.shard(), letter.epoch(), it));
+  }
+
+  private Optional<Parcel> reread(Address to, Letter cast) {
+    Contents contents = cast.contents();
+    try {
+      Object body =
+          cast.kind() == Parcel.Kind.MESSAGE ? decode(contents, Optional.empty()) : NO_BODY;
+      var message = new Signal.Message(body).withTrace(contents.traceparent());
+      return Optional.of(new Outgoing(to, cast.kind(), null, message));
+    } catch (CodecException e) {
+      warn(to.worker, new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+      return Optional.empty();
+    }
+  }
+
+  void onRefusal(ShardTraffic.Refusal refusal) {
+    ProcessName worker = refusal.worker();
+    if (refusal.call() != 0) {
+      request(refusal.call()).ifPresent(request -> refuse(request, worker, refusal.failure()));
+      return;
+    }
+    warn(worker, refusal.failure());
+    if (refusal.failure() instanceof CallFailure.Overloaded
+        && full.put(worker, refusal.failure()) == null) {
+      var _ = host.runtime.part.timers().after(FULL_PAUSE, () -> full.remove(worker));
+    }
+  }
+
+  private Optional<Request> request(long call) {
+    return gateway.request(new Alias(system.node(), call));
+  }
+
+  private void refuse(Request request, ProcessName worker, CallFailure failure) {
+    var name = new Named(worker, system.node().name());
+    request.refuse(
+        switch (failure) {
+          case CallFailure.NoSuchName _ -> new Outcome.ServerEnded(name, ExitReason.noProcess());
+          case CallFailure.Overloaded(_, long queued) ->
+              new Outcome.Refused(new SendResult.Overloaded(name, queued));
+          case CallFailure.TooLarge(long bytes, long bytesMax) ->
+              new Outcome.Refused(new SendResult.TooLarge(bytes, bytesMax));
+          case CallFailure.NotEncodable(String detail) ->
+              new Outcome.Refused(new SendResult.NotEncodable(detail));
+          case CallFailure.NotSent(String detail) -> new Outcome.NotSent(detail);
+          default -> new Outcome.NotSent(failure.toString());
+        });
+  }
+
+  void warn(ProcessName worker, CallFailure failure) {
+    if (warnings.tryAcquire()) {
+      LOG.warn("worker {}: dropped a message: {}", worker, Words.of(failure));
+    }
+  }
+
+  /** A parcel on the node of its sender. */
+  private final class Outgoing implements Parcel {
+    private final Address to;
+    private final Kind kind;
+    private final @Nullable Request request;
+    private final Signal.Message message;
+
+    /** Set when a cast is first found waiting. */
+    private long dueNanos;
+
+    /** The thread that waits for the result of a cast. */
+    private volatile @Nullable Thread sender;
+
+    private @Nullable CallFailure failure;
+
+    Outgoing(Address to, Kind kind, @Nullable Request request, Signal.Message message) {
+      this.to = to;
+      this.kind = kind;
+      this.request = request;
+      this.message = message;
+    }
+
+    @Override
+    public ProcessName worker() {
+      return to.worker;
+    }
+
+    @Override
+    public Kind kind() {
+      return kind;
+    }
+
+    @Override
+    public String type() {
+      return to.type;
+    }
+
+    @Override
+    public boolean isDue() {
+      if (request != null) {
+        return request.isDone() || ShardHost.isDue(message.deadlineNanos());
+      }
+      dueNanos = dueNanos == 0 ? System.nanoTime() + CAST_NANOS : dueNanos;
+      return System.nanoTime() - dueNanos >= 0;
+    }
+
+    @Override
+    public boolean transmit(Header lease) {
+      if (request != null && request.isDone()) {
+        return true;
+      }
+      Letter letter;
+      try {
+        long call = request == null ? 0 : request.alias().id();
+        letter = new Letter(to.shard, lease.epoch(), to.worker, kind, to.type, call, contents());
+      } catch (CodecException e) {
+        fail(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+        return true;
+      }
+      NodeId owner = lease.owner().orElseThrow();
+      SendResult result =
+          request == null
+              ? send(owner, letter)
+              : request.transmit(owner, laneKey(to.shard), () -> send(owner, letter));
+      if (result instanceof SendResult.ConnectionLost) {
+        return false;
+      }
+      if (!(result instanceof SendResult.Delivered)) {
+        fail(CallFailure.of(result));
+      }
+      return true;
+    }
+
+    private Contents contents() throws CodecException {
+      long budget = request == null ? 0 : message.budgetMillis();
+      if (kind != Kind.MESSAGE) {
+        return new Contents("", ByteString.EMPTY, false, budget, "");
+      }
+      Object body = message.body();
+      Encoded encoded = body instanceof Encoded bytes ? bytes : types.encode(body);
+      return new Contents(
+          encoded.type(), encoded.value(), body instanceof Encoded, budget, message.traceparent());
+    }
+
+    private SendResult send(NodeId owner, Letter letter) {
+      return switch (host.offer(owner, laneOf(to.shard), letter)) {
+        case Sent.Queued() -> SendResult.delivered();
+        case Sent.NotConnected() -> new SendResult.ConnectionLost(owner.name());
+        case Sent.Overloaded(long buffered) ->
+            new SendResult.Overloaded(new Named(to.worker, owner.name()), buffered);
+        case Sent.TooLarge(long bytes, long bytesMax) -> new SendResult.TooLarge(bytes, bytesMax);
+      };
+    }
+
+    @Override
+    public void deliver(Pid process) {
+      if (request != null && kind == Kind.WAKE) {
+        var _ = request.reply(process);
+        return;
+      }
+      Object body;
+      try {
+        body =
+            message.body() instanceof Encoded bytes
+                ? types.decodeFromClient(bytes, system)
+                : message.body();
+      } catch (CodecException e) {
+        fail(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+        return;
+      }
+      if (request != null) {
+        request.deliver(process, body);
+        return;
+      }
+      var cast = new Signal.Message(body, message.deadlineNanos(), null, message.traceparent());
+      SendResult result = gateway.offer(process, cast);
+      if (!(result instanceof SendResult.Delivered)) {
+        fail(CallFailure.of(result));
+      }
+    }
+
+    @Override
+    public void giveBack(Header lease) {
+      host.router.onReturned(to.shard, lease.epoch(), this);
+    }
+
+    @Override
+    public void fail(CallFailure why) {
+      if (request != null) {
+        refuse(request, to.worker, why);
+      } else if (Thread.currentThread().equals(sender)) {
+        failure = why;
+      } else {
+        warn(to.worker, why);
+      }
+    }
+  }
+
+  /** A parcel from the router of another node. */
+  private final class Incoming implements Parcel {
+    private final NodeId from;
+    private final Letter letter;
+    private final Signal.Message message;
+
+    Incoming(NodeId from, Letter letter, Signal.Message message) {
+      this.from = from;
+      this.letter = letter;
+      this.message = message;
+    }
+
+    @Override
+    public ProcessName worker() {
+      return letter.worker();
+    }
+
+    @Override
+    public Kind kind() {
+      return letter.kind();
+    }
+
+    @Override
+    public String type() {
+      return letter.type();
+    }
+
+    @Override
+    public boolean isDue() {
+      return ShardHost.isDue(message.deadlineNanos());
+    }
+
+    @Override
+    public boolean transmit(Header lease) {
+      throw new IllegalStateException("invariant: only the sender's router holds a parcel");
+    }
+
+    @Override
+    public void deliver(Pid process) {
+      if (letter.kind() == Kind.WAKE) {
+        var _ = gateway.offer(new Alias(from, letter.call()), new Signal.Message(process));
+        return;
+      }
+      Ref monitor = message.monitor();
+      if (monitor != null) {
+        gateway.acceptCall(monitor, process);
+      }
+      if (gateway.offer(process, message) instanceof SendResult.Overloaded full) {
+        fail(CallFailure.of(full));
+      }
+    }
+
+    @Override
+    public void giveBack(Header lease) {
+      Parcels.this.giveBack(from, letter, lease.epoch());
+    }
+
+    @Override
+    public void fail(CallFailure failure) {
+      refuse(from, letter, failure);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.roster.node.fleet.internal;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.EvictingQueue;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.DrainReport;
+import io.roster.node.fleet.FleetStats;
+import io.roster.node.fleet.MoveView;
+import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Slot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/** Counts the starts, failures and moves of this node's workers, and delays their restarts. */
+final class RunningWorkers {
+
+  private static final int REMEMBERED_MAX = 10_000;
+  private static final int MOVES_MAX = 256;
+  private static final long FIRST_DELAY_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long DELAY_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
+  /** The first restart is immediate. Then the delay doubles. */
+  private record Delay(int failures, long sinceNanos, String reason) {
+    long nanos() {
+      return failures == 1
+          ? 0
+          : Math.min(DELAY_NANOS_MAX, FIRST_DELAY_NANOS << Math.min(failures - 2, 20));
+    }
+  }
+
+  private final WorkerRuntime runtime;
+
+  // Thread-safe.
+  private final Cache<ProcessName, Delay> delays =
+      CacheBuilder.newBuilder().maximumSize(REMEMBERED_MAX).build();
+
+  /** Workers whose process or node has failed, and that have not run since. */
+  private final Cache<ProcessName, Boolean> failed =
+      CacheBuilder.newBuilder().maximumSize(REMEMBERED_MAX).build();
+
+  private final LongAdder started = new LongAdder();
+
+  // Confined to the part.
+  private final Queue<MoveView> recent = EvictingQueue.create(MOVES_MAX);
+  private long movedOut;
+  private long movedIn;
+  private long aborted;
+  private long shutDown;
+
+  RunningWorkers(WorkerRuntime runtime) {
+    this.runtime = runtime;
+  }
+
+  /** Why a worker must wait for its next start. Thread-safe, like the methods that take a slot. */
+  Optional<String> delay(ProcessName worker) {
+    Delay delay = delays.getIfPresent(worker);
+    return delay != null && runtime.now() - delay.sinceNanos < delay.nanos()
+        ? Optional.of(delay.reason)
+        : Optional.empty();
+  }
+
+  void onStarted(Slot slot, boolean hasRun) {
+    if (!slot.hasMoved()) {
+      countStart(hasRun && failed.asMap().remove(slot.name()) != null);
+    }
+  }
+
+  void onRestarted(Slot slot, ExitReason reason) {
+    countStart(true);
+    report(slot, WorkerFailures.describe(reason), Kind.RESTARTS);
+  }
+
+  private void countStart(boolean isRestart) {
+    started.increment();
+    runtime.meters.starts.increment();
+    if (isRestart) {
+      runtime.meters.restarts.increment();
+    }
+  }
+
+  /** A worker that has never run is not kept, so there is nothing to delay. */
+  void onFailedStart(Slot slot, String reason, boolean hasNeverRun) {
+    boolean isDelayed = hasNeverRun || delayRestart(slot.name(), reason);
+    report(slot, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
+  }
+
+  void onExited(Slot slot, ExitReason reason, boolean hasServed) {
+    if (hasServed || reason.equals(Slot.STOPPED)) {
+      delays.invalidate(slot.name());
+    }
+    if (reason.isRelinquished() || reason.equals(Slot.PASSIVATED) || reason.equals(Slot.STOPPED)) {
+      return;
+    }
+    String text = WorkerFailures.describe(reason);
+    if (slot.lease().shard().isDeclared() && !reason.equals(Slot.REPLACED)) {
+      var _ = delayRestart(slot.name(), text);
+    }
+    if (!reason.isExpected()) {
+      onFailed(slot.name());
+      report(slot, text, Kind.RESTARTS);
+    }
+  }
+
+  /** The next start of this worker is a restart. Thread-safe. */
+  void onFailed(ProcessName worker) {
+    failed.put(worker, true);
+  }
+
+  /** A new worker of this name does not inherit a delay. Thread-safe. */
+  void forget(ProcessName worker) {
+    delays.invalidate(worker);
+  }
+
+  private boolean delayRestart(ProcessName worker, String reason) {
+    long now = runtime.now();
+    Delay last = delays.getIfPresent(worker);
+    boolean isRecent = last != null && now - last.sinceNanos < last.nanos() + DELAY_NANOS_MAX;
+    delays.put(worker, new Delay(last != null && isRecent ? last.failures + 1 : 1, now, reason));
+    return isRecent;
+  }
+
+  private void report(Slot slot, String reason, Kind kind) {
+    runtime.meters.ofType(slot.lease().type()).failures().increment();
+    runtime.failures.add(slot.name(), reason, kind == Kind.CANNOT_START);
+    runtime.broadcast(new FleetMessage.Failed(slot.name(), reason, kind));
+  }
+
+  // On the part
+
+  void onMoveEnded(ShardNode.Moving move, Optional<String> failure) {
+    int count = move.workers().size();
+    if (failure.isPresent()) {
+      aborted += count;
+      runtime.meters.movesAborted.increment(count);
+    } else if (move.isLeaving()) {
+      movedOut += count;
+      runtime.meters.movesOut.increment(count);
+    } else {
+      movedIn += count;
+      runtime.meters.movesIn.increment(count);
+    }
+    views(move, failure.map(reason -> "stayed: " + reason).orElse("moved"), true)
+        .forEach(recent::add);
+  }
+
+  void onShutDown(int workers) {
+    shutDown += workers;
+  }
+
+  /** The workers that have left this node since its start. */
+  DrainReport departures() {
+    return new DrainReport((int) movedOut, (int) shutDown);
+  }
+
+  List<MoveView> moves(List<ShardNode.Moving> active) {
+    var views = new ArrayList<>(recent);
+    active.forEach(
+        move -> views(move, move.isLeaving() ? "leaving" : "arriving", false).forEach(views::add));
+    return views;
+  }
+
+  private Stream<MoveView> views(ShardNode.Moving move, String phase, boolean isOver) {
+    NodeName from = move.isLeaving() ? runtime.self : move.peer().name();
+    NodeName to = move.isLeaving() ? move.peer().name() : runtime.self;
+    return move.workers().stream()
+        .limit(MOVES_MAX)
+        .map(worker -> new MoveView(worker, from, to, phase, isOver, age(move)));
+  }
+
+  private Duration age(ShardNode.Moving move) {
+    return Duration.ofNanos(runtime.now() - move.startNanos());
+  }
+
+  FleetStats stats(int running, List<ShardNode.Moving> active, long framesRefused) {
+    return new FleetStats(
+        running,
+        started.sum(),
+        movedOut,
+        movedIn,
+        aborted,
+        active.stream().mapToInt(move -> Math.max(1, move.workers().size())).sum(),
+        active.stream().map(this::age).max(Duration::compareTo).orElse(Duration.ZERO),
+        framesRefused);
+  }
+}

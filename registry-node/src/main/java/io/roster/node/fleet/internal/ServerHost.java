@@ -1,0 +1,563 @@
+package io.roster.node.fleet.internal;
+
+import static java.util.Objects.requireNonNullElseGet;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.HostedProcess;
+import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.machine.Machine;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessExit;
+import io.roster.core.process.ProcessReport;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.StartOptions;
+import io.roster.core.server.Follow;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
+import io.roster.core.server.ServerSignal;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.node.fleet.internal.WorkerBoundary.OwnMessage;
+import io.roster.node.internal.metrics.MessageMeter;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
+
+/**
+ * The process of one worker: runs its {@link UserServer}, and holds its messages and its output. A
+ * subclass decides when it serves, and when its output leaves. Confined to the process, except for
+ * {@link #pid}, {@link #send} and the volatile fields.
+ *
+ * <p>If a handler throws, the process exits and this object continues in a new one, its heir. The
+ * held messages and output stay, so a restart does not wait for the store. This object's lock keeps
+ * an heir waiting until its predecessor is done.
+ */
+@SuppressWarnings("NullAway.Init") // start and init set the process
+abstract class ServerHost<S, M, A>
+    implements GenServer<Object, Object>, Labelled, UserCodeRuns.Assistant {
+
+  static final ExitReason WRITE_UNCERTAIN =
+      new ExitReason.Shutdown("replaced during a write that may have been stored");
+
+  private static final String MDC_KEY = "worker";
+
+  /**
+   * A restart that fails by itself within this time has not started. Others are not a busy loop.
+   */
+  private static final long START_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** How long a failed caller waits for the heir's name, so that its next call finds that name. */
+  private static final long RENAME_MILLIS = 250;
+
+  private enum Marker {
+    /** Follows the messages that an heir has inherited. */
+    INHERITED
+  }
+
+  /** A failed handler, until the process exits. */
+  private record Crash(Object item, Throwable thrown) {}
+
+  final WorkerRuntime fleet;
+  final ProcessSystem system;
+  final ProcessName name;
+  final WorkerType<S, M, A> type;
+  final UserServer<S, M, A> server;
+  final HeldMessages held;
+  final MessageMeter meter;
+  final HeldOutput output;
+  final UserCodeRuns runs;
+  final OpenCalls calls;
+  private final WorkerBoundary boundary;
+
+  ProcessContext self;
+  HostedProcess hosted;
+
+  /** The number of messages that it has handled, with or without success. */
+  long handled;
+
+  private int postponed;
+  private long idleTimeoutNanos = Machine.NEVER;
+
+  /** The message or signal whose handler runs. */
+  private @Nullable Object current;
+
+  /** What the running code of the server handles. */
+  private Origin origin = Origin.INIT;
+
+  private @Nullable Crash crash;
+
+  /** The number of the last message whose handler failed. */
+  private long failedNumber;
+
+  /** The exit reason of the previous process. */
+  private @Nullable ExitReason lastCrash;
+
+  /** When an heir started its server. */
+  private long restartNanos;
+
+  /** Thrown by the server, and rethrown after the last good state is stored. */
+  private @Nullable Throwable failure;
+
+  private volatile Pid pid;
+
+  /** Whether the mailbox has messages from before the last restart. They are held first. */
+  volatile boolean isInheriting;
+
+  /** Whether the last process has taken a message from another one. */
+  volatile boolean hasServed;
+
+  /** Whether the process ends because {@code init}, or what it has set off, has failed. */
+  volatile boolean hasFailedToStart;
+
+  /** Makes the process exit after the current item. */
+  volatile @Nullable ExitReason exitReason;
+
+  ServerHost(WorkerRuntime fleet, ProcessName name, WorkerType<S, M, A> type) {
+    this.fleet = fleet;
+    this.name = name;
+    this.type = type;
+    system = fleet.system;
+    runs = new UserCodeRuns(fleet, name, this);
+    calls = new OpenCalls(fleet);
+    server = new UserServer<>(fleet, type, name, calls);
+    held = new HeldMessages(system, fleet.ports.messages());
+    meter = new MessageMeter(fleet.meters.ofType(type.alias()));
+    output = new HeldOutput(type.durability().holdsAnswers());
+    boundary = new WorkerBoundary(fleet, this, output, !type.durability().holdsAnswers());
+  }
+
+  // What a subclass decides
+
+  /** Arranges to hear of the exit of a new process. Runs on any thread. */
+  abstract void watch(Pid process);
+
+  /** The first process begins. */
+  abstract Init<Object> onInit();
+
+  /** Whether a message is the subclass's own, and not for the server. */
+  abstract boolean isControl(Object message);
+
+  /**
+   * Acts on a message of its own, or on one that is now held, and then serves what it may. Returns
+   * as soon as {@link #hasCrashed}.
+   */
+  abstract void proceed(Object item);
+
+  void beforeHandler() {}
+
+  /** {@link #handled} has grown. {@code stop} is the reason if the handler wants to exit. */
+  abstract void onHandled(@Nullable ExitReason stop);
+
+  /** A handler has failed, and no heir continues. */
+  abstract void onStop(ExitReason reason);
+
+  /** Completes when the next heir has the worker's name. */
+  abstract CompletableFuture<Boolean> whenRenamed();
+
+  /** The process has exited, and an heir continues. */
+  abstract void onRestart(ExitReason reason);
+
+  /** The process is about to wait. Returns how many messages count against the mailbox's limit. */
+  abstract int beforeWaiting();
+
+  /** Whether {@code terminate} may send. */
+  abstract boolean maySendAtExit(ExitReason reason);
+
+  // The process
+
+  final synchronized void start() {
+    runAs(spawn());
+  }
+
+  private Pid spawn() {
+    return begin(system, StartOptions.DEFAULT.withMailboxMax(type.mailboxMax())).pid();
+  }
+
+  private void runAs(Pid process) {
+    pid = process;
+    watch(process);
+  }
+
+  final ProcessName name() {
+    return name;
+  }
+
+  /** Changes with each restart. */
+  public final Pid pid() {
+    return pid;
+  }
+
+  /** A full mailbox accepts it too. */
+  final void send(Object message) {
+    SignalGateway.of(system).inform(pid, message);
+  }
+
+  final boolean hasCrashed() {
+    return crash != null;
+  }
+
+  /** Whether the worker must not restart after this exit. */
+  boolean isFinal(ExitReason reason) {
+    return switch (type.restart()) {
+      case PERMANENT -> false;
+      case TRANSIENT -> reason instanceof ExitReason.Normal;
+      case TEMPORARY -> !reason.isRelinquished();
+    };
+  }
+
+  @Override
+  public final String label() {
+    return type.alias();
+  }
+
+  @Override
+  public final synchronized Init<Object> init(ProcessContext self) {
+    this.self = self;
+    hosted = new HostedProcess(self);
+    self.setLabel(name.value());
+    if (isInheriting) {
+      postponed = 0;
+      return Init.ok(name);
+    }
+    hosted.setBoundary(boundary);
+    return onInit();
+  }
+
+  @Override
+  public final Next<Object> handle(Object message, Object unused) throws Exception {
+    if (message == Marker.INHERITED || isControl(message)) {
+      return receive(message, null);
+    }
+    return switch (message) {
+      case OwnMessage own when isVoid(own) -> {
+        ExitReason reason = requireNonNullElseGet(lastCrash, ExitReason::killed);
+        calls.lostWith(own.body()).ifPresent(call -> calls.fail(hosted, call, reason));
+        yield next();
+      }
+      case OwnMessage own -> receive(self.envelope(own.body()), own.origin());
+      default -> receive(self.envelope(message), Origin.OTHERS);
+    };
+  }
+
+  /** Whether it has ended with an earlier process, or a failed handler has sent it. */
+  private boolean isVoid(OwnMessage own) {
+    return !own.from().equals(pid)
+        && (own.origin() == Origin.PROCESS || own.number() == failedNumber);
+  }
+
+  @Override
+  public final Next<Object> handleSignal(ServerSignal signal, Object unused) throws Exception {
+    if (signal instanceof ServerSignal.IdleTimeout) {
+      idleTimeoutNanos = Machine.NEVER;
+    }
+    return receive(signal, Origin.PROCESS);
+  }
+
+  /** {@code cause} is null unless the item is for the server. */
+  private Next<Object> receive(Object item, @Nullable Origin cause) throws Exception {
+    try (var _ = MDC.putCloseable(MDC_KEY, name.value())) {
+      if (cause != null) {
+        held.add(item, cause);
+      } else if (item == Marker.INHERITED) {
+        isInheriting = false;
+      }
+      proceed(item);
+      if (crash != null) {
+        return exitToHeir(crash);
+      }
+    }
+    return next();
+  }
+
+  private Next<Object> next() throws Exception {
+    Object visibleState = server.state().<Object>map(state -> state).orElse(name);
+    ExitReason reason = exitReason;
+    if (reason != null) {
+      return switch (failure) {
+        case null -> Next.stop(reason, visibleState);
+        case Error error -> throw error;
+        case Exception exception -> throw exception;
+        default -> throw new IllegalStateException(failure);
+      };
+    }
+    if (held.size() == 0) {
+      meter.onNothingHeld();
+    }
+    int waiting = beforeWaiting();
+    if (postponed != waiting) {
+      postponed = waiting;
+      var _ = self.postponed(postponed);
+    }
+    // Internal messages also cancel the idle timeout, so set the remaining time again.
+    return idleTimeoutNanos == Machine.NEVER
+        ? Next.proceed(visibleState)
+        : Next.proceed(visibleState)
+            .withIdleTimeout(
+                Duration.ofNanos(Math.max(0, idleTimeoutNanos - system.ticker().nowNanos())));
+  }
+
+  @Override
+  public void terminate(ExitReason reason, Object unused) throws Exception {
+    self.sendThrough(maySendAtExit(reason) ? Runnable::run : _ -> {});
+    try (var _ = MDC.putCloseable(MDC_KEY, name.value())) {
+      server.terminate(reason);
+    }
+  }
+
+  // Messages
+
+  /** A message that was held is not fresh: its tracing span has ended, so it needs a new one. */
+  final void serve(Object item, boolean isFresh) {
+    origin = held.takeOrigin(item);
+    if (origin == Origin.OTHERS && !hasServed) {
+      hasServed = true;
+    }
+    long startNanos = meter.begin(item);
+    beforeHandler();
+    output.begin(handled + 1);
+    Next<S> next;
+    try {
+      next = runHandler(item, isFresh);
+      // Not inside the run: a write must not contain a message that the machine has not counted.
+      accept(next.state());
+    } catch (Throwable thrown) {
+      var _ = boundary.takeExcess();
+      onFailure(item, thrown);
+      return;
+    }
+    if (item instanceof Signal.Message message && type.durability().holdsAnswers()) {
+      output.remember(message);
+    }
+    meter.end(item, startNanos, output);
+    handled++;
+    if (!type.isMovable()) {
+      calls.addIfDeferred(item, hosted);
+    }
+    switch (next) {
+      case Next.Proceed<S>(S _, Follow follow) -> follow(follow);
+      case Next.Unhandled<S> _ -> reportUnhandled(item);
+      case Next.Stop<S> _ -> {}
+    }
+    onHandled(next instanceof Next.Stop<S>(ExitReason reason, S _) ? reason : null);
+  }
+
+  /** If output waits for a write, a message and its continuations succeed or fail together. */
+  private Next<S> runHandler(Object item, boolean isFresh) throws Exception {
+    current = item;
+    enterUserCode();
+    try {
+      Next<S> next =
+          !isFresh && item instanceof Signal.Message late && late.isTraced()
+              ? system.tracing().handle(late.body(), late.traceparent(), () -> server.handle(item))
+              : server.handle(item);
+      while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
+          && system.isAlive(self.pid())) {
+        if (type.durability().holdsAnswers()) {
+          server.continueWith(after);
+        } else {
+          accept(after);
+          output.flush();
+        }
+        next = server.handle(new Signal.Message(more));
+      }
+      return next;
+    } finally {
+      runs.leave();
+      current = null;
+    }
+  }
+
+  private void accept(S state) {
+    Optional<String> excess = boundary.takeExcess();
+    if (excess.isPresent()) {
+      throw new IllegalStateException("the reply cannot be sent: " + excess.get());
+    }
+    server.accept(state);
+  }
+
+  /** Whether the handler of this call runs, and its changes can be discarded. */
+  boolean canUndo(Alias call) {
+    return type.isMovable()
+        && current instanceof Signal.Message message
+        && new Ref(call.node(), call.id()).equals(message.monitor());
+  }
+
+  /** Confined to the process. */
+  Origin origin() {
+    return origin;
+  }
+
+  /** Where a call to this worker is. Confined to the process. */
+  CallProbes.Position positionOf(Ref call) {
+    if (!hosted.isAwaited(call)) {
+      return CallProbes.Position.ELSEWHERE;
+    }
+    if (current instanceof Signal.Message message && call.equals(message.monitor())) {
+      return CallProbes.Position.BEING_HANDLED;
+    }
+    return held.hasCall(call) || hosted.hasQueued(call)
+        ? CallProbes.Position.QUEUED
+        : CallProbes.Position.ELSEWHERE;
+  }
+
+  final void follow(Follow follow) {
+    switch (follow) {
+      case Follow.IdleAfter(Duration timeout) ->
+          idleTimeoutNanos = system.ticker().nowNanos() + timeout.toNanos();
+      case Follow.Nothing _ -> idleTimeoutNanos = Machine.NEVER;
+      case Follow.Continue(Object message) -> held.addContinuation(message);
+    }
+  }
+
+  private void reportUnhandled(Object item) {
+    idleTimeoutNanos = Machine.NEVER;
+    Object body =
+        switch (item) {
+          case Signal.Message message -> message.body();
+          case ServerSignal.Stray(Object message) -> message;
+          default -> item;
+        };
+    system.report(new ProcessReport.UnexpectedMessage(self.pid(), self.label(), body));
+  }
+
+  // Failed handlers
+
+  private void onFailure(Object item, Throwable thrown) {
+    output.dropCurrent();
+    ExitReason reason =
+        thrown instanceof ProcessExit exit
+            ? exit.reason()
+            : new ExitReason.Crashed(String.valueOf(thrown));
+    boolean isLoop =
+        origin == Origin.PROCESS
+            && !hasServed
+            && failedNumber > 0
+            && system.ticker().nowNanos() - restartNanos < START_NANOS;
+    hasFailedToStart = !reason.isExpected() && (origin == Origin.INIT || isLoop);
+    boolean continues =
+        !hasFailedToStart && !isFinal(reason) && !reason.isExpected() && !reason.isRelinquished();
+    try {
+      server.rollBack();
+    } catch (RuntimeException e) {
+      thrown.addSuppressed(e);
+      continues = false;
+    }
+    if (continues && system.isAlive(self.pid())) {
+      crash = new Crash(item, thrown);
+    } else {
+      failure = thrown;
+      onStop(reason);
+    }
+  }
+
+  private Next<Object> exitToHeir(Crash cause) {
+    crash = null;
+    HostedProcess exiting = hosted;
+    ExitReason reason = terminateServer(exiting.reasonFor(cause.thrown));
+    failedNumber = ++handled;
+    onHandled(null);
+    lastCrash = reason;
+    List<Alias> failed = failedCalls(cause.item);
+    CompletableFuture<Boolean> named = whenRenamed();
+    idleTimeoutNanos = Machine.NEVER;
+    hasServed = false;
+    isInheriting = true;
+    synchronized (this) {
+      exiting.exitToHeir(
+          reason,
+          this::spawn,
+          calls::isRestored,
+          heir -> {
+            runAs(heir);
+            send(Marker.INHERITED);
+            onRestart(reason);
+          });
+    }
+    var _ =
+        named
+            .completeOnTimeout(false, RENAME_MILLIS, TimeUnit.MILLISECONDS)
+            .thenRun(() -> failed.forEach(call -> calls.fail(exiting, call, reason)));
+    return Next.stop(reason, name);
+  }
+
+  /** The call of the failed message, and those whose reply address ends with the process. */
+  private List<Alias> failedCalls(Object item) {
+    var failed = new ArrayList<>(calls.takeDeferred(hosted));
+    calls.callerOf(item).ifPresent(failed::add);
+    var dropped = new ArrayList<>(held.keepOnlyOthers());
+    for (Object message : hosted.timerMessages()) {
+      dropped.add(message instanceof OwnMessage own ? own.body() : message);
+    }
+    dropped.forEach(body -> calls.lostWith(body).ifPresent(failed::add));
+    return failed;
+  }
+
+  /** What {@code terminate} sends is held like the output of a message. */
+  private ExitReason terminateServer(ExitReason reason) {
+    enterUserCode();
+    try {
+      server.terminate(reason);
+      return reason;
+    } catch (Throwable thrown) {
+      return hosted.reasonFor(thrown);
+    } finally {
+      runs.leave();
+    }
+  }
+
+  // Starts
+
+  /** Starts the server of an heir with the last good state. */
+  final Init<S> restartServer(ByteString args) {
+    calls.forgetRestored();
+    Init<S> result = startServer(args, server.encoded());
+    restartNanos = system.ticker().nowNanos();
+    hasFailedToStart = result instanceof Init.Stop<S>;
+    return result;
+  }
+
+  /** Never returns {@link Init.Fail}: any failure is an {@link Init.Stop}. */
+  final Init<S> startServer(ByteString args, Optional<ByteString> stored) {
+    origin = Origin.INIT;
+    Init<S> init;
+    enterUserCode();
+    try {
+      self.setLabel(name.value());
+      init = server.start(self, args, stored, output);
+    } catch (Throwable thrown) {
+      failure = thrown;
+      return new Init.Stop<>(new ExitReason.Crashed(String.valueOf(thrown)));
+    } finally {
+      runs.leave();
+    }
+    if (init instanceof Init.Ok<S>(S _, Follow follow)) {
+      follow(follow);
+    }
+    return init instanceof Init.Fail<S>(ExitReason reason) ? new Init.Stop<>(reason) : init;
+  }
+
+  // The runtime beside user code
+
+  void enterUserCode() {
+    runs.enter(hosted);
+  }
+
+  @Override
+  public final void stopHolding() {
+    if (!type.durability().holdsAnswers()) {
+      output.stopHolding();
+    }
+  }
+}

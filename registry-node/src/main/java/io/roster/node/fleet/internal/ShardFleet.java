@@ -1,0 +1,368 @@
+package io.roster.node.fleet.internal;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
+import io.roster.core.process.SendResult;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.server.ServerRef;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.net.codec.CodecException;
+import io.roster.net.internal.entry.WorkerRoute;
+import io.roster.node.fleet.DrainReport;
+import io.roster.node.fleet.FleetStats;
+import io.roster.node.fleet.KeptStates;
+import io.roster.node.fleet.MoveView;
+import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.internal.text.Words;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The fleet of a node whose workers are in a database. */
+public final class ShardFleet implements NodeFleet {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardFleet.class);
+
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofMillis(500);
+
+  private final WorkerRuntime runtime;
+  private final ShardHost host;
+  private final StoredWorkers stored;
+  private final Duration startTimeout;
+  private final Pid supervisor;
+  private volatile boolean isClosed;
+
+  private ShardFleet(FleetPorts ports, ShardSetup setup, FleetOptions options) {
+    runtime = new WorkerRuntime(this, ports, options);
+    host = new ShardHost(runtime, setup, options);
+    stored = new StoredWorkers(host);
+    startTimeout = options.startTimeout();
+    supervisor = Part.supervisor(runtime.system);
+  }
+
+  public static ShardFleet start(FleetPorts ports, ShardSetup setup, FleetOptions options) {
+    var fleet = new ShardFleet(ports, setup, options);
+    fleet.host.start();
+    return fleet;
+  }
+
+  /** {@code listener} gets the working side often, while this node is cut off from it. */
+  public void whileOutside(Consumer<Set<NodeId>> listener) {
+    host.whileOutside(listener);
+  }
+
+  @Override
+  public void register(WorkerType<?, ?, ?> type) {
+    runtime.register(type);
+    host.execute(() -> host.node.setTypes(types()));
+  }
+
+  @Override
+  public Set<String> types() {
+    return runtime.runnableTypes();
+  }
+
+  @Override
+  public Optional<WorkerType<?, ?, ?>> type(String alias) {
+    return Optional.ofNullable(runtime.types.get(alias));
+  }
+
+  // References
+
+  @Override
+  public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    ProcessName name = runtime.nameOf(type, id);
+    return type.isPerId()
+        ? routed(host.shardOf(type.alias(), name), name, "")
+        : routed(ShardId.declared(name), name, type.alias());
+  }
+
+  private <M> RoutedRef<M> routed(ShardId shard, ProcessName name, String type) {
+    return new RoutedRef<>(host, new Parcels.Address(shard, name, type));
+  }
+
+  /** Empty if the name is not a worker's, or another process has it. */
+  private <M> Optional<RoutedRef<M>> routed(ProcessName name) {
+    return host.shardOf(name)
+        .filter(_ -> host.otherOwner(name).isEmpty())
+        .map(shard -> routed(shard, name, ""));
+  }
+
+  @Override
+  public <M> WorkerRef<M> ref(ProcessName name) {
+    Optional<RoutedRef<M>> worker = routed(name);
+    return worker.isPresent()
+        ? worker.get()
+        : new OwnerRef<>(name.value(), runtime.ports.names().ref(name.value()));
+  }
+
+  /** A reference to the owner of a name that is not a worker's. */
+  private record OwnerRef<M>(String name, ServerRef<M> owner) implements WorkerRef<M> {
+    @Override
+    public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
+      return owner.call(request, timeout);
+    }
+
+    @Override
+    public CallResult<SendResult.Delivered> cast(M message, Duration timeout) {
+      return switch (owner.cast(message)) {
+        case SendResult.Delivered delivered -> new CallResult.Replied<>(delivered);
+        case SendResult.NoSuchProcess _ ->
+            CallResult.failed(new CallFailure.NoSuchName(new ProcessName(name)));
+        case SendResult refusal -> CallResult.failed(CallFailure.of(refusal));
+      };
+    }
+  }
+
+  @Override
+  public Optional<WorkerRoute> route(ProcessName name, String workerType) {
+    return workerType.isEmpty()
+        ? routed(name).map(WorkerRoute.class::cast)
+        : Optional.of(routed(ShardId.declared(name), name, workerType));
+  }
+
+  @Override
+  public CompletableFuture<CallResult<Pid>> locate(
+      ProcessName name, Optional<Pid> gone, Duration timeout) {
+    Optional<RoutedRef<Object>> worker = routed(name);
+    if (worker.isPresent()) {
+      return worker.get().locate(gone, timeout);
+    }
+    Optional<Pid> owner = runtime.ports.names().whereis(name);
+    return CompletableFuture.completedFuture(
+        owner.isEmpty() || owner.equals(gone)
+            ? CallResult.failed(new CallFailure.NoSuchName(name))
+            : new CallResult.Replied<>(owner.get()));
+  }
+
+  @Override
+  public CompletableFuture<CallResult<Pid>> locateDeclared(
+      ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
+    return routed(ShardId.declared(name), name, workerType).locate(gone, timeout);
+  }
+
+  // Starts and stops
+
+  @Override
+  public WorkerStart start(ProcessName name, String workerType, Object args) {
+    var noReply = new WorkerStart.Pending("interrupted, or the fleet of this node did not reply");
+    return Waits.await(startAsync(name, workerType, args), startTimeout.multipliedBy(2), noReply);
+  }
+
+  @Override
+  public CompletableFuture<WorkerStart> startAsync(
+      ProcessName name, String workerType, Object args) {
+    var result = new CompletableFuture<WorkerStart>();
+    var type = runtime.types.get(workerType);
+    if (type == null) {
+      result.complete(new WorkerStart.UnknownType(workerType, Set.copyOf(runtime.types.keySet())));
+      return result;
+    }
+    try {
+      ByteString encoded = runtime.encodeArgs(type, args);
+      if (type.idOf(name).isPresent()) {
+        startId(type, name, result);
+      } else {
+        host.execute(() -> host.starts.declare(name, workerType, encoded, result));
+      }
+    } catch (CodecException | RuntimeException e) {
+      result.complete(new WorkerStart.BadArguments(String.valueOf(e)));
+    }
+    return result;
+  }
+
+  private void startId(
+      WorkerType<?, ?, ?> type, ProcessName name, CompletableFuture<WorkerStart> result) {
+    var worker = routed(host.shardOf(type.alias(), name), name, "");
+    var _ =
+        host.store
+            .ask(store -> store.exists(type.alias(), name))
+            .thenCompose(
+                exists ->
+                    exists
+                        ? CompletableFuture.completedFuture(
+                            new WorkerStart.AlreadyDesired(
+                                type.alias(), host.names.table.whereis(name)))
+                        : worker.wake(startTimeout).thenApply(ShardFleet::startOf))
+            .exceptionally(e -> new WorkerStart.Failed(String.valueOf(e.getCause())))
+            .thenAccept(result::complete);
+  }
+
+  private static WorkerStart startOf(CallResult<Pid> woken) {
+    return switch (woken) {
+      case CallResult.Replied<Pid>(Pid pid) -> new WorkerStart.Started(pid);
+      case CallResult.Failed<Pid>(CallFailure failure) -> new WorkerStart.Failed(Words.of(failure));
+    };
+  }
+
+  @Override
+  public boolean stop(ProcessName name) {
+    ShardId shard = host.shardOf(name).orElseGet(() -> ShardId.declared(name));
+    boolean wasDesired = isDesired(name);
+    if (shard.isDeclared()) {
+      host.router.suspend(shard);
+      host.execute(() -> host.node.undeclare(name));
+    } else {
+      var to = new Parcels.Address(shard, name, "");
+      host.parcels
+          .cast(to, Parcel.Kind.STOP, new Signal.Message(Parcels.NO_BODY))
+          .ifPresent(
+              failure -> {
+                throw new IllegalStateException("cannot stop " + name + ": " + Words.of(failure));
+              });
+    }
+    return wasDesired;
+  }
+
+  // What there is
+
+  @Override
+  public boolean isDesired(ProcessName name) {
+    return stored.isDesired(name);
+  }
+
+  @Override
+  public boolean isWorker(ProcessName name) {
+    return host.shardOf(name).isPresent();
+  }
+
+  @Override
+  public List<WorkerView> workers() {
+    return stored.all();
+  }
+
+  @Override
+  public List<WorkerView> workers(String after, int limit) {
+    return stored.page(after, limit);
+  }
+
+  @Override
+  public List<WorkerView> activeWorkers() {
+    return stored.active();
+  }
+
+  @Override
+  public Optional<NodeName> placeOf(ProcessName name) {
+    return host.shardOf(name).flatMap(stored::placeOf);
+  }
+
+  @Override
+  public KeptStates keptStates() {
+    return stored;
+  }
+
+  @Override
+  public Optional<StoreStatus> storeStatus() {
+    return Optional.of(stored.status());
+  }
+
+  @Override
+  public List<MoveView> moves() {
+    return query(() -> host.running.moves(host.node.moves()), List.of());
+  }
+
+  @Override
+  public FleetStats stats() {
+    return query(
+        () ->
+            host.running.stats(
+                host.node.shards().stream().mapToInt(Shard::size).sum(),
+                host.node.moves(),
+                host.framesRefused.get()),
+        new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0));
+  }
+
+  private <T> T query(Supplier<T> query, T ifClosed) {
+    return isClosed || !runtime.system.isAlive(supervisor)
+        ? ifClosed
+        : Waits.await(CompletableFuture.supplyAsync(query, runtime.part), QUERY_TIMEOUT, ifClosed);
+  }
+
+  @Override
+  public CompletableFuture<String> refusal() {
+    return runtime.refusal.copy();
+  }
+
+  // Leaving
+
+  @Override
+  public CompletableFuture<DrainReport> drain() {
+    return host.drain.start(false);
+  }
+
+  @Override
+  public CompletableFuture<DrainReport> drainToLeave() {
+    return host.drain.start(true);
+  }
+
+  @Override
+  public boolean undrain() {
+    return host.drain.cancel();
+  }
+
+  @Override
+  public void endDrain() {
+    host.execute(host.drain::timeOut);
+  }
+
+  @Override
+  public DrainReport drainProgress() {
+    return host.drain.progress();
+  }
+
+  @Override
+  public void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    if (host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
+      leaveNodeTable();
+    }
+    String reason = "node " + runtime.self + " is closed";
+    host.store.close();
+    runtime.part.close();
+    host.router.refuse(new CallFailure.NotSent(reason));
+    var _ = host.router.tick(_ -> reason);
+    host.pending.close(reason);
+    var leaving = new ExitReason.NodeLeaving(runtime.self);
+    for (Shard shard : host.node.shards()) {
+      shard.lose(leaving);
+      shard.slots().forEach(slot -> runtime.system.exit(slot.body().pid(), leaving));
+    }
+  }
+
+  /** Without its row, the others need not find out whether this node is only cut off. */
+  private void leaveNodeTable() {
+    CompletableFuture<Boolean> left =
+        host.store.ask(
+            store -> {
+              store.nodes().leave(runtime.system.node());
+              return true;
+            });
+    if (!Waits.await(left.exceptionally(_ -> false), LEAVE_TIMEOUT, false)) {
+      LOG.debug("{}: its row stays in the store", runtime.self);
+    }
+  }
+}

@@ -1,0 +1,500 @@
+package io.roster.node.fleet.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.collect.Comparators;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.process.ExitHook;
+import io.roster.core.server.Follow;
+import io.roster.core.server.Init;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.core.supervisor.Restart;
+import io.roster.core.time.Timers;
+import io.roster.net.codec.CodecException;
+import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.shard.Cue;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.names.internal.WorkerNames;
+import io.roster.worker.Durability;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The process of a worker on a shard. It does what its {@link Slot} says. */
+final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Body, ExitHook {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardWorker.class);
+
+  /** The row of a worker that stores no state. It records that the worker has run. */
+  private static final ByteString NO_STATE_BYTES = ByteString.copyFromUtf8("\0never");
+
+  private static final Snapshot NO_STATE = StateSnapshot.of(NO_STATE_BYTES).encoded;
+
+  private enum Control {
+    NUDGE,
+    /** The idle timeout may have passed. */
+    IDLE,
+    /** The heap is tight. */
+    EVICT,
+    /** Follows all messages that the slot has delivered. */
+    LAST
+  }
+
+  private record StopRequest(ExitReason reason) {}
+
+  private final ShardHost host;
+  private final Slot slot;
+  private ByteString args = ByteString.EMPTY;
+  private long startMicros;
+
+  /** Whether the store had no state for it. */
+  private boolean isNew;
+
+  /** Whether {@code init} has succeeded. */
+  private boolean isPublished;
+
+  /** Whether the slot knows that it runs. That waits for the continuation of {@code init}. */
+  private boolean isStarted;
+
+  private @Nullable ExitReason stopRequest;
+
+  /** After a failed start: what the callers hear whose messages it holds. */
+  private @Nullable String refusal;
+
+  /** The exit or move that follows {@link Control#LAST}. */
+  private @Nullable Cue last;
+
+  /** Why it cannot start. Empty if {@code init} has returned "ignore". */
+  private volatile @Nullable String startFailure;
+
+  private volatile List<Parcel> unhandled = List.of();
+  private volatile Timers.@Nullable Scheduled idleTimer;
+  private volatile boolean isNudged;
+  private volatile boolean isFlushSet;
+  private volatile boolean hasIdSlot;
+  private volatile long usedNanos;
+
+  ShardWorker(ShardHost host, Slot slot, WorkerType<S, M, A> type) {
+    super(host.runtime, slot.name(), type);
+    this.host = host;
+    this.slot = slot;
+    usedNanos = system.ticker().nowNanos();
+  }
+
+  long usedNanos() {
+    return usedNanos;
+  }
+
+  private boolean isDeclared() {
+    return slot.lease().shard().isDeclared();
+  }
+
+  // The slot's body
+
+  @Override
+  public void nudge() {
+    if (!isNudged) {
+      isNudged = true;
+      send(Control.NUDGE);
+    }
+  }
+
+  @Override
+  public void requestStop(ExitReason reason) {
+    send(new StopRequest(reason));
+  }
+
+  /** Passivates a worker with an id, unless it has messages. */
+  void evict() {
+    send(Control.EVICT);
+  }
+
+  @Override
+  public void release(long count) {
+    output.release(count);
+  }
+
+  /** Between a process and its heir, messages are forwarded. */
+  @Override
+  public boolean isAlive() {
+    Pid process = pid();
+    return system.isAlive(process) || isInheriting || !process.equals(pid());
+  }
+
+  @Override
+  public void onCreated() {
+    if (hasIdSlot) {
+      hasIdSlot = false;
+      host.idLimits.release(type);
+    }
+  }
+
+  @Override
+  public void onRejected(Change.Result result) {
+    LOG.warn(
+        result == Change.Result.CONFLICT
+            ? "worker {}: its stored version has gone back, as after a restore; it starts again"
+            : "worker {}: the store has refused its state; it starts again with the last one",
+        name);
+  }
+
+  @Override
+  public void onRemoved(boolean isDeleted) {
+    onCreated();
+    if (isDeleted) {
+      host.running.forget(name);
+    }
+    String failure = startFailure;
+    if (isDeleted && failure != null && isDeclared()) {
+      host.names.reportStart(new ShardTraffic.FirstStart(name, generation(), 0, failure));
+    }
+  }
+
+  private long generation() {
+    return slot.lease().generation();
+  }
+
+  @Override
+  public Kept unsaved(ByteString state, long baseHash) {
+    String id = Hashing.murmur3_32_fixed().hashString(pid().toString(), UTF_8).toString();
+    return new Kept(type.alias(), name, id, fleet.self, startMicros / 1_000, baseHash, state);
+  }
+
+  // The process
+
+  @Override
+  void watch(Pid process) {
+    if (!system.onExit(process, this)) {
+      fleet.part.execute(() -> onExit(process, ExitReason.killed()));
+    }
+  }
+
+  @Override
+  Init<Object> onInit() {
+    return Init.ok(name);
+  }
+
+  @Override
+  boolean isControl(Object message) {
+    return message instanceof Control || message instanceof StopRequest;
+  }
+
+  @Override
+  void proceed(Object item) {
+    switch (item) {
+      case Control.NUDGE -> {
+        isNudged = false;
+        host.outage().ifPresent(this::failDueCalls);
+      }
+      case Control.IDLE -> onIdleTimer();
+      case Control.EVICT -> passivate();
+      case Control.LAST -> leave(requireNonNull(last));
+      case StopRequest(ExitReason reason) -> stopRequest = reason;
+      default -> {}
+    }
+    if (last == null && !isInheriting && work(item) && held.size() > 0) {
+      meter.hold(item);
+    }
+  }
+
+  /** Takes steps until the slot says wait. Returns whether that is why it has returned. */
+  private boolean work(Object item) {
+    while (!hasCrashed()) {
+      boolean needsRestart = isStarted && !server.isStarted();
+      if (stopRequest != null && held.size() == 0 && !needsRestart) {
+        stopOnRequest(stopRequest);
+      }
+      switch (slot.next(needsRestart || held.size() > 0)) {
+        case Cue.Wait() when Slot.STOPPED.equals(stopRequest) -> stopOnRequest(Slot.STOPPED);
+        case Cue.Wait() -> {
+          return true;
+        }
+        case Cue.Start(Row row) -> start(row);
+        case Cue.Serve() when needsRestart -> onStart(restartServer(args));
+        case Cue.Serve() -> serveNext(item);
+        case Cue.Merge(List<Kept> states) -> merge(states);
+        case Cue end -> {
+          last = end;
+          send(Control.LAST);
+          return false;
+        }
+      }
+    }
+    return false;
+  }
+
+  private void stopOnRequest(ExitReason reason) {
+    stopRequest = null;
+    slot.stop(reason, false);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // two messages may be equal
+  private void serveNext(Object arrived) {
+    Object next = held.next();
+    if (next == null) {
+      onHandled(null);
+    } else {
+      usedNanos = system.ticker().nowNanos();
+      serve(next, next == arrived);
+    }
+  }
+
+  private Snapshot state() {
+    return requireNonNullElse(server.snapshot(), NO_STATE);
+  }
+
+  @Override
+  void onHandled(@Nullable ExitReason stop) {
+    if (!type.durability().holdsAnswers()) {
+      output.release(handled);
+    }
+    if (stop != null) {
+      slot.handledLast(handled, state(), stop, isFinal(stop));
+    } else if (isStarted) {
+      slot.handled(handled, state());
+    } else {
+      isStarted = true;
+      slot.started(handled, state());
+    }
+    if (type.durability() instanceof Durability.Interval(Duration interval) && !isFlushSet) {
+      isFlushSet = true;
+      var _ =
+          system
+              .timers()
+              .after(
+                  interval,
+                  () -> {
+                    isFlushSet = false;
+                    slot.flush();
+                  });
+    }
+  }
+
+  @Override
+  void onStop(ExitReason reason) {
+    if (hasFailedToStart) {
+      failStart(reason, WorkerFailures.describe(reason));
+    } else {
+      slot.stop(reason, isFinal(reason));
+    }
+  }
+
+  @Override
+  int beforeWaiting() {
+    return held.size();
+  }
+
+  /** The store thread releases the output, also while a handler runs. */
+  @Override
+  public void assist() {}
+
+  // Starts
+
+  private void start(Row row) {
+    args = isDeclared() ? row.args() : host.emptyArgs;
+    isNew = row.state().isEmpty();
+    startMicros = host.nowMicros();
+    if (!isNew && !slot.hasMoved() && type.restart() == Restart.TEMPORARY) {
+      slot.stop(Slot.STOPPED, true); // it has had its one run
+      return;
+    }
+    if (isNew && type.hasIdsMax() && !isDeclared()) {
+      Optional<String> excess = host.idLimits.acquire(type);
+      if (excess.isPresent()) {
+        refuseStart(new ExitReason.Shutdown(excess.get()), excess.get(), false);
+        return;
+      }
+      hasIdSlot = true;
+    }
+    if (slot.hasMoved()) {
+      // Their callers have followed the move, with monitors that do not look like those of calls.
+      held.messages().forEach(message -> calls.callerOf(message).ifPresent(calls));
+    }
+    var stored = row.state().filter(it -> type.isMovable() && !it.equals(NO_STATE_BYTES));
+    Init<S> init = startServer(args, stored);
+    if (init instanceof Init.Ok<S>) {
+      publish();
+      host.running.onStarted(slot, !isNew);
+      if (isNew && isDeclared()) {
+        host.names.reportStart(new ShardTraffic.FirstStart(name, generation(), pid().serial(), ""));
+      }
+      type.idleTimeout().filter(_ -> !isDeclared()).ifPresent(this::setIdleTimer);
+    }
+    onStart(init);
+  }
+
+  private void onStart(Init<S> init) {
+    switch (init) {
+      case Init.Ok<S>(S _, Follow.Continue _) -> serve(requireNonNull(held.next()), true);
+      case Init.Ok<S> _ -> onHandled(null);
+      case Init.Ignore<S>() -> {
+        startFailure = "";
+        refuseStart(ExitReason.normal(), "its init returned ignore", !isNew || isDeclared());
+      }
+      case Init.Stop<S>(ExitReason reason) -> failStart(reason, WorkerFailures.describe(reason));
+      case Init.Fail<S>(ExitReason reason) -> failStart(reason, WorkerFailures.describe(reason));
+    }
+  }
+
+  private void failStart(ExitReason reason, String why) {
+    boolean hasNeverRun = isNew && !isPublished;
+    hasFailedToStart = true;
+    startFailure = reason.toString();
+    LOG.warn("worker {}: cannot start: {}", name, why);
+    host.running.onFailedStart(slot, why, hasNeverRun);
+    refuseStart(reason, why, isDeclared() && (hasNeverRun || type.restart() == Restart.TEMPORARY));
+  }
+
+  private void refuseStart(ExitReason reason, String why, boolean isFinal) {
+    var failure = Shard.cannotStart(name, why);
+    refusal = failure.detail();
+    slot.failStart(reason, isFinal, failure);
+  }
+
+  private void publish() {
+    isPublished = true;
+    host.names.add(new WorkerNames.Update(name, pid().serial(), slot.lease().epoch(), startMicros));
+  }
+
+  @Override
+  CompletableFuture<Boolean> whenRenamed() {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  @Override
+  void onRestart(ExitReason reason) {
+    startMicros = Math.max(startMicros + 1, host.nowMicros());
+    publish();
+    host.running.onRestarted(slot, reason);
+  }
+
+  /** If this worker has not changed since, the other state simply continues it. */
+  private void merge(List<Kept> states) {
+    var merged = new ArrayList<String>();
+    for (Kept other : states) {
+      try {
+        if (merged.isEmpty() && server.isStarted() && other.baseHash() == slot.stateHash()) {
+          server.adopt(other.state());
+          merged.add(other.id());
+        } else if (server.merge(other.state())) {
+          merged.add(other.id());
+        }
+      } catch (CodecException | RuntimeException e) {
+        LOG.warn("worker {}: cannot merge the unsaved state of node {}", name, other.node(), e);
+      }
+    }
+    slot.merged(merged, state());
+  }
+
+  // Passivation
+
+  private void setIdleTimer(Duration delay) {
+    idleTimer = system.timers().after(delay, () -> send(Control.IDLE));
+  }
+
+  private void onIdleTimer() {
+    Duration timeout = type.idleTimeout().orElseThrow();
+    Duration rest = timeout.minusNanos(system.ticker().nowNanos() - usedNanos);
+    if (rest.isPositive()) {
+      setIdleTimer(rest);
+    } else if (!passivate()) {
+      setIdleTimer(Comparators.min(timeout, Duration.ofSeconds(1)));
+    }
+  }
+
+  private boolean passivate() {
+    return !isDeclared() && slot.passivate(() -> held.size() == 0 && hosted.isMailboxEmpty());
+  }
+
+  /** While the store is away, callers learn that just before their timeouts. */
+  private void failDueCalls(String outage) {
+    for (Signal.Message call : held.remove(ShardWorker::isDueCall)) {
+      fleet.probes.refuse(OpenCalls.addressOf(requireNonNull(call.monitor())), outage);
+    }
+    for (Signal.Message call : output.messages()) {
+      Ref monitor = call.monitor();
+      if (monitor != null && isDueCall(call) && hosted.isAwaited(monitor)) {
+        var reason = new ExitReason.Crashed("the call may have run: " + outage);
+        calls.fail(hosted, OpenCalls.addressOf(monitor), reason);
+      }
+    }
+    if (!isStarted && !slot.hasMoved()) {
+      var _ = passivate(); // otherwise an outage would collect a process for every id
+    }
+  }
+
+  private static boolean isDueCall(Signal.Message message) {
+    return message.monitor() != null && ShardHost.isDue(message.deadlineNanos());
+  }
+
+  // The exit
+
+  private void leave(Cue end) {
+    if (end instanceof Cue.Move(Pid to)) {
+      held.drain(0).forEach(message -> host.parcels.forward(slot.lease(), to, message));
+      exitReason = new ExitReason.Moved(to);
+      slot.exited(exitReason, false, List.of());
+    } else if (end instanceof Cue.Exit exit) {
+      output.forget(exit.uncertain()).forEach(call -> self.refuse(call, WRITE_UNCERTAIN));
+      var messages = new ArrayList<>(output.drop(0));
+      var _ = held.keepOnlyOthers();
+      messages.addAll(held.drain(0));
+      unhandled = messages.stream().flatMap(it -> passOn(it, exit).stream()).toList();
+      exitReason = exit.reason();
+    }
+  }
+
+  /** As in OTP, a process that has stopped itself loses its casts. */
+  private Optional<Parcel> passOn(Signal.Message message, Cue.Exit exit) {
+    Ref call = message.monitor();
+    if (call == null) {
+      boolean isKept = exit.isReplaced() || exit.reason().equals(Slot.PASSIVATED);
+      return isKept ? host.parcels.takeBack(slot, message) : Optional.empty();
+    }
+    if (refusal != null) {
+      fleet.probes.refuse(OpenCalls.addressOf(call), refusal);
+      return Optional.empty();
+    }
+    return host.parcels.takeBack(slot, message);
+  }
+
+  /** Another process may run already, and this one may have a state that was not stored. */
+  @Override
+  boolean maySendAtExit(ExitReason reason) {
+    return last == null || (last instanceof Cue.Exit exit && !exit.isReplaced());
+  }
+
+  @Override
+  public void onExit(Pid process, ExitReason reason) {
+    if (!process.equals(pid())) {
+      return;
+    }
+    Timers.Scheduled timer = idleTimer;
+    if (timer != null) {
+      var _ = timer.cancel();
+    }
+    host.names.remove(name, process, reason instanceof ExitReason.Moved);
+    if (!hasFailedToStart) {
+      host.running.onExited(slot, reason, hasServed);
+    }
+    slot.exited(reason, isFinal(reason), unhandled);
+  }
+}

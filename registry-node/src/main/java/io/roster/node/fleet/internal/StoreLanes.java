@@ -1,0 +1,275 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.machine.Part;
+import io.roster.node.fleet.internal.shard.StoreClient;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls the store in batches, on a few threads. Thread-safe.
+ *
+ * <p>A lane takes all that has arrived during its last call, and never waits for more. So a single
+ * writer pays for one statement, and a thousand writers share one.
+ */
+final class StoreLanes implements StoreClient {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StoreLanes.class);
+
+  private static final int COMMIT_LANES = Integer.getInteger("lanes", 2);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  /** A call that takes longer is a problem, and a failure is one for so long. */
+  private static final long PROBLEM_NANOS = Duration.ofMillis(1_500).toNanos();
+
+  private record Item<I, R>(I request, Reply<R> reply) {}
+
+  private record Failure(String reason, long nanos) {}
+
+  @FunctionalInterface
+  private interface Call<I, R> {
+    List<R> run(List<I> requests) throws StoreException;
+  }
+
+  private final WorkerStore store;
+  private final Part part;
+  private final Runnable afterReply;
+  private final Function<String, Executor> threads;
+  private final List<Lane<?, ?>> lanes = new ArrayList<>();
+  private final List<Lane<Change, Change.Result>> commits = new ArrayList<>();
+  private final Lane<WorkerStore.Load, Row> loads;
+  private final Lane<Query<Runnable>, Runnable> queries;
+  private final Lane<Query<Runnable>, Runnable> urgent;
+  private volatile boolean isClosed;
+
+  /** {@code afterReply} runs on the part, after each reply there. */
+  StoreLanes(
+      WorkerStore store, Part part, Function<String, Executor> threads, Runnable afterReply) {
+    this.store = store;
+    this.part = part;
+    this.threads = threads;
+    this.afterReply = afterReply;
+    for (int i = 0; i < COMMIT_LANES; i++) {
+      commits.add(new Lane<>("commit-" + i, store::commit, StoreLanes::oneLeasePerShard));
+    }
+    loads = new Lane<>("load", store::load, () -> _ -> true);
+    queries = new Lane<>("store", this::query, StoreLanes::onlyOne);
+    urgent = new Lane<>("beat", this::query, StoreLanes::onlyOne);
+  }
+
+  /** A shard that was lost and opened again may still write under both leases. */
+  private static Predicate<Change> oneLeasePerShard() {
+    var epochs = new HashMap<ShardId, Header>();
+    return change -> {
+      Header first = epochs.putIfAbsent(change.lease().shard(), change.lease());
+      return first == null || first.epoch() == change.lease().epoch();
+    };
+  }
+
+  private static <I> Predicate<I> onlyOne() {
+    var isFirst = new AtomicBoolean(true);
+    return _ -> isFirst.getAndSet(false);
+  }
+
+  private List<Runnable> query(List<Query<Runnable>> one) throws StoreException {
+    return List.of(one.getFirst().on(store));
+  }
+
+  @Override
+  public void load(WorkerStore.Load load, Reply<Row> reply) {
+    loads.add(load, reply);
+  }
+
+  /** Each shard has one lane, so that the connections of a node never wait for each other. */
+  @Override
+  public void commit(Change change, Reply<Change.Result> reply) {
+    commits.get(Math.floorMod(change.lease().shard().hashCode(), COMMIT_LANES)).add(change, reply);
+  }
+
+  @Override
+  public <T> void submit(Query<T> query, Reply<T> reply) {
+    submit(queries, query, reply);
+  }
+
+  @Override
+  public <T> void submitUrgent(Query<T> query, Reply<T> reply) {
+    submit(urgent, query, reply);
+  }
+
+  private <T> void submit(Lane<Query<Runnable>, Runnable> lane, Query<T> query, Reply<T> reply) {
+    lane.add(
+        on -> {
+          T result = query.on(on);
+          return () -> reply.onResult(result);
+        },
+        new Reply<>() {
+          @Override
+          public void onResult(Runnable task) {
+            part.execute(
+                () -> {
+                  afterReply.run();
+                  task.run();
+                });
+          }
+
+          @Override
+          public void onFailure(StoreException failure) {
+            onResult(() -> reply.onFailure(failure));
+          }
+        });
+  }
+
+  /** Runs a query once. The future completes on the part. */
+  <T> CompletableFuture<T> ask(Query<T> query) {
+    var result = new CompletableFuture<T>();
+    submit(
+        query,
+        new Reply<>() {
+          @Override
+          public void onResult(T value) {
+            result.complete(value);
+          }
+
+          @Override
+          public void onFailure(StoreException failure) {
+            result.completeExceptionally(failure);
+          }
+        });
+    return result;
+  }
+
+  /** Why the store does not answer, if it does not. */
+  Optional<String> problem() {
+    long now = System.nanoTime();
+    for (Lane<?, ?> lane : lanes) {
+      Failure last = lane.failure;
+      if (last != null && (lane.isCalling || now - last.nanos < PROBLEM_NANOS)) {
+        return Optional.of(last.reason);
+      }
+    }
+    return lanes.stream().anyMatch(lane -> lane.isCalling && now - lane.callNanos > PROBLEM_NANOS)
+        ? Optional.of("it has not answered for over a second")
+        : Optional.empty();
+  }
+
+  /** Nothing is sent or answered from now on. */
+  void close() {
+    isClosed = true;
+  }
+
+  private final class Lane<I, R> {
+    private final Executor thread;
+    private final Call<I, R> call;
+
+    /** Creates the test of whether a further request fits into a batch. */
+    private final Supplier<Predicate<I>> batching;
+
+    private final Queue<Item<I, R>> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private volatile boolean isCalling;
+    private volatile long callNanos;
+    private volatile @Nullable Failure failure;
+
+    Lane(String name, Call<I, R> call, Supplier<Predicate<I>> batching) {
+      this.call = call;
+      this.batching = batching;
+      thread = threads.apply(name);
+      lanes.add(this);
+    }
+
+    void add(I request, Reply<R> reply) {
+      queue.add(new Item<>(request, reply));
+      schedule();
+    }
+
+    private void schedule() {
+      if (!isScheduled.get() && !queue.isEmpty() && isScheduled.compareAndSet(false, true)) {
+        thread.execute(this::run);
+      }
+    }
+
+    private void resume() {
+      isScheduled.set(false);
+      schedule();
+    }
+
+    private void run() {
+      List<Item<I, R>> batch = take(batching.get(), WorkerStore.BATCH_MAX);
+      if (isClosed) {
+        return;
+      }
+      List<R> results;
+      try {
+        results = batch.isEmpty() ? List.of() : attempt(batch);
+      } catch (StoreException e) {
+        fail(batch, e);
+        return;
+      }
+      for (int i = 0; i < batch.size(); i++) {
+        try {
+          batch.get(i).reply.onResult(results.get(i));
+        } catch (RuntimeException e) {
+          LOG.error("cannot pass on a result of the store", e);
+        }
+      }
+      resume();
+    }
+
+    private List<Item<I, R>> take(Predicate<I> fits, int countMax) {
+      var batch = new ArrayList<Item<I, R>>();
+      for (var next = queue.peek();
+          next != null && batch.size() < countMax && fits.test(next.request);
+          next = queue.peek()) {
+        batch.add(queue.remove());
+      }
+      return batch;
+    }
+
+    private List<R> attempt(List<Item<I, R>> batch) throws StoreException {
+      callNanos = System.nanoTime();
+      isCalling = true;
+      try {
+        List<R> results = call.run(batch.stream().map(Item::request).toList());
+        failure = null;
+        return results;
+      } catch (RuntimeException | OutOfMemoryError e) {
+        LOG.error("a call to the store has failed", e);
+        throw new StoreException(e.getClass().getName(), true, e);
+      } finally {
+        isCalling = false;
+      }
+    }
+
+    /** Fails the waiting requests too, so that only those come back that somebody still wants. */
+    private void fail(List<Item<I, R>> batch, StoreException cause) {
+      String reason = String.valueOf(cause.getMessage());
+      failure = new Failure(reason, System.nanoTime());
+      List<Item<I, R>> waiting = take(_ -> true, Integer.MAX_VALUE);
+      var _ = part.timers().after(RETRY_DELAY, this::resume);
+      if (!isClosed) {
+        var unsent = new StoreException(reason, false, cause);
+        batch.forEach(item -> item.reply.onFailure(cause));
+        waiting.forEach(item -> item.reply.onFailure(unsent));
+      }
+    }
+  }
+}

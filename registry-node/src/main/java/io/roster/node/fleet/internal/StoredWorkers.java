@@ -1,0 +1,218 @@
+package io.roster.node.fleet.internal;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.codec.CodecException;
+import io.roster.node.fleet.KeptStates;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.shard.StoreClient;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/** Reads workers and kept states from the database, on the caller's thread. Thread-safe. */
+final class StoredWorkers implements KeptStates {
+
+  private static final int PAGE_MAX = 10_000;
+  private static final int KEPT_MAX = 10_000;
+  private static final long STATUS_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private static final Comparator<String> BY_BYTES =
+      Comparator.comparing(
+          ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
+
+  private record Reading(Map<String, Long> ids, List<String> warnings) {}
+
+  private final ShardHost host;
+  private final Database database;
+
+  /** Readers leave the other connections to the workers. */
+  private final Semaphore readers = new Semaphore(1, true);
+
+  private final AtomicBoolean isReading = new AtomicBoolean();
+  private volatile Reading reading = new Reading(Map.of(), List.of());
+  private volatile long readNanos = System.nanoTime() - STATUS_NANOS;
+
+  StoredWorkers(ShardHost host) {
+    this.host = host;
+    database = host.setup.database();
+  }
+
+  /** An interrupt would close the connection, so it is put aside. */
+  private <T> T read(StoreClient.Query<T> query) {
+    boolean wasInterrupted = Thread.interrupted();
+    readers.acquireUninterruptibly();
+    try {
+      if (host.node.isStoreAway() && host.store.problem().isPresent()) {
+        throw new IllegalStateException(host.outage().orElse("the store cannot be reached"));
+      }
+      return query.on(database);
+    } catch (StoreException e) {
+      throw new IllegalStateException("cannot read the store: " + e.getMessage(), e);
+    } finally {
+      readers.release();
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  boolean isDesired(ProcessName name) {
+    ShardId shard = host.shardOf(name).orElse(null);
+    return shard != null
+        && (shard.isDeclared()
+            || host.names.table.whereis(name).isPresent()
+            || read(store -> store.exists(shard.name(), name)));
+  }
+
+  Optional<NodeName> placeOf(ShardId shard) {
+    return (shard.isDeclared()
+            ? host.node.directory.find(shard).map(Header::type)
+            : Optional.of(shard.name()))
+        .flatMap(type -> host.node.placement.place(type, shard))
+        .map(NodeId::name);
+  }
+
+  List<WorkerView> all() {
+    var all = new ArrayList<WorkerView>();
+    for (String after = ""; ; after = all.getLast().name().value()) {
+      List<WorkerView> page = page(after, PAGE_MAX);
+      all.addAll(page);
+      if (page.size() < PAGE_MAX) {
+        all.sort(Comparator.comparing(WorkerView::name));
+        return all;
+      }
+    }
+  }
+
+  List<WorkerView> page(String after, int limit) {
+    checkArgument(
+        limit >= 1 && limit <= PAGE_MAX, "expected a limit of 1 to %s, got: %s", PAGE_MAX, limit);
+    var page = new TreeMap<String, WorkerView>(BY_BYTES);
+    for (String type : read(WorkerStore::counts).keySet()) {
+      for (var row : read(store -> store.scan(type, after, limit))) {
+        page.put(row.name().value(), viewOfId(type, row.name(), row.generation()));
+      }
+    }
+    declared()
+        .filter(worker -> BY_BYTES.compare(worker.name().value(), after) > 0)
+        .forEach(worker -> page.put(worker.name().value(), worker));
+    return page.values().stream().limit(limit).toList();
+  }
+
+  List<WorkerView> active() {
+    var all = new ArrayList<>(declared().toList());
+    host.names
+        .table
+        .names()
+        .filter(name -> host.node.directory.find(ShardId.declared(name)).isEmpty())
+        .forEach(
+            name ->
+                host.shardOf(name)
+                    .map(shard -> viewOfId(shard.name(), name, 0))
+                    .filter(view -> !view.isIdle())
+                    .ifPresent(all::add));
+    return all;
+  }
+
+  private Stream<WorkerView> declared() {
+    return host.node.directory.all().stream()
+        .filter(header -> header.shard().isDeclared())
+        .map(
+            header -> {
+              ProcessName name = header.shard().key();
+              Optional<Pid> pid = host.names.table.whereis(name);
+              return new WorkerView(
+                  name,
+                  header.type(),
+                  header.generation(),
+                  pid,
+                  placeOf(header.shard()),
+                  false,
+                  false);
+            });
+  }
+
+  private WorkerView viewOfId(String type, ProcessName name, long generation) {
+    Optional<Pid> pid = host.names.table.whereis(name);
+    return new WorkerView(
+        name, type, generation, pid, placeOf(host.shardOf(type, name)), false, pid.isEmpty());
+  }
+
+  /** Does not block. The counts are read again in the background while somebody asks. */
+  NodeFleet.StoreStatus status() {
+    if (System.nanoTime() - readNanos >= STATUS_NANOS && isReading.compareAndSet(false, true)) {
+      var _ =
+          host.store
+              .ask(store -> new Reading(store.counts(), database.warnings()))
+              .whenComplete(
+                  (result, _) -> {
+                    reading = result == null ? reading : result;
+                    readNanos = System.nanoTime();
+                    isReading.set(false);
+                  });
+    }
+    Reading last = reading;
+    return new NodeFleet.StoreStatus(
+        database.location(),
+        host.node.standing(),
+        host.store.problem(),
+        host.node.side(),
+        last.ids,
+        last.warnings);
+  }
+
+  @Override
+  public List<KeptState> list() {
+    return read(store -> store.kept(KEPT_MAX)).stream()
+        .map(
+            it ->
+                new KeptState(
+                    it.name(),
+                    it.id(),
+                    it.node(),
+                    Instant.ofEpochMilli(it.sinceMillis()),
+                    it.bytes()))
+        .toList();
+  }
+
+  @Override
+  public Optional<Object> read(ProcessName worker, String id) throws CodecException {
+    Kept kept = read(store -> store.findKept(worker, id)).orElse(null);
+    if (kept == null) {
+      return Optional.empty();
+    }
+    WorkerType<?, ?, ?> type = host.runtime.types.get(kept.type());
+    if (type == null) {
+      throw new IllegalStateException(
+          "expected a node with the type of worker %s (%s), got: %s"
+              .formatted(worker, kept.type(), host.runtime.types.keySet()));
+    }
+    return Optional.of(host.runtime.ports.messages().decodeStoredForm(type, kept.state()));
+  }
+
+  @Override
+  public boolean discard(ProcessName worker, String id) {
+    return read(store -> store.discard(worker, id));
+  }
+}

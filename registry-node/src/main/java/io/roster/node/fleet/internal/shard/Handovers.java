@@ -1,0 +1,307 @@
+package io.roster.node.fleet.internal.shard;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Moves shards between this node and others. Confined to its node's thread.
+ *
+ * <ol>
+ *   <li>The source pauses the shard. When its workers are at rest and stored, it seals the shard
+ *       and offers it.
+ *   <li>The target opens it in the store, and creates a process for each worker.
+ *   <li>The old processes forward their messages to the new ones and exit.
+ *   <li>The target announces the shard, and routers send what they have held.
+ * </ol>
+ *
+ * <p>A handler may wait for a paused worker. So a shard that does not come to rest continues, and
+ * gets more time at the next attempt. If the target does not take it, the source opens it again.
+ */
+final class Handovers {
+
+  /** Callers wait while their worker moves, so only so many workers move at once. */
+  private static final int WORKERS_MAX = 1_000;
+
+  private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
+  private static final int DOUBLINGS_MAX = 5;
+  private static final long OFFER_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long FORWARD_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private enum Stage {
+    PAUSING,
+    OFFERED,
+    FORWARDING,
+    SETTLING,
+    /** On the target: opening the shard. */
+    OPENING,
+    ARRIVING,
+    STARTING
+  }
+
+  private static final class Move {
+    final Header lease;
+    final NodeId peer;
+    final long startNanos;
+    Stage stage;
+    long deadlineNanos;
+    List<ProcessName> workers = List.of();
+    int weight = 1;
+
+    Move(Header lease, NodeId peer, Stage stage, long nowNanos) {
+      this.lease = lease;
+      this.peer = peer;
+      this.stage = stage;
+      startNanos = nowNanos;
+    }
+  }
+
+  private record Retry(int attempts, long dueNanos) {}
+
+  private final ShardNode node;
+  private final ShardNode.Host host;
+  private final Map<ShardId, Move> leaving = new LinkedHashMap<>();
+  private final Map<ShardId, Move> arriving = new LinkedHashMap<>();
+  private final Map<ShardId, Retry> retries = new HashMap<>();
+  private int moving;
+
+  Handovers(ShardNode node, ShardNode.Host host) {
+    this.node = node;
+    this.host = host;
+  }
+
+  boolean isIdle() {
+    return leaving.isEmpty() && arriving.isEmpty();
+  }
+
+  boolean hasRoom() {
+    return moving < WORKERS_MAX;
+  }
+
+  boolean isMoving(ShardId shard) {
+    return leaving.containsKey(shard) || arriving.containsKey(shard);
+  }
+
+  List<ShardNode.Moving> moves() {
+    return Stream.concat(
+            leaving.values().stream().filter(move -> move.stage != Stage.SETTLING),
+            arriving.values().stream().filter(move -> move.stage != Stage.STARTING))
+        .map(this::describe)
+        .toList();
+  }
+
+  private ShardNode.Moving describe(Move move) {
+    boolean isLeaving = move.lease.isOwnedBy(node.self);
+    return new ShardNode.Moving(
+        move.lease.shard(), move.peer, isLeaving, move.workers, move.startNanos);
+  }
+
+  // The source
+
+  /** Returns false if the last attempt was too recent. */
+  boolean begin(Shard shard, NodeId target) {
+    ShardId id = shard.lease().shard();
+    Retry retry = retries.getOrDefault(id, new Retry(0, host.nowNanos()));
+    if (host.nowNanos() - retry.dueNanos < 0) {
+      return false;
+    }
+    var move = new Move(shard.lease(), target, Stage.PAUSING, host.nowNanos());
+    move.deadlineNanos = host.nowNanos() + (PAUSE_NANOS << retry.attempts);
+    move.weight += shard.size();
+    moving += move.weight;
+    leaving.put(id, move);
+    shard.pause();
+    onChanged(shard);
+    return true;
+  }
+
+  void onChanged(Shard shard) {
+    Move move = leaving.get(shard.lease().shard());
+    if (move == null || !move.lease.equals(shard.lease())) {
+      return;
+    }
+    if (move.stage == Stage.PAUSING) {
+      shard.seal().ifPresent(workers -> offer(move, shard, workers));
+    } else if (move.stage == Stage.FORWARDING && shard.size() == 0) {
+      var _ = host.send(move.peer, new ShardMessage.Forwarded(move.lease));
+      enter(move, Stage.SETTLING, FORWARD_NANOS);
+      host.onMoveEnded(describe(move), Optional.empty());
+      node.forget(shard);
+    }
+  }
+
+  private void offer(Move move, Shard shard, List<ProcessName> workers) {
+    move.workers = workers;
+    enter(move, Stage.OFFERED, OFFER_NANOS);
+    switch (host.send(move.peer, new ShardMessage.Offer(move.lease, workers))) {
+      case Sent.Queued _ -> {}
+      case Sent.TooLarge _ -> {
+        end(move);
+        node.shutDown(shard);
+      }
+      case Sent.NotConnected _, Sent.Overloaded _ -> abort(move, "no link to the target");
+    }
+  }
+
+  private void enter(Move move, Stage stage, long nanos) {
+    move.stage = stage;
+    move.deadlineNanos = host.nowNanos() + nanos;
+  }
+
+  private void onTaken(Move move, ShardMessage.Taken taken) {
+    Shard shard = node.find(move.lease.shard()).orElseThrow();
+    retries.remove(move.lease.shard());
+    enter(move, Stage.FORWARDING, FORWARD_NANOS);
+    shard.moveTo(move.workers, taken.serials().stream().map(it -> new Pid(move.peer, it)).toList());
+    node.learn(move.lease.openedBy(move.peer, taken.epoch()));
+    onChanged(shard);
+  }
+
+  private void abort(Move move, String reason) {
+    ShardId id = move.lease.shard();
+    Retry last = retries.get(id);
+    int attempts = last == null ? 1 : Math.min(last.attempts + 1, DOUBLINGS_MAX);
+    retries.put(id, new Retry(attempts, host.nowNanos() + (PAUSE_NANOS << (attempts - 1))));
+    end(move);
+    host.onMoveEnded(describe(move), Optional.of(reason));
+    Shard shard = node.find(id).orElseThrow();
+    if (move.stage == Stage.PAUSING) {
+      shard.open(shard.lease());
+    } else {
+      node.open(move.lease);
+    }
+  }
+
+  private void end(Move move) {
+    ShardId id = move.lease.shard();
+    if (leaving.remove(id, move)) {
+      moving -= move.weight;
+    }
+    arriving.remove(id, move);
+    node.review(id);
+  }
+
+  /** The shard is gone from this node. */
+  void onLost(ShardId shard) {
+    retries.remove(shard);
+    for (Move move : Arrays.asList(leaving.get(shard), arriving.get(shard))) {
+      if (move != null && move.stage != Stage.SETTLING && move.stage != Stage.OPENING) {
+        end(move);
+        if (move.stage != Stage.STARTING) {
+          host.onMoveEnded(describe(move), Optional.of("the shard was lost"));
+        }
+      }
+    }
+  }
+
+  /** Whether the source has offered the shard, and expects to hear of a later epoch. */
+  boolean isOffered(ShardId shard) {
+    Move move = leaving.get(shard);
+    return move != null && (move.stage == Stage.OFFERED || move.stage == Stage.FORWARDING);
+  }
+
+  // The target
+
+  private void onOffer(NodeId from, ShardMessage.Offer offer) {
+    ShardId id = offer.lease().shard();
+    if (arriving.containsKey(id) || !node.mayTake(offer.lease(), offer.workers().size())) {
+      var _ = host.send(from, new ShardMessage.Declined(offer.lease()));
+      return;
+    }
+    var move = new Move(offer.lease(), from, Stage.OPENING, host.nowNanos());
+    move.workers = offer.workers();
+    arriving.put(id, move);
+    node.open(offer.lease());
+  }
+
+  /** The store has answered an opening. Returns false if that was not for a hand-over. */
+  boolean onOpened(ShardId id, Optional<Shard> opened) {
+    Move move = arriving.get(id);
+    if (move == null || move.stage != Stage.OPENING) {
+      return false;
+    }
+    if (opened.isEmpty()) {
+      end(move);
+      var _ = host.send(move.peer, new ShardMessage.Declined(move.lease));
+      return true;
+    }
+    Shard shard = opened.get();
+    enter(move, Stage.ARRIVING, FORWARD_NANOS);
+    List<Long> serials = shard.receive(move.workers).stream().map(Pid::serial).toList();
+    var taken = new ShardMessage.Taken(move.lease, shard.lease().epoch(), serials);
+    if (!(host.send(move.peer, taken) instanceof Sent.Queued)) {
+      arrive(move);
+    }
+    return true;
+  }
+
+  private void arrive(Move move) {
+    enter(move, Stage.STARTING, FORWARD_NANOS);
+    host.onMoveEnded(describe(move), Optional.empty());
+    node.find(move.lease.shard()).ifPresent(shard -> node.serve(shard, shard.lease()));
+  }
+
+  // Both
+
+  void onMessage(NodeId from, ShardMessage.Handover message) {
+    ShardId id = message.lease().shard();
+    Move move = (message instanceof ShardMessage.Forwarded ? arriving : leaving).get(id);
+    boolean isCurrent =
+        move != null && move.peer.equals(from) && move.lease.equals(message.lease());
+    if (message instanceof ShardMessage.Offer offer) {
+      onOffer(from, offer);
+    } else if (move != null && isCurrent) {
+      switch (message) {
+        case ShardMessage.Taken taken
+            when move.stage == Stage.OFFERED && taken.serials().size() == move.workers.size() ->
+            onTaken(move, taken);
+        case ShardMessage.Declined _ when move.stage == Stage.OFFERED ->
+            abort(move, "node " + from.name() + " cannot run it now");
+        case ShardMessage.Forwarded _ when move.stage == Stage.ARRIVING -> arrive(move);
+        case ShardMessage.Settled _ when move.stage == Stage.SETTLING -> end(move);
+        default -> {}
+      }
+    }
+  }
+
+  void onLinkDown(NodeId peer) {
+    all().stream().filter(move -> move.peer.equals(peer)).forEach(this::giveUp);
+  }
+
+  void tick() {
+    for (Move move : all()) {
+      if (move.stage == Stage.STARTING
+          && node.find(move.lease.shard()).map(Shard::hasSettled).orElse(true)) {
+        var _ = host.send(move.peer, new ShardMessage.Settled(move.lease));
+        end(move);
+      } else if (host.nowNanos() - move.deadlineNanos >= 0) {
+        giveUp(move);
+      }
+    }
+  }
+
+  private List<Move> all() {
+    return Stream.concat(leaving.values().stream(), arriving.values().stream()).toList();
+  }
+
+  private void giveUp(Move move) {
+    switch (move.stage) {
+      case PAUSING -> abort(move, "its workers did not come to rest");
+      case OFFERED -> abort(move, "node " + move.peer.name() + " did not answer");
+      case ARRIVING -> arrive(move);
+      case SETTLING, STARTING -> end(move);
+      case FORWARDING, OPENING -> {}
+    }
+  }
+}

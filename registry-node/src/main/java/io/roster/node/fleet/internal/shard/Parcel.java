@@ -1,0 +1,44 @@
+package io.roster.node.fleet.internal.shard;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.node.fleet.internal.store.Header;
+
+/**
+ * A message on its way to a worker that is addressed by name. Its methods do not block. They may
+ * run under the lock of a route or a shard, except for {@link #giveBack}.
+ */
+public interface Parcel {
+
+  /** What the sender wants. */
+  enum Kind {
+    MESSAGE,
+    /** The worker's pid, as soon as it runs. */
+    WAKE,
+    /** The end of a worker with an id, and of its state. */
+    STOP
+  }
+
+  ProcessName worker();
+
+  Kind kind();
+
+  /** The alias that the worker's type must have; empty for any. */
+  String type();
+
+  /** Whether the sender is about to stop waiting, or has stopped. */
+  boolean isDue();
+
+  /** Sends it to the owner of {@code lease}, another node. Returns false if there is no link. */
+  boolean transmit(Header lease);
+
+  /** Puts a message into the mailbox of a local process, or answers a wake. */
+  void deliver(Pid process);
+
+  /** Returns it to the router of its sender, because {@code lease} takes no more messages. */
+  void giveBack(Header lease);
+
+  /** Tells the sender that it has not run. */
+  void fail(CallFailure failure);
+}

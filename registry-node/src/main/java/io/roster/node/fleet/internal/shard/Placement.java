@@ -1,0 +1,115 @@
+package io.roster.node.fleet.internal.shard;
+
+import com.google.common.collect.Maps;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.node.fleet.internal.protocol.Ring;
+import io.roster.node.fleet.internal.store.ShardId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Where shards should run. Confined to its node's thread, except for {@link #place}. */
+public final class Placement {
+
+  /** What gossip says about a node that is up. */
+  public record Node(NodeId id, int weight, boolean isLeaving, boolean isSuspect) {}
+
+  private final Function<Map<NodeName, Integer>, Ring> ringOf;
+  private final Map<NodeId, Node> nodes = new HashMap<>();
+
+  /** The types that each node can run. They may arrive before gossip reports the node. */
+  private final Map<NodeId, Set<String>> types = new HashMap<>();
+
+  private Set<NodeId> side = Set.of();
+
+  private record Candidates(Map<NodeName, Node> nodes, Ring ring) {}
+
+  private volatile Map<String, Candidates> byType = Map.of();
+
+  Placement(Function<Map<NodeName, Integer>, Ring> ringOf) {
+    this.ringOf = ringOf;
+  }
+
+  /** Empty if no node can run the shard. */
+  public Optional<NodeId> place(String type, ShardId shard) {
+    Candidates candidates = byType.get(type);
+    return candidates == null
+        ? Optional.empty()
+        : candidates.ring.owner(shard.key()).map(candidates.nodes::get).map(Node::id);
+  }
+
+  Set<NodeId> up() {
+    return nodes.keySet();
+  }
+
+  Set<String> typesOf(NodeId node) {
+    return types.getOrDefault(node, Set.of());
+  }
+
+  /** Whether the nodes of the side that are up have all said what they can run. */
+  boolean isComplete() {
+    return side.stream().allMatch(node -> !nodes.containsKey(node) || types.containsKey(node));
+  }
+
+  boolean hasSuspect() {
+    return nodes.values().stream().anyMatch(Node::isSuspect);
+  }
+
+  boolean isLeaving(NodeId node) {
+    Node known = nodes.get(node);
+    return known != null && known.isLeaving;
+  }
+
+  // These return whether a ring has changed.
+
+  boolean onUp(Node node) {
+    nodes.put(node.id, node);
+    return update();
+  }
+
+  /** Keeps its types: it may return on a link that has not closed. */
+  boolean onDown(NodeId node) {
+    nodes.remove(node);
+    types.keySet().removeIf(known -> known.name().equals(node.name()) && known.compareTo(node) < 0);
+    return update();
+  }
+
+  boolean onTypes(NodeId node, Set<String> runnable) {
+    types.put(node, runnable);
+    return update();
+  }
+
+  boolean onSide(Set<NodeId> working) {
+    side = working;
+    return update();
+  }
+
+  private boolean update() {
+    var able = new HashMap<String, Map<NodeName, Node>>();
+    for (NodeId id : side) {
+      Node node = nodes.get(id);
+      if (node != null && !node.isLeaving && node.weight > 0) {
+        var plain = new Node(id, node.weight, false, false);
+        typesOf(id)
+            .forEach(
+                type -> able.computeIfAbsent(type, _ -> new HashMap<>()).put(id.name(), plain));
+      }
+    }
+    if (able.equals(Maps.transformValues(byType, Candidates::nodes))) {
+      return false;
+    }
+    var rings = new HashMap<Map<NodeName, Node>, Candidates>();
+    var next = new HashMap<String, Candidates>();
+    able.forEach((type, among) -> next.put(type, rings.computeIfAbsent(among, this::candidates)));
+    byType = next;
+    return true;
+  }
+
+  private Candidates candidates(Map<NodeName, Node> among) {
+    return new Candidates(
+        among, ringOf.apply(Map.copyOf(Maps.transformValues(among, Node::weight))));
+  }
+}

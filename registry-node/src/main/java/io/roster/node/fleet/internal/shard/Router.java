@@ -1,0 +1,292 @@
+package io.roster.node.fleet.internal.shard;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.server.CallFailure;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends parcels to the owners of their shards, and holds them while a shard has none. Thread-safe.
+ *
+ * <p>A parcel names the epoch that it is meant for, and an owner that has closed an epoch gives
+ * back all later parcels for it. Before the router turns to the next owner, it sends a marker to
+ * the last one. The marker returns behind all that was given back, so no parcel overtakes another.
+ */
+public final class Router {
+
+  public static final int HELD_MAX = 100_000;
+
+  /** What a router needs of its node. Thread-safe and non-blocking. */
+  public interface Host {
+
+    /** Offers a parcel to a shard of this node. Returns false if that epoch is not open. */
+    boolean offer(Header lease, Parcel parcel);
+
+    /** Sends a marker behind the parcels for {@code lease}. Returns false if there is no link. */
+    boolean sendMarker(Header lease);
+
+    /** The first parcel for this shard has to wait. */
+    void onHolding(ShardId shard);
+  }
+
+  private final NodeId self;
+  private final Host host;
+  private final Map<ShardId, Route> routes = new ConcurrentHashMap<>();
+  private final Set<Route> holding = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger held = new AtomicInteger();
+  private volatile @Nullable CallFailure refusal;
+
+  public Router(NodeId self, Host host) {
+    this.self = self;
+    this.host = host;
+  }
+
+  public void send(ShardId shard, Parcel parcel) {
+    CallFailure refused = refusal;
+    if (refused != null) {
+      parcel.fail(refused);
+    } else {
+      withRoute(shard, route -> route.send(parcel));
+    }
+  }
+
+  /** The lease that gets the parcels for a shard now. */
+  public Optional<Header> target(ShardId shard) {
+    return Optional.ofNullable(routes.get(shard)).map(route -> route.target);
+  }
+
+  /** The owner of {@code lease} takes parcels. */
+  public void onOwner(Header lease) {
+    withRoute(lease.shard(), route -> route.turnTo(lease));
+  }
+
+  /** The owner of an epoch has not taken a parcel. */
+  public void onReturned(ShardId shard, long epoch, Parcel parcel) {
+    withRoute(shard, route -> route.takeBack(epoch, parcel));
+  }
+
+  /** The marker for an epoch has returned. */
+  public void onMarker(ShardId shard, long epoch) {
+    endFlush(routes.get(shard), lease -> lease.epoch() == epoch);
+  }
+
+  /** Markers to this node will not return. */
+  public void onLinkDown(NodeId node) {
+    routes.values().forEach(route -> endFlush(route, lease -> lease.isOwnedBy(node)));
+  }
+
+  private static void endFlush(@Nullable Route route, Predicate<Header> hasEnded) {
+    if (route != null) {
+      synchronized (route) {
+        route.endFlush(hasEnded);
+      }
+    }
+  }
+
+  /** Holds the next parcels for a shard, until an owner is announced. */
+  public void suspend(ShardId shard) {
+    withRoute(
+        shard,
+        route -> {
+          route.target = null;
+          if (!holding.contains(route)) {
+            route.remove();
+          }
+        });
+  }
+
+  /** Fails the parcels that wait for a shard that does not exist, and forgets it. */
+  public void remove(ShardId shard) {
+    var failure = new CallFailure.NoSuchName(shard.key());
+    withRoute(
+        shard,
+        route -> {
+          route.fail(_ -> true, () -> failure);
+          route.remove();
+        });
+  }
+
+  /** Fails all waiting and later parcels with {@code failure}; null reverses that. */
+  public void refuse(@Nullable CallFailure failure) {
+    refusal = failure;
+  }
+
+  /**
+   * Tries to send the waiting parcels, and fails those that are due.
+   *
+   * @return the shards whose parcels still wait
+   */
+  public List<ShardId> tick(Function<ShardId, String> obstacle) {
+    for (Route route : holding) {
+      CallFailure refused = refusal;
+      synchronized (route) {
+        if (refused != null) {
+          route.fail(_ -> true, () -> refused);
+        }
+        route.drain();
+        route.fail(Parcel::isDue, () -> new CallFailure.NotSent(obstacle.apply(route.shard)));
+      }
+    }
+    return holding.stream().map(route -> route.shard).toList();
+  }
+
+  private void withRoute(ShardId shard, Consumer<Route> action) {
+    while (true) {
+      Route route = routes.get(shard);
+      route = route == null ? routes.computeIfAbsent(shard, Route::new) : route;
+      synchronized (route) {
+        if (!route.isRemoved) {
+          action.accept(route);
+          return;
+        }
+      }
+    }
+  }
+
+  /** Guarded by its own lock. */
+  private final class Route {
+    private final ShardId shard;
+    private final Deque<Parcel> returned = new ArrayDeque<>(0);
+    private final Deque<Parcel> waiting = new ArrayDeque<>(0);
+    private volatile @Nullable Header target;
+
+    /** The other node that has got parcels since the last marker. */
+    private @Nullable Header used;
+
+    /** The lease whose marker is on its way. */
+    private @Nullable Header flushing;
+
+    private long epoch;
+    private boolean isRemoved;
+
+    Route(ShardId shard) {
+      this.shard = shard;
+    }
+
+    void send(Parcel parcel) {
+      if (returned.isEmpty() && waiting.isEmpty() && trySend(parcel)) {
+        return;
+      }
+      if (held.get() >= HELD_MAX) {
+        parcel.fail(new CallFailure.Overloaded(null, HELD_MAX));
+      } else {
+        hold(waiting, parcel);
+      }
+    }
+
+    private boolean trySend(Parcel parcel) {
+      Header to = target;
+      if (to == null || flushing != null) {
+        return false;
+      }
+      if (to.isOwnedBy(self)) {
+        return host.offer(to, parcel);
+      }
+      used = to;
+      return parcel.transmit(to);
+    }
+
+    private void hold(Deque<Parcel> queue, Parcel parcel) {
+      queue.add(parcel);
+      held.incrementAndGet();
+      if (holding.add(this)) {
+        host.onHolding(shard);
+      }
+    }
+
+    void turnTo(Header lease) {
+      if (lease.epoch() >= epoch) {
+        if (lease.epoch() > epoch) {
+          beginFlush();
+        }
+        epoch = lease.epoch();
+        target = lease;
+        drain();
+      }
+    }
+
+    void takeBack(long closed, Parcel parcel) {
+      if (closed == epoch) {
+        target = null;
+        beginFlush();
+      }
+      hold(returned, parcel);
+      drain();
+    }
+
+    private void beginFlush() {
+      if (used != null && host.sendMarker(used)) {
+        flushing = used;
+      }
+      used = null;
+    }
+
+    void endFlush(Predicate<Header> hasEnded) {
+      if (flushing != null && hasEnded.test(flushing)) {
+        flushing = null;
+        drain();
+      }
+    }
+
+    void drain() {
+      var _ = drain(returned) && drain(waiting);
+      stopHoldingIfEmpty();
+    }
+
+    private boolean drain(Deque<Parcel> queue) {
+      for (Parcel next = queue.poll(); next != null; next = queue.poll()) {
+        if (!trySend(next)) {
+          queue.addFirst(next);
+          return false;
+        }
+        held.decrementAndGet();
+      }
+      return true;
+    }
+
+    void fail(Predicate<Parcel> isFailing, Supplier<CallFailure> failure) {
+      var failed = new ArrayList<Parcel>();
+      returned.removeIf(parcel -> isFailing.test(parcel) && failed.add(parcel));
+      waiting.removeIf(parcel -> isFailing.test(parcel) && failed.add(parcel));
+      held.addAndGet(-failed.size());
+      stopHoldingIfEmpty();
+      failed.forEach(parcel -> parcel.fail(failure.get()));
+    }
+
+    void remove() {
+      isRemoved = true;
+      routes.remove(shard, this);
+    }
+
+    private void stopHoldingIfEmpty() {
+      if (returned.isEmpty() && waiting.isEmpty()) {
+        holding.remove(this);
+      }
+    }
+
+    /** Makes the order of {@link #holding} repeatable. */
+    @Override
+    public int hashCode() {
+      return shard.hashCode();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return this == other;
+    }
+  }
+}

@@ -1,0 +1,271 @@
+package io.roster.node.fleet.internal.shard;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Kept;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A shard that this node has opened, with the workers that run in it. Thread-safe. Its lock also
+ * guards its {@link Slot}s, so a parcel either reaches a worker before that decides to exit, or
+ * waits for the next process.
+ */
+public final class Shard {
+
+  /** What a shard needs of its node. Thread-safe and non-blocking; called under the lock. */
+  public interface Host {
+
+    StoreClient store();
+
+    /** Starts the process of a slot. Throws {@link IllegalStateException} if the node is full. */
+    Slot.Body spawn(Slot slot);
+
+    /** Why a worker must not start now. */
+    Optional<String> refusal(ProcessName worker);
+
+    /** Whether writes would only wait. */
+    boolean isStoreAway();
+
+    /** Stores the unsaved state of a worker that has lost its lease. */
+    void keep(Header lease, Kept state);
+
+    /** Calls {@link ShardNode#onChanged} on that node's thread. */
+    void onChanged(Shard shard);
+  }
+
+  /** The life of a shard on one node. */
+  public enum Phase {
+    /** Its workers wait for the messages of their predecessors. */
+    ARRIVING,
+    OPEN,
+    /** It takes parcels, but its workers begin nothing new. */
+    PAUSED,
+    /** Paused, with all states stored. It takes no parcels. */
+    SEALED,
+    /** It takes no parcels, and its workers exit. */
+    ENDING,
+    /** The store has fenced it, or its declared worker has ended. */
+    LOST
+  }
+
+  final Host host;
+  final boolean holdsAnswers;
+  private final Map<ProcessName, Slot> slots = new LinkedHashMap<>();
+
+  /** While it is paused: the slots that still run code or write. */
+  private final Set<Slot> restless = new HashSet<>();
+
+  private volatile Header lease;
+  private volatile Phase phase = Phase.ARRIVING;
+  private boolean hasUncertainWrite;
+
+  /** {@code holdsAnswers} is that of its type's durability. */
+  public Shard(Header lease, boolean holdsAnswers, Host host) {
+    this.lease = lease;
+    this.holdsAnswers = holdsAnswers;
+    this.host = host;
+  }
+
+  public Header lease() {
+    return lease;
+  }
+
+  public Phase phase() {
+    return phase;
+  }
+
+  public synchronized List<Slot> slots() {
+    return List.copyOf(slots.values());
+  }
+
+  public synchronized int size() {
+    return slots.size();
+  }
+
+  public synchronized Optional<Slot> find(ProcessName worker) {
+    return Optional.ofNullable(slots.get(worker));
+  }
+
+  /** Takes a parcel, unless {@code epoch} is closed. */
+  public synchronized boolean offer(long epoch, Parcel parcel) {
+    if (epoch != lease.epoch() || !takesParcels()) {
+      return false;
+    }
+    if (parcel.type().isEmpty() || parcel.type().equals(lease.type())) {
+      dispatch(parcel);
+    } else {
+      parcel.fail(
+          new CallFailure.NotSent(
+              "expected worker %s to have type %s, got: %s"
+                  .formatted(parcel.worker(), parcel.type(), lease.type())));
+    }
+    return true;
+  }
+
+  private boolean takesParcels() {
+    return phase == Phase.OPEN || phase == Phase.PAUSED;
+  }
+
+  private void dispatch(Parcel parcel) {
+    ProcessName worker = parcel.worker();
+    Slot slot = slots.get(worker);
+    if (slot == null) {
+      Optional<String> refusal =
+          parcel.kind() == Parcel.Kind.STOP ? Optional.empty() : host.refusal(worker);
+      if (refusal.isPresent()) {
+        parcel.fail(cannotStart(worker, refusal.get()));
+        return;
+      }
+      try {
+        slot = add(worker, false);
+      } catch (IllegalStateException full) {
+        parcel.fail(cannotStart(worker, String.valueOf(full.getMessage())));
+        return;
+      }
+    }
+    slot.take(parcel);
+  }
+
+  public static CallFailure.NotSent cannotStart(ProcessName worker, String reason) {
+    return new CallFailure.NotSent("worker " + worker + " cannot start: " + reason);
+  }
+
+  private Slot add(ProcessName worker, boolean hasMoved) {
+    var slot = new Slot(this, worker, hasMoved);
+    slots.put(worker, slot);
+    slot.load();
+    return slot;
+  }
+
+  /** Starts the declared worker if it has no process. Returns false if it has to wait. */
+  synchronized boolean startDeclared() {
+    ProcessName worker = lease.shard().key();
+    if (phase != Phase.OPEN || !slots.isEmpty()) {
+      return true;
+    }
+    try {
+      if (host.refusal(worker).isEmpty()) {
+        var _ = add(worker, false);
+      }
+    } catch (IllegalStateException _) {
+      // The node is full. Senders learn that.
+    }
+    return !slots.isEmpty();
+  }
+
+  /** Creates the successors of workers that move here. */
+  synchronized List<Pid> receive(List<ProcessName> workers) {
+    return workers.stream().map(worker -> add(worker, true).pid()).toList();
+  }
+
+  /** Whether all workers that have moved here run. */
+  synchronized boolean hasSettled() {
+    return slots.values().stream().noneMatch(Slot::isArriving);
+  }
+
+  /** Opens or continues, perhaps under a new lease that has followed the last one directly. */
+  synchronized void open(Header current) {
+    if (phase != Phase.LOST && phase != Phase.ENDING) {
+      lease = current;
+      enter(Phase.OPEN);
+    }
+  }
+
+  synchronized void pause() {
+    if (phase == Phase.OPEN) {
+      enter(Phase.PAUSED);
+    }
+  }
+
+  private void enter(Phase next) {
+    phase = next;
+    restless.clear();
+    slots().forEach(Slot::advance);
+  }
+
+  /** Stops taking parcels if every worker is at rest. Returns the workers then. */
+  synchronized Optional<List<ProcessName>> seal() {
+    if (phase != Phase.PAUSED || !restless.isEmpty()) {
+      return Optional.empty();
+    }
+    phase = Phase.SEALED;
+    return Optional.of(List.copyOf(slots.keySet()));
+  }
+
+  /** Sends each worker of a sealed shard to its successor. */
+  synchronized void moveTo(List<ProcessName> workers, List<Pid> successors) {
+    phase = Phase.ENDING;
+    for (int i = 0; i < workers.size(); i++) {
+      Slot slot = slots.get(workers.get(i));
+      if (slot != null) {
+        slot.moveTo(successors.get(i));
+      }
+    }
+  }
+
+  /** Each worker handles its messages, stores its state and exits. */
+  synchronized void shutDown(ExitReason reason) {
+    if (phase != Phase.LOST) {
+      enter(Phase.ENDING);
+      slots().forEach(slot -> slot.requestStop(reason));
+    }
+  }
+
+  /** Each worker exits without another write. */
+  public synchronized void lose(ExitReason reason) {
+    if (phase != Phase.LOST) {
+      phase = Phase.LOST;
+      slots().forEach(slot -> slot.lose(reason));
+      host.onChanged(this);
+    }
+  }
+
+  /** Whether workers may run their code. */
+  boolean isRunning() {
+    return phase == Phase.OPEN || phase == Phase.ENDING;
+  }
+
+  /** Whether an earlier attempt to write may still be on its way to the store. */
+  boolean hasUncertainWrite() {
+    return hasUncertainWrite;
+  }
+
+  void onUncertainWrite() {
+    hasUncertainWrite = true;
+  }
+
+  void onAdvanced(Slot slot, boolean isAtRest) {
+    if (phase == Phase.PAUSED) {
+      if (!isAtRest) {
+        restless.add(slot);
+      } else if (restless.remove(slot) && restless.isEmpty()) {
+        host.onChanged(this);
+      }
+    }
+  }
+
+  /**
+   * Removes a slot, and passes its parcels to the next process.
+   *
+   * @return those to give back
+   */
+  List<Parcel> remove(Slot slot, List<Parcel> parcels) {
+    slots.remove(slot.name(), slot);
+    onAdvanced(slot, true);
+    if (takesParcels()) {
+      parcels.forEach(this::dispatch);
+    }
+    if (slots.isEmpty() && (lease.shard().isDeclared() || !takesParcels())) {
+      host.onChanged(this);
+    }
+    return takesParcels() ? List.of() : parcels;
+  }
+}

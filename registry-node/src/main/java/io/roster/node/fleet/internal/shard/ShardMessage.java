@@ -1,0 +1,45 @@
+package io.roster.node.fleet.internal.shard;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.store.Header;
+import java.util.List;
+import java.util.Set;
+
+/** What the {@link ShardNode}s of a cluster tell each other. A link may lose any of it. */
+public sealed interface ShardMessage extends ShardTraffic {
+
+  /** The types that the sender can run. */
+  record Types(Set<String> aliases) implements ShardMessage {}
+
+  /** The sender takes parcels under these leases. */
+  record Owns(List<Header> leases) implements ShardMessage {}
+
+  /** The sender has seen these headers in the store. */
+  record Learned(List<Header> headers) implements ShardMessage {}
+
+  /** These declared workers have ended. */
+  record Gone(List<Header> headers) implements ShardMessage {}
+
+  /** The sender has stored another working side. */
+  record SideChanged() implements ShardMessage {}
+
+  /** A step of the hand-over of the shard that its source has opened under {@code lease}. */
+  sealed interface Handover extends ShardMessage {
+    Header lease();
+  }
+
+  /** The source has stored these workers and sealed the shard. */
+  record Offer(Header lease, List<ProcessName> workers) implements Handover {}
+
+  /** The target has opened the shard, with one process for each worker of the offer. */
+  record Taken(Header lease, long epoch, List<Long> serials) implements Handover {}
+
+  /** The target has not opened the shard. */
+  record Declined(Header lease) implements Handover {}
+
+  /** Follows the last message that the source has forwarded, on the same lane. */
+  record Forwarded(Header lease) implements Handover {}
+
+  /** The workers run on the target, which is ready for more. */
+  record Settled(Header lease) implements Handover {}
+}

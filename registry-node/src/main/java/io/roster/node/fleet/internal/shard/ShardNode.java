@@ -1,0 +1,730 @@
+package io.roster.node.fleet.internal.shard;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.protocol.Ring;
+import io.roster.node.fleet.internal.shard.Shard.Phase;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens, moves and gives up the shards of one node. Confined to one thread, except for {@link
+ * #find}, {@link #shards}, {@link #standing} and the thread-safe parts of its fields.
+ */
+public final class ShardNode {
+
+  /** Several joins cause one round of moves. */
+  private static final long MOVE_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** How often all headers are read: while parcels wait, and otherwise. */
+  private static final long READ_SOON_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final long READ_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** How long a lost shard waits for the results of its writes. */
+  private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final int BATCHES_MAX = 1_000;
+
+  /** What the logic needs to know of a registered type. */
+  public record Type(boolean isPerId, boolean holdsAnswers, boolean isMovable) {}
+
+  /** A hand-over to or from {@code peer}. */
+  public record Moving(
+      ShardId shard, NodeId peer, boolean isLeaving, List<ProcessName> workers, long startNanos) {}
+
+  /** Whether this node may run workers. */
+  public enum Standing {
+    /** Not yet, or not again yet. */
+    JOINING,
+    WORKING,
+    /** Another side of a split works. This node refuses all parcels. */
+    OUTSIDE
+  }
+
+  /** What a node needs of its surroundings. Nothing blocks. */
+  public interface Host extends Shard.Host {
+
+    long nowNanos();
+
+    /** The wall clock. */
+    long nowMicros();
+
+    /** This node's row. */
+    NodeTable.Presence presence(Set<NodeId> reaches, long beats);
+
+    /** Lets gossip try a node that uses the store, and is no member. */
+    void meet(NodeTable.Presence stranger);
+
+    Ring ringOf(Map<NodeName, Integer> weights);
+
+    Type type(String alias);
+
+    /** Whether so many more processes can start. */
+    boolean hasRoomFor(int workers);
+
+    /** The linked nodes that use the same store. */
+    Set<NodeId> peers();
+
+    Sent send(NodeId to, ShardTraffic message);
+
+    /** Why the parcels for a shard cannot be sent, for their senders. */
+    String obstacle(ShardId shard);
+
+    /** {@code failure} is empty if the shard has moved. */
+    void onMoveEnded(Moving move, Optional<String> failure);
+
+    /** The workers of a shard stop instead of moving. */
+    void onShutDown(int workers);
+  }
+
+  public final Directory directory = new Directory();
+  public final Placement placement;
+  final NodeId self;
+
+  private final Host host;
+  private final Router router;
+  private final int shardsPerType;
+  private final Witness witness;
+  private final Handovers handovers;
+  private final Errands errands;
+  private final Map<ShardId, Shard> shards = new ConcurrentHashMap<>();
+
+  /** Shards that may have to be opened, started or moved. */
+  private final Set<ShardId> unreviewed = new LinkedHashSet<>();
+
+  /** Shards that are being opened or released. */
+  private final Set<ShardId> busy = new HashSet<>();
+
+  /** Shards that stop here, and are then released. */
+  private final Set<Shard> stopping = new HashSet<>();
+
+  /** Lost shards whose workers have not all exited, and since when. */
+  private final Map<Shard, Long> lingering = new LinkedHashMap<>();
+
+  /** Shards whose header is being read. */
+  private final Set<ShardId> sought = new HashSet<>();
+
+  private final List<Header> toAnnounce = new ArrayList<>();
+  private final List<Header> toShare = new ArrayList<>();
+  private final List<Header> toBury = new ArrayList<>();
+
+  private volatile Standing standing = Standing.JOINING;
+  private volatile boolean isStoreAway;
+  private volatile Set<NodeId> side = Set.of();
+  private boolean isAdmitted;
+  private boolean hasRead;
+  private boolean isReadDue = true;
+  private boolean isBeating;
+  private long beats;
+  private long beatNanos;
+  private long readNanos;
+  private long changedNanos;
+
+  /** An opening was refused because this node is not on the side. */
+  private boolean awaitsRoll;
+
+  private record Declaring(WorkerStore.Declaration worker, Consumer<Header> done) {}
+
+  private final Errands.Kind<WorkerStore.Opening, List<Header>> openings =
+      new Errands.Kind<>(all -> store -> store.open(all), this::onOpened);
+  private final Errands.Kind<Header, List<Header>> releases =
+      new Errands.Kind<>(all -> store -> release(store, all), this::onReleased);
+  private final Errands.Kind<Declaring, List<Header>> declarations =
+      new Errands.Kind<>(
+          all -> store -> store.declare(Lists.transform(all, Declaring::worker)), this::onDeclared);
+  private final Errands.Kind<ShardId, List<Header>> removals =
+      new Errands.Kind<>(
+          all -> store -> removeExactly(store, store.headers(all)),
+          (_, gone) -> gone.forEach(this::bury));
+  private final Errands.Kind<Header, List<Header>> burials =
+      new Errands.Kind<>(
+          all -> store -> removeExactly(store, all), (_, gone) -> toBury.addAll(gone));
+  private final Errands.Kind<ShardId, List<Header>> lookups =
+      new Errands.Kind<>(
+          all -> store -> store.headers(all), (all, found) -> onFound(all, found, sought));
+  private final Errands.Kind<Boolean, List<Header>> readings =
+      new Errands.Kind<>(_ -> WorkerStore::headers, (_, all) -> onRead(all));
+
+  public ShardNode(NodeId self, int shardsPerType, Router router, Host host) {
+    this.self = self;
+    this.shardsPerType = shardsPerType;
+    this.router = router;
+    this.host = host;
+    placement = new Placement(host::ringOf);
+    witness = new Witness(self, host.nowNanos());
+    handovers = new Handovers(this, host);
+    errands = new Errands(host.store());
+    beatNanos = host.nowNanos();
+    changedNanos = host.nowNanos();
+  }
+
+  public Optional<Shard> find(ShardId shard) {
+    return Optional.ofNullable(shards.get(shard));
+  }
+
+  public Collection<Shard> shards() {
+    return Collections.unmodifiableCollection(shards.values());
+  }
+
+  public Standing standing() {
+    return standing;
+  }
+
+  /** The nodes that work, as far as this one knows. */
+  public Set<NodeId> side() {
+    return side;
+  }
+
+  public boolean isStoreAway() {
+    return isStoreAway;
+  }
+
+  public List<Moving> moves() {
+    return handovers.moves();
+  }
+
+  /** Whether no shard is here or on its way. */
+  public boolean isEmpty() {
+    return shards.isEmpty() && busy.isEmpty() && errands.isIdle();
+  }
+
+  // Inputs. The host calls tick soon after any of them.
+
+  /** Nothing is opened before this: the node may belong to a cluster with another store. */
+  public void admit() {
+    isAdmitted = true;
+    beatNanos = host.nowNanos();
+  }
+
+  public void onUp(Placement.Node node) {
+    if (!placement.up().contains(node.id())) {
+      beatNanos = host.nowNanos();
+    }
+    onRings(placement.onUp(node));
+  }
+
+  public void onDown(NodeId node) {
+    beatNanos = host.nowNanos();
+    onRings(placement.onDown(node));
+    onLinkDown(node);
+  }
+
+  /** Sets the types that this node can run. */
+  public void setTypes(Set<String> runnable) {
+    onRings(placement.onTypes(self, runnable));
+    broadcast(new ShardMessage.Types(runnable));
+  }
+
+  /** A node with the same store is linked, and may have missed anything. */
+  public void onLinkUp(NodeId peer) {
+    var _ = host.send(peer, new ShardMessage.Types(placement.typesOf(self)));
+    List<Header> open =
+        shards.values().stream()
+            .filter(shard -> shard.phase() == Phase.OPEN || shard.phase() == Phase.PAUSED)
+            .map(Shard::lease)
+            .toList();
+    inParts(open).forEach(part -> host.send(peer, new ShardMessage.Owns(part)));
+    isReadDue = true;
+  }
+
+  public void onLinkDown(NodeId peer) {
+    router.onLinkDown(peer);
+    handovers.onLinkDown(peer);
+  }
+
+  public void onMessage(NodeId from, ShardMessage message) {
+    switch (message) {
+      case ShardMessage.Types(var aliases) -> onRings(placement.onTypes(from, aliases));
+      case ShardMessage.Owns(var leases) -> {
+        leases.forEach(this::learn);
+        leases.stream().filter(it -> !directory.isBuried(it)).forEach(router::onOwner);
+      }
+      case ShardMessage.Learned(var headers) -> headers.forEach(this::learn);
+      case ShardMessage.Gone(var headers) -> headers.forEach(this::onGone);
+      case ShardMessage.SideChanged() -> beatNanos = host.nowNanos();
+      case ShardMessage.Handover step -> handovers.onMessage(from, step);
+    }
+  }
+
+  /** A shard has come to rest, lost its lease, or lost its last worker. */
+  public void onChanged(Shard shard) {
+    if (shard.phase() == Phase.LOST) {
+      onLost(shard);
+    } else if (shard.size() == 0 && stopping.remove(shard)) {
+      forget(shard);
+    } else {
+      handovers.onChanged(shard);
+      review(shard.lease().shard());
+    }
+  }
+
+  /** Parcels wait for a shard. A declared worker may not exist. */
+  public void onHolding(ShardId shard) {
+    if (shard.isDeclared() && directory.find(shard).isEmpty() && sought.add(shard)) {
+      errands.add(lookups, shard, shard);
+    }
+  }
+
+  /**
+   * Declares a worker, unless its name is taken. {@code done} gets the stored header.
+   *
+   * @return the new worker's header; empty if too much work waits for the store
+   */
+  public Optional<Header> declare(
+      ProcessName name, String type, ByteString args, Consumer<Header> done) {
+    if (errands.size() >= BATCHES_MAX) {
+      return Optional.empty();
+    }
+    long generation = directory.nextEpoch(host.nowMicros());
+    var header = new Header(ShardId.declared(name), type, generation, generation, Optional.empty());
+    errands.add(
+        declarations,
+        header.shard(),
+        new Declaring(new WorkerStore.Declaration(header, args), done));
+    return Optional.of(header);
+  }
+
+  /** Ends a declared worker, and deletes its state. */
+  public void undeclare(ProcessName name) {
+    ShardId shard = ShardId.declared(name);
+    // Its owner hears of the stop before the store fences it, and so knows the reason.
+    errands.add(removals, shard, shard);
+    directory.find(shard).ifPresent(this::bury);
+  }
+
+  /** A declared worker has deleted itself from the store. */
+  public void onEnded(ShardId shard, long generation) {
+    directory.find(shard).filter(it -> it.generation() == generation).ifPresent(this::onGone);
+  }
+
+  /** Stores a state for the next owner of its shard. */
+  public void keep(Header lease, Kept state, Runnable done) {
+    StoreClient.Query<Boolean> query =
+        store -> {
+          boolean exists =
+              store.headers(List.of(lease.shard())).stream()
+                  .anyMatch(header -> header.generation() == lease.generation());
+          if (exists) {
+            store.keep(state);
+          }
+          return exists;
+        };
+    errands.add(new Errands.Kind<>(_ -> query, (_, _) -> done.run()), lease.shard(), state);
+  }
+
+  /** Gives up all shards now, without waiting for their workers. */
+  public void abandon(ExitReason reason) {
+    for (Shard shard : List.copyOf(shards.values())) {
+      shard.lose(reason);
+      onLost(shard);
+    }
+  }
+
+  /** Does what is due. Returns whether the next tick should follow soon. */
+  public boolean tick() {
+    long now = host.nowNanos();
+    if (isAdmitted && !isBeating && now - beatNanos >= 0) {
+      beat();
+    }
+    updateStanding();
+    handovers.tick();
+    lingering.keySet().removeIf(shard -> shard.size() == 0);
+    lingering.forEach(
+        (shard, since) -> {
+          if (now - since >= LINGER_NANOS) {
+            shard.slots().forEach(Slot::abandonWrite);
+          }
+        });
+    List<ShardId> waiting = router.tick(host::obstacle);
+    waiting.forEach(this::onHolding);
+    long readAfter = waiting.isEmpty() ? READ_NANOS : READ_SOON_NANOS;
+    if (!directory.isReading() && (isReadDue || now - readNanos >= readAfter)) {
+      isReadDue = false;
+      directory.beginReading();
+      errands.add(readings, true, true);
+    }
+    if (standing == Standing.WORKING && hasRead && !awaitsRoll && placement.isComplete()) {
+      List<ShardId> due = List.copyOf(unreviewed);
+      unreviewed.clear();
+      due.stream().filter(shard -> !reconcile(shard)).forEach(unreviewed::add);
+    }
+    flush();
+    errands.run();
+    return !waiting.isEmpty() || !handovers.isIdle();
+  }
+
+  // The working side
+
+  private Set<NodeId> reached() {
+    return Set.copyOf(Sets.difference(placement.up(), Set.of(self)));
+  }
+
+  private void beat() {
+    isBeating = true;
+    beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
+    NodeTable.Presence own = host.presence(reached(), ++beats);
+    ask(
+        store -> store.nodes().beat(own),
+        roll -> {
+          awaitsRoll = false;
+          witness.onRoll(roll, reached(), host.nowNanos()).ifPresent(this::propose);
+          witness.strangers(host.nowNanos()).forEach(host::meet);
+        });
+  }
+
+  private void propose(NodeTable.Side next) {
+    isBeating = true;
+    ask(
+        store -> store.nodes().choose(next),
+        stored -> {
+          witness.onSide(stored);
+          broadcast(new ShardMessage.SideChanged());
+        });
+  }
+
+  private <T> void ask(StoreClient.Query<T> query, Consumer<T> then) {
+    host.store()
+        .submitUrgent(
+            query,
+            new StoreClient.Reply<T>() {
+              @Override
+              public void onResult(T result) {
+                isBeating = false;
+                then.accept(result);
+                updateStanding();
+              }
+
+              @Override
+              public void onFailure(StoreException failure) {
+                isBeating = false;
+                witness.onFailure();
+              }
+            });
+  }
+
+  private void updateStanding() {
+    Set<NodeId> stored = witness.side().nodes();
+    if (!stored.equals(side)) {
+      side = stored;
+      isReadDue = true;
+      var _ = placement.onSide(stored);
+      onRings(true);
+      if (!stored.contains(self)) {
+        abandon(Slot.REPLACED);
+      }
+    }
+    // A node that has paused does not know yet whether the store is away.
+    isStoreAway = isAdmitted && witness.isStoreAway(host.nowNanos());
+    if (isAdmitted && witness.isOutside(reached(), host.nowNanos())) {
+      standing = Standing.OUTSIDE;
+      router.refuse(
+          new CallFailure.NotSent(
+              "node %s is cut off from the nodes that run the workers".formatted(self.name())));
+    } else {
+      standing = side.contains(self) ? Standing.WORKING : Standing.JOINING;
+      router.refuse(null);
+    }
+  }
+
+  // Deciding
+
+  private void onRings(boolean haveChanged) {
+    if (haveChanged) {
+      changedNanos = host.nowNanos();
+      reviewAll();
+    }
+  }
+
+  /** Looks at every shard again. */
+  public void reviewAll() {
+    for (String alias : placement.typesOf(self)) {
+      for (int i = 0; host.type(alias).isPerId() && i < shardsPerType; i++) {
+        unreviewed.add(new ShardId(alias, i));
+      }
+    }
+    directory.all().forEach(header -> unreviewed.add(header.shard()));
+  }
+
+  void review(ShardId shard) {
+    unreviewed.add(shard);
+  }
+
+  /** Returns false if the shard needs another look later. */
+  private boolean reconcile(ShardId id) {
+    if (busy.contains(id) || sought.contains(id) || handovers.isMoving(id)) {
+      return true;
+    }
+    Shard shard = shards.get(id);
+    if (shard != null) {
+      return shard.phase() != Phase.OPEN || reconcileOpen(shard);
+    }
+    Header header = directory.find(id).orElse(id.isDeclared() ? null : Header.unopened(id));
+    if (header == null) {
+      return true;
+    }
+    boolean isFree = header.owner().filter(it -> !it.equals(self) && side.contains(it)).isEmpty();
+    if (isFree && placement.place(header.type(), id).equals(Optional.of(self))) {
+      open(header);
+    } else if (header.isOwnedBy(self)) {
+      busy.add(id);
+      errands.add(releases, id, header);
+    }
+    return true;
+  }
+
+  private boolean reconcileOpen(Shard shard) {
+    Header lease = shard.lease();
+    Optional<NodeId> target = placement.place(lease.type(), lease.shard());
+    boolean isLeaving = placement.isLeaving(self);
+    boolean isMovable = host.type(lease.type()).isMovable();
+    if (isLeaving && (target.isEmpty() || !isMovable)) {
+      shutDown(shard);
+      return true;
+    }
+    boolean runs = !lease.shard().isDeclared() || shard.startDeclared();
+    if (target.isEmpty() || target.get().equals(self) || !isMovable) {
+      return runs;
+    }
+    boolean isCalm =
+        isLeaving
+            || (host.nowNanos() - changedNanos >= MOVE_DELAY_NANOS && !placement.hasSuspect());
+    return isCalm
+        && !isStoreAway
+        && handovers.hasRoom()
+        && host.peers().contains(target.get())
+        && handovers.begin(shard, target.get());
+  }
+
+  boolean mayTake(Header lease, int workers) {
+    return standing == Standing.WORKING
+        && !placement.isLeaving(self)
+        && placement.typesOf(self).contains(lease.type())
+        && !busy.contains(lease.shard())
+        && !shards.containsKey(lease.shard())
+        && host.hasRoomFor(workers);
+  }
+
+  // Opening and closing
+
+  void open(Header over) {
+    var _ = directory.merge(over);
+    Header next = over.openedBy(self, directory.nextEpoch(host.nowMicros()));
+    busy.add(over.shard());
+    errands.add(openings, over.shard(), new WorkerStore.Opening(over.epoch(), next));
+  }
+
+  private void onOpened(List<WorkerStore.Opening> tried, List<Header> stored) {
+    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
+    for (WorkerStore.Opening opening : tried) {
+      ShardId id = opening.next().shard();
+      Header header = current.get(id);
+      busy.remove(id);
+      if (opening.next().equals(header)) {
+        onOwned(opening.next());
+        continue;
+      }
+      awaitsRoll |= opening.over() == (header == null ? 0 : header.epoch());
+      find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
+      var _ = handovers.onOpened(id, Optional.empty());
+      onStored(id, header);
+    }
+  }
+
+  private void onOwned(Header lease) {
+    ShardId id = lease.shard();
+    boolean isOutdated =
+        directory.find(id).map(it -> it.epoch() > lease.epoch()).orElse(directory.isBuried(lease));
+    if (isOutdated || !side.contains(self)) {
+      find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
+      var _ = handovers.onOpened(id, Optional.empty());
+      learn(lease);
+      return;
+    }
+    directory.put(lease);
+    Shard shard =
+        shards.computeIfAbsent(
+            id, _ -> new Shard(lease, host.type(lease.type()).holdsAnswers(), host));
+    if (!handovers.onOpened(id, Optional.of(shard))) {
+      serve(shard, lease);
+    }
+  }
+
+  void serve(Shard shard, Header lease) {
+    shard.open(lease);
+    toAnnounce.add(lease);
+    router.onOwner(lease);
+    review(lease.shard());
+  }
+
+  /** Stops the workers of a shard that cannot move, and then releases it. */
+  void shutDown(Shard shard) {
+    host.onShutDown(shard.size());
+    stopping.add(shard);
+    shard.shutDown(new ExitReason.NodeLeaving(self.name()));
+    onChanged(shard);
+  }
+
+  void forget(Shard shard) {
+    shards.remove(shard.lease().shard(), shard);
+    review(shard.lease().shard());
+  }
+
+  private void lose(Shard shard, ExitReason reason) {
+    shard.lose(reason);
+    onLost(shard);
+  }
+
+  private void onLost(Shard shard) {
+    ShardId id = shard.lease().shard();
+    if (shards.remove(id, shard)) {
+      stopping.remove(shard);
+      lingering.put(shard, host.nowNanos());
+      handovers.onLost(id);
+      if (sought.add(id)) {
+        errands.add(lookups, id, id);
+      }
+    }
+  }
+
+  private static List<Header> release(WorkerStore store, List<Header> leases)
+      throws StoreException {
+    store.release(leases);
+    return store.headers(Lists.transform(leases, Header::shard));
+  }
+
+  private void onReleased(List<Header> leases, List<Header> stored) {
+    onFound(Lists.transform(leases, Header::shard), stored, busy);
+  }
+
+  // Headers
+
+  private void onFound(List<ShardId> asked, List<Header> stored, Set<ShardId> pending) {
+    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
+    for (ShardId id : asked) {
+      pending.remove(id);
+      onStored(id, current.get(id));
+    }
+  }
+
+  /** Takes what the store has just said about a shard, and tells the other nodes. */
+  private void onStored(ShardId id, @Nullable Header header) {
+    if (header != null && directory.isBuried(header)) {
+      errands.add(burials, id, header); // the node that has stopped it may have failed
+    } else if (header != null) {
+      directory.put(header);
+      toShare.add(header);
+    } else if (id.isDeclared()) {
+      directory.find(id).ifPresent(toBury::add);
+      directory.remove(id);
+    } else {
+      directory.remove(id);
+    }
+    onHeader(id);
+  }
+
+  private void onDeclared(List<Declaring> asked, List<Header> stored) {
+    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
+    for (Declaring declaring : asked) {
+      Header header = current.get(declaring.worker.header().shard());
+      if (header == null) { // it has ended between two statements
+        errands.add(declarations, declaring.worker.header().shard(), declaring);
+      } else {
+        learn(header);
+        toShare.add(header);
+        declaring.done.accept(header);
+      }
+    }
+  }
+
+  private static List<Header> removeExactly(WorkerStore store, List<Header> workers)
+      throws StoreException {
+    store.remove(workers);
+    return workers;
+  }
+
+  private void bury(Header header) {
+    toBury.add(header);
+    onGone(header);
+  }
+
+  private void onGone(Header header) {
+    if (directory.bury(header)) {
+      router.suspend(header.shard());
+      find(header.shard()).ifPresent(shard -> lose(shard, Slot.STOPPED));
+    }
+  }
+
+  private void onRead(List<Header> stored) {
+    hasRead = true;
+    readNanos = host.nowNanos();
+    directory.endReading(stored).forEach(this::onHeader);
+  }
+
+  void learn(Header header) {
+    if (directory.merge(header)) {
+      onHeader(header.shard());
+    }
+  }
+
+  private void onHeader(ShardId id) {
+    Optional<Header> header = directory.find(id);
+    Shard shard = shards.get(id);
+    if (shard != null && !header.equals(Optional.of(shard.lease()))) {
+      boolean isSame =
+          header.filter(it -> it.generation() == shard.lease().generation()).isPresent();
+      if (!isSame && id.isDeclared()) {
+        lose(shard, Slot.STOPPED);
+      } else if (!handovers.isOffered(id) && !busy.contains(id)) {
+        lose(shard, Slot.REPLACED);
+      }
+    }
+    if (header.isEmpty() && id.isDeclared()) {
+      router.remove(id);
+    }
+    review(id);
+  }
+
+  private void flush() {
+    inParts(toBury).forEach(part -> broadcast(new ShardMessage.Gone(part)));
+    inParts(toShare).forEach(part -> broadcast(new ShardMessage.Learned(part)));
+    inParts(toAnnounce).forEach(part -> broadcast(new ShardMessage.Owns(part)));
+    toBury.clear();
+    toShare.clear();
+    toAnnounce.clear();
+  }
+
+  private static List<List<Header>> inParts(List<Header> headers) {
+    return Lists.partition(List.copyOf(headers), WorkerStore.BATCH_MAX);
+  }
+
+  private void broadcast(ShardMessage message) {
+    host.peers().forEach(peer -> host.send(peer, message));
+  }
+}

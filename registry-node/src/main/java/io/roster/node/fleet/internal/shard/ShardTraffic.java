@@ -1,0 +1,67 @@
+package io.roster.node.fleet.internal.shard;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.names.internal.WorkerNames;
+import java.util.List;
+
+/** Everything that nodes with shards send each other. */
+public sealed interface ShardTraffic
+    permits ShardMessage,
+        ShardTraffic.Letter,
+        ShardTraffic.Returned,
+        ShardTraffic.Refusal,
+        ShardTraffic.Marker,
+        ShardTraffic.Names,
+        ShardTraffic.FirstStart,
+        ShardTraffic.NewKept {
+
+  /**
+   * A {@link Parcel} between two nodes.
+   *
+   * @param call the id of its reply address on the node that routes it; zero for a cast
+   */
+  record Letter(
+      ShardId shard,
+      long epoch,
+      ProcessName worker,
+      Parcel.Kind kind,
+      String type,
+      long call,
+      Contents contents)
+      implements ShardTraffic {}
+
+  /** The message of a letter. {@code budgetMillis} is zero for a cast. */
+  record Contents(
+      String type, ByteString value, boolean isFromClient, long budgetMillis, String traceparent) {
+    public static final Contents NONE = new Contents("", ByteString.EMPTY, false, 0, "");
+  }
+
+  /** Its epoch is closed. The router still has the message of a call. */
+  record Returned(Letter letter) implements ShardTraffic {}
+
+  /** A letter has not run. */
+  record Refusal(ProcessName worker, long call, CallFailure failure) implements ShardTraffic {}
+
+  /** See {@link Router}. */
+  record Marker(Header lease, boolean isBack) implements ShardTraffic {}
+
+  /** Changes to the sender's running workers, or a part of all of them. */
+  record Names(boolean isFirst, boolean isLast, List<WorkerNames.Update> updates)
+      implements ShardTraffic {}
+
+  /**
+   * The result of a declared worker's first start.
+   *
+   * @param serial of its process on the sender; zero if it does not run
+   * @param failure empty if it runs, or if its {@code init} returned "ignore"
+   */
+  record FirstStart(ProcessName worker, long generation, long serial, String failure)
+      implements ShardTraffic {}
+
+  /** The sender has stored a state for this worker to merge. */
+  record NewKept(ProcessName worker) implements ShardTraffic {}
+}

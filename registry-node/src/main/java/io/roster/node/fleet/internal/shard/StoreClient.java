@@ -1,0 +1,38 @@
+package io.roster.node.fleet.internal.shard;
+
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+
+/**
+ * Uses a {@link WorkerStore} without blocking. Thread-safe. A reply never runs inside the method
+ * that was given it. After a failure, the next attempt is delayed, so callers may retry at once.
+ */
+public interface StoreClient {
+
+  /** Gets the result of one attempt. */
+  interface Reply<T> {
+    void onResult(T result);
+
+    void onFailure(StoreException failure);
+  }
+
+  /** Any use of the store. */
+  @FunctionalInterface
+  interface Query<T> {
+    T on(WorkerStore store) throws StoreException;
+  }
+
+  /** The reply runs on any thread. */
+  void load(WorkerStore.Load load, Reply<Row> reply);
+
+  /** The reply runs on any thread. */
+  void commit(Change change, Reply<Change.Result> reply);
+
+  /** The reply runs on the thread of the {@link ShardNode}. */
+  <T> void submit(Query<T> query, Reply<T> reply);
+
+  /** Like {@link #submit}, but it never waits for other work. */
+  <T> void submitUrgent(Query<T> query, Reply<T> reply);
+}

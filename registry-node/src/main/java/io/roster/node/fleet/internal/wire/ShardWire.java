@@ -1,0 +1,275 @@
+package io.roster.node.fleet.internal.wire;
+
+import static io.roster.net.wire.IdentityWire.processName;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.net.wire.IdentityWire;
+import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
+import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.names.internal.WorkerNames;
+import io.roster.proto.shards.wire.ShardFrame;
+import io.roster.proto.shards.wire.ShardHeader;
+import io.roster.proto.shards.wire.ShardHeaders;
+import io.roster.proto.shards.wire.ShardLetter;
+import io.roster.proto.shards.wire.ShardNames;
+import io.roster.proto.shards.wire.ShardRefusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes and decodes {@link ShardTraffic}. */
+public final class ShardWire {
+  private ShardWire() {}
+
+  public static ByteString encode(ShardTraffic message) {
+    var frame = ShardFrame.newBuilder();
+    switch (message) {
+      case Letter letter -> frame.setLetter(write(letter));
+      case ShardTraffic.Returned(Letter letter) -> frame.setReturned(write(letter));
+      case ShardTraffic.Refusal refusal -> frame.setRefusal(write(refusal));
+      case ShardTraffic.Marker marker when marker.isBack() ->
+          frame.setMarkerBack(write(marker.lease()));
+      case ShardTraffic.Marker marker -> frame.setMarker(write(marker.lease()));
+      case ShardTraffic.Names names -> frame.setNames(write(names));
+      case ShardTraffic.FirstStart(var worker, long generation, long serial, String failure) ->
+          frame
+              .getStartBuilder()
+              .setWorker(worker.value())
+              .setGeneration(generation)
+              .setSerial(serial)
+              .setFailure(failure);
+      case ShardTraffic.NewKept(var worker) -> frame.setKept(worker.value());
+      case ShardMessage.Types(var aliases) ->
+          frame.getTypesBuilder().addAllAliases(new TreeSet<>(aliases));
+      case ShardMessage.Owns(var leases) -> frame.setOwns(write(leases));
+      case ShardMessage.Learned(var headers) -> frame.setLearned(write(headers));
+      case ShardMessage.Gone(var headers) -> frame.setGone(write(headers));
+      case ShardMessage.SideChanged() -> frame.setSideChanged(true);
+      case ShardMessage.Offer(Header lease, var workers) ->
+          frame
+              .getOfferBuilder()
+              .setLease(write(lease))
+              .addAllWorkers(Lists.transform(workers, ProcessName::value));
+      case ShardMessage.Taken(Header lease, long epoch, var serials) ->
+          frame.getTakenBuilder().setLease(write(lease)).setEpoch(epoch).addAllSerials(serials);
+      case ShardMessage.Declined(Header lease) -> frame.setDeclined(write(lease));
+      case ShardMessage.Forwarded(Header lease) -> frame.setForwarded(write(lease));
+      case ShardMessage.Settled(Header lease) -> frame.setSettled(write(lease));
+    }
+    return frame.build().toByteString();
+  }
+
+  /** Empty if it is another frame of the same feature. */
+  public static Optional<ShardTraffic> decode(ByteString payload) throws WireException {
+    try {
+      return Optional.ofNullable(read(ShardFrame.parseFrom(payload)));
+    } catch (InvalidProtocolBufferException e) {
+      throw new WireException("expected a shard frame, got: " + e.getMessage(), e);
+    }
+  }
+
+  private static @Nullable ShardTraffic read(ShardFrame frame) throws WireException {
+    return switch (frame.getKindCase()) {
+      case LETTER -> read(frame.getLetter());
+      case RETURNED -> new ShardTraffic.Returned(read(frame.getReturned()));
+      case REFUSAL -> read(frame.getRefusal());
+      case MARKER -> new ShardTraffic.Marker(lease(frame.getMarker()), false);
+      case MARKER_BACK -> new ShardTraffic.Marker(lease(frame.getMarkerBack()), true);
+      case NAMES -> read(frame.getNames());
+      case START -> {
+        var start = frame.getStart();
+        yield new ShardTraffic.FirstStart(
+            processName(start.getWorker()),
+            start.getGeneration(),
+            start.getSerial(),
+            start.getFailure());
+      }
+      case KEPT -> new ShardTraffic.NewKept(processName(frame.getKept()));
+      case TYPES -> new ShardMessage.Types(Set.copyOf(frame.getTypes().getAliasesList()));
+      case OWNS -> new ShardMessage.Owns(read(frame.getOwns(), true));
+      case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));
+      case GONE -> new ShardMessage.Gone(read(frame.getGone(), false));
+      case SIDE_CHANGED -> new ShardMessage.SideChanged();
+      case OFFER -> {
+        var workers = new ArrayList<ProcessName>();
+        for (String worker : frame.getOffer().getWorkersList()) {
+          workers.add(processName(worker));
+        }
+        yield new ShardMessage.Offer(lease(frame.getOffer().getLease()), workers);
+      }
+      case TAKEN -> {
+        var taken = frame.getTaken();
+        yield new ShardMessage.Taken(
+            lease(taken.getLease()), taken.getEpoch(), List.copyOf(taken.getSerialsList()));
+      }
+      case DECLINED -> new ShardMessage.Declined(lease(frame.getDeclined()));
+      case FORWARDED -> new ShardMessage.Forwarded(lease(frame.getForwarded()));
+      case SETTLED -> new ShardMessage.Settled(lease(frame.getSettled()));
+      case KIND_NOT_SET -> null;
+    };
+  }
+
+  private static ShardLetter write(Letter letter) {
+    Contents contents = letter.contents();
+    return ShardLetter.newBuilder()
+        .setWorker(letter.worker().value())
+        .setIndex(letter.shard().index())
+        .setEpoch(letter.epoch())
+        .setKind(
+            switch (letter.kind()) {
+              case MESSAGE -> ShardLetter.Kind.MESSAGE;
+              case WAKE -> ShardLetter.Kind.WAKE;
+              case STOP -> ShardLetter.Kind.STOP;
+            })
+        .setExpectedType(letter.type())
+        .setCall(letter.call())
+        .setBudgetMillis(contents.budgetMillis())
+        .setMessageType(contents.type())
+        .setValue(contents.value())
+        .setFromClient(contents.isFromClient())
+        .setTraceparent(contents.traceparent())
+        .build();
+  }
+
+  private static Letter read(ShardLetter letter) throws WireException {
+    String worker = letter.getWorker();
+    int end = letter.getIndex() == ShardId.DECLARED ? worker.length() : worker.indexOf('/');
+    return new Letter(
+        shard(worker.substring(0, Math.max(0, end)), letter.getIndex()),
+        letter.getEpoch(),
+        processName(worker),
+        switch (letter.getKind()) {
+          case MESSAGE -> Parcel.Kind.MESSAGE;
+          case WAKE -> Parcel.Kind.WAKE;
+          case STOP -> Parcel.Kind.STOP;
+          case UNRECOGNIZED ->
+              throw new WireException("expected a kind of letter, got: " + letter.getKindValue());
+        },
+        letter.getExpectedType(),
+        letter.getCall(),
+        new Contents(
+            letter.getMessageType(),
+            letter.getValue(),
+            letter.getFromClient(),
+            letter.getBudgetMillis(),
+            letter.getTraceparent()));
+  }
+
+  private static ShardRefusal write(ShardTraffic.Refusal refusal) {
+    var out = ShardRefusal.newBuilder().setWorker(refusal.worker().value()).setCall(refusal.call());
+    switch (refusal.failure()) {
+      case CallFailure.Overloaded(_, long queued) -> out.setOverloaded(queued);
+      case CallFailure.NotEncodable(String detail) -> out.setNotEncodable(detail);
+      case CallFailure.NotSent(String detail) -> out.setNotSent(detail);
+      default -> out.setNotSent(refusal.failure().toString());
+    }
+    return out.build();
+  }
+
+  private static ShardTraffic.Refusal read(ShardRefusal refusal) throws WireException {
+    return new ShardTraffic.Refusal(
+        processName(refusal.getWorker()),
+        refusal.getCall(),
+        switch (refusal.getWhyCase()) {
+          case OVERLOADED -> new CallFailure.Overloaded(null, refusal.getOverloaded());
+          case NOT_ENCODABLE -> new CallFailure.NotEncodable(refusal.getNotEncodable());
+          case NOT_SENT, WHY_NOT_SET -> new CallFailure.NotSent(refusal.getNotSent());
+        });
+  }
+
+  private static ShardNames write(ShardTraffic.Names names) {
+    var out = ShardNames.newBuilder().setFirst(names.isFirst()).setLast(names.isLast());
+    for (WorkerNames.Update update : names.updates()) {
+      out.addNames(update.name().value())
+          .addSerials(update.serial())
+          .addEpochs(update.epoch())
+          .addSinceMicros(update.sinceMicros());
+    }
+    return out.build();
+  }
+
+  private static ShardTraffic.Names read(ShardNames names) throws WireException {
+    int count = names.getNamesCount();
+    if (names.getSerialsCount() != count
+        || names.getEpochsCount() != count
+        || names.getSinceMicrosCount() != count) {
+      throw new WireException("expected a serial, an epoch and a time for each name");
+    }
+    var updates = new ArrayList<WorkerNames.Update>(count);
+    for (int i = 0; i < count; i++) {
+      updates.add(
+          new WorkerNames.Update(
+              processName(names.getNames(i)),
+              names.getSerials(i),
+              names.getEpochs(i),
+              names.getSinceMicros(i)));
+    }
+    return new ShardTraffic.Names(names.getFirst(), names.getLast(), updates);
+  }
+
+  private static ShardHeaders write(List<Header> headers) {
+    return ShardHeaders.newBuilder()
+        .addAllHeaders(Lists.transform(headers, ShardWire::write))
+        .build();
+  }
+
+  private static List<Header> read(ShardHeaders headers, boolean areLeases) throws WireException {
+    var all = new ArrayList<Header>();
+    for (ShardHeader header : headers.getHeadersList()) {
+      all.add(areLeases ? lease(header) : read(header));
+    }
+    return all;
+  }
+
+  private static ShardHeader write(Header header) {
+    var out =
+        ShardHeader.newBuilder()
+            .setName(header.shard().name())
+            .setIndex(header.shard().index())
+            .setType(header.type())
+            .setGeneration(header.generation())
+            .setEpoch(header.epoch());
+    header.owner().map(IdentityWire::toProto).ifPresent(out::setOwner);
+    return out.build();
+  }
+
+  private static Header lease(ShardHeader header) throws WireException {
+    if (!header.hasOwner()) {
+      throw new WireException("expected a lease, got: a header without an owner");
+    }
+    return read(header);
+  }
+
+  private static Header read(ShardHeader header) throws WireException {
+    ShardId shard = shard(header.getName(), header.getIndex());
+    var _ = processName(shard.toString());
+    return new Header(
+        shard,
+        header.getType(),
+        header.getGeneration(),
+        header.getEpoch(),
+        header.hasOwner()
+            ? Optional.of(IdentityWire.fromProto(header.getOwner()))
+            : Optional.empty());
+  }
+
+  private static ShardId shard(String name, int index) throws WireException {
+    if (name.isEmpty() || index < ShardId.DECLARED) {
+      throw new WireException("expected a shard, got: index " + index + " of \"" + name + "\"");
+    }
+    return new ShardId(name, index);
+  }
+}
