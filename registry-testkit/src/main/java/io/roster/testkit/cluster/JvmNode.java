@@ -117,9 +117,14 @@ public final class JvmNode implements NodeHandle {
     return false;
   }
 
+  /** Sends SIGKILL and does not wait. */
+  public void startKill() {
+    process.destroyForcibly();
+  }
+
   /** Sends SIGKILL and waits for the exit. */
   public void kill() throws InterruptedException {
-    process.destroyForcibly();
+    startKill();
     process.waitFor();
   }
 

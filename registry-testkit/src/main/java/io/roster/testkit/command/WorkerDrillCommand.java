@@ -2,6 +2,7 @@ package io.roster.testkit.command;
 
 import com.google.common.collect.Range;
 import io.roster.node.cli.RosterCommand;
+import io.roster.testkit.drill.workers.StoreChoice;
 import io.roster.testkit.drill.workers.WorkerDrill;
 import io.roster.testkit.drill.workers.WorkerDrillOptions;
 import io.roster.testkit.drill.workers.WorkerFault;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,11 +19,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "workers",
     description = {
-      "Injects faults into nodes while clients write to workers, then checks every worker's state.",
-      "Exit code 0 only if every acknowledged write is present, once and in order, every worker"
-          + " runs once, and no reply took too long: 1.5 s after a kill, 3 s after a pause or a"
-          + " split, 1 s after a node joined or left. During a rolling restart, no call may fail.",
-      "split and link need Linux network namespaces: root, or a user who may create namespaces."
+      "Injects faults into nodes while clients write to workers and read them, then checks the history.",
+      "Exit code 0 only if every acknowledged write is present, once and in order, no read was"
+          + " stale, no refused call has run, every worker runs once, and no reply took too long:"
+          + " 1.5 s after a kill, 3 s after a pause or a split, 5 s after a store-cut, 1 s after a"
+          + " node joined or left. During a rolling restart, no call may fail.",
+      "split, link and store-cut need Linux network namespaces: root, or a user who may create"
+          + " namespaces."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class WorkerDrillCommand implements RosterCommand {
@@ -39,14 +43,24 @@ public final class WorkerDrillCommand implements RosterCommand {
       names = "--faults",
       paramLabel = "FAULT",
       split = ",",
-      defaultValue = "pause,kill,sigterm,drain-kill,join,rolling,split,link",
       description =
           "pause: SIGSTOP of a node; kill: kill -9; sigterm: a node leaves;"
               + " drain-kill: a node leaves, and another is killed meanwhile; join: a node joins;"
               + " rolling: every node restarts in turn;"
-              + " split: a cut between two sides; link: a cut between two nodes."
-              + " Default: all.")
-  private List<WorkerFault> faults;
+              + " split: a cut between two sides; link: a cut between two nodes;"
+              + " kill-all: kill -9 of all nodes; store-kill: kill -9 of PostgreSQL;"
+              + " store-cut: a cut between one node and PostgreSQL."
+              + " Default: all that are possible with the store.")
+  private @Nullable List<WorkerFault> faults;
+
+  @Option(
+      names = "--store",
+      paramLabel = "URL",
+      defaultValue = "memory",
+      description =
+          "memory; postgres, for a temporary server; jdbc:postgresql://HOST/DATABASE; or"
+              + " jdbc:sqlite:FILE. Default: ${DEFAULT-VALUE}.")
+  private String store;
 
   @Option(
       names = "--seconds",
@@ -63,7 +77,7 @@ public final class WorkerDrillCommand implements RosterCommand {
       converter = DurationConverter.class,
       defaultValue = "500ms,12s",
       description =
-          "How long a pause or a cut lasts: one time, or two for a random time between them."
+          "How long a pause, a cut or an outage of the database lasts: one time, or two for a random time between them."
               + " Default: ${DEFAULT-VALUE}.")
   private List<Duration> hold;
 
@@ -75,9 +89,15 @@ public final class WorkerDrillCommand implements RosterCommand {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
+    var choice = new StoreChoice(store);
     var options =
         new WorkerDrillOptions(
-            nodes, faults, Duration.ofSeconds(seconds), Range.encloseAll(hold), seed);
+            nodes,
+            faults == null ? choice.possibleFaults() : faults,
+            Duration.ofSeconds(seconds),
+            Range.encloseAll(hold),
+            seed,
+            choice);
     if (options.needsNetwork()) {
       runner.requireNamespaces();
     }

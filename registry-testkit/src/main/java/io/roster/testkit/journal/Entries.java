@@ -21,6 +21,10 @@ public record Entries(List<Range> ranges, long duplicated, long outOfOrder) {
     ranges = List.copyOf(ranges);
   }
 
+  public static Entries of(Range range) {
+    return new Entries(List.of(range), 0, 0);
+  }
+
   public Entries with(long number) {
     if (ranges.stream().anyMatch(range -> range.contains(number))) {
       return new Entries(ranges, duplicated + 1, outOfOrder);
@@ -47,6 +51,15 @@ public record Entries(List<Range> ranges, long duplicated, long outOfOrder) {
             .mapToLong(range -> Math.max(0, Math.min(range.last(), last) - range.first() + 1))
             .sum();
     return last - there;
+  }
+
+  public long size() {
+    return ranges.stream().mapToLong(range -> range.last() - range.first() + 1).sum();
+  }
+
+  /** How many numbers are in both. */
+  public long countShared(Entries other) {
+    return size() + other.size() - merge(other).size();
   }
 
   private static List<Range> union(List<Range> some, List<Range> others) {

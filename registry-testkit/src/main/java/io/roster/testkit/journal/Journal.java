@@ -6,6 +6,8 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
+import io.roster.testkit.agent.AgentLine;
 import io.roster.worker.ReplyCache;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,36 +16,61 @@ import java.util.function.Consumer;
 /** A worker that stores numbers. A retried write gets the first reply and is applied once. */
 public final class Journal implements GenServer<Journal.State, Journal.Message> {
 
+  /** The reason of the exit, and the verb that reports it to the drill. */
+  public static final String PASSIVATED = "passivated";
+
   /** A request that timed out can arrive seconds later, after many others from its writer. */
   private static final int REPLIES_MAX = 100;
 
   public sealed interface Message {}
 
-  /** Numbers start at one. The reply counts the writer's earlier numbers that are missing. */
-  public record Write(String writer, long number, ReplyTo<Long> replyTo) implements Message {}
+  /**
+   * Numbers start at one. The reply counts the writer's earlier numbers that are missing.
+   *
+   * @param attempt differs for each call of the writer to this journal, also for a retry
+   */
+  public record Write(String writer, long number, ReplyTo<Long> replyTo, long attempt)
+      implements Message {
+
+    /** A write of a writer that never retries. */
+    public Write(String writer, long number, ReplyTo<Long> replyTo) {
+      this(writer, number, replyTo, number);
+    }
+  }
 
   public record Read(ReplyTo<Contents> replyTo) implements Message {}
 
-  public record Contents(Map<String, Entries> byWriter) {
+  /** The numbers of each writer, and all of its attempts that the journal has handled. */
+  public record Contents(Map<String, Entries> byWriter, Map<String, Entries> attempts) {
 
     public Contents {
       byWriter = Map.copyOf(byWriter);
+      attempts = Map.copyOf(attempts);
     }
 
-    private Entries of(String writer) {
-      return byWriter.getOrDefault(writer, Entries.NONE);
+    private Contents withNumber(Write write) {
+      return new Contents(with(byWriter, write.writer(), write.number()), attempts);
     }
 
-    private Contents with(String writer, Entries entries) {
-      var changed = new HashMap<>(byWriter);
-      changed.put(writer, entries);
-      return new Contents(changed);
+    private Contents withAttempt(Write write) {
+      return new Contents(byWriter, with(attempts, write.writer(), write.attempt()));
+    }
+
+    private static Map<String, Entries> with(Map<String, Entries> all, String writer, long number) {
+      var changed = new HashMap<>(all);
+      changed.put(writer, all.getOrDefault(writer, Entries.NONE).with(number));
+      return changed;
     }
 
     private Contents merge(Contents other) {
-      var merged = new HashMap<>(byWriter);
-      other.byWriter.forEach((writer, entries) -> merged.merge(writer, entries, Entries::merge));
-      return new Contents(merged);
+      return new Contents(merge(byWriter, other.byWriter), merge(attempts, other.attempts));
+    }
+
+    private static Map<String, Entries> merge(
+        Map<String, Entries> some, Map<String, Entries> more) {
+      var merged = new HashMap<>(some);
+      more.forEach((writer, entries) -> merged.merge(writer, entries, Entries::merge));
+      return merged;
     }
   }
 
@@ -69,7 +96,7 @@ public final class Journal implements GenServer<Journal.State, Journal.Message> 
   @Override
   public Init<State> init(ProcessContext self) {
     started.accept(self.pid());
-    return Init.ok(new State(new Contents(Map.of()), Map.of()));
+    return Init.ok(new State(new Contents(Map.of(), Map.of()), Map.of()));
   }
 
   @Override
@@ -87,16 +114,24 @@ public final class Journal implements GenServer<Journal.State, Journal.Message> 
     var writer = write.writer();
     var requestId = String.valueOf(write.number());
     var replies = state.replies().getOrDefault(writer, ReplyCache.ofSize(REPLIES_MAX));
+    var contents = state.contents().withAttempt(write);
     var before = replies.find(requestId);
     if (before.isPresent()) {
       write.replyTo().reply(before.get());
-      return state;
+      return new State(contents, state.replies());
     }
-    var entries = state.contents().of(writer).with(write.number());
-    long missing = entries.missing(write.number());
+    contents = contents.withNumber(write);
+    long missing = contents.byWriter().getOrDefault(writer, Entries.NONE).missing(write.number());
     write.replyTo().reply(missing);
     var changed = new HashMap<>(state.replies());
     changed.put(writer, replies.with(requestId, missing));
-    return new State(state.contents().with(writer, entries), changed);
+    return new State(contents, changed);
+  }
+
+  @Override
+  public void terminate(ExitReason reason, State state) {
+    if (reason.equals(new ExitReason.Shutdown(PASSIVATED))) {
+      System.out.println(AgentLine.of(PASSIVATED));
+    }
   }
 }

@@ -5,7 +5,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
 import io.roster.node.RosterNode;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.WorkerView;
 import io.roster.testkit.agent.AgentLine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,15 +28,25 @@ final class JournalAgent {
   }
 
   void on(AgentLine line) {
-    switch (line.verb()) {
-      case "start" -> print.accept(start(line.number(0), line.number(1)));
-      case "state" -> print.accept(state(line.number(0)));
-      case "placed" -> print.accept(AgentLine.of("placed", line.number(0), areAllPlaced()));
-      case "kept" -> print.accept(kept(line.number(0)));
-      case "copies" -> print.accept(AgentLine.of("copies", line.number(0), node.hasAllCopies()));
-      default ->
-          throw new IllegalArgumentException(
-              "expected start, state, placed, kept or copies, got: " + line.verb());
+    int request = line.number(0);
+    try {
+      print.accept(
+          switch (line.verb()) {
+            case "start" -> start(request, line.number(1));
+            case "state" -> state(request);
+            case "placed" -> AgentLine.of("placed", request, areAllPlaced());
+            case "kept" -> kept(request);
+            case "copies" -> AgentLine.of("copies", request, node.hasAllCopies());
+            case "ready" -> AgentLine.of("ready", request, node.awaitReady(Duration.ZERO));
+            default ->
+                throw new IllegalArgumentException(
+                    "expected start, state, placed, kept, copies or ready, got: " + line.verb());
+          });
+    } catch (RuntimeException e) {
+      // A node cannot list its workers while the database is away.
+      print.accept(AgentLine.of("failed", request, e.toString().replaceAll("\\s+", " ")));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -57,7 +69,12 @@ final class JournalAgent {
 
   private boolean areAllPlaced() {
     return node.fleet().workers().stream()
+        .filter(worker -> worker.pid().isPresent() || isDeclared(worker))
         .allMatch(worker -> worker.pid().map(Pid::nodeName).equals(worker.belongsOn()));
+  }
+
+  private static boolean isDeclared(WorkerView worker) {
+    return !JournalModule.hasId(worker.name().value());
   }
 
   /** Prints the contents of the kept states and returns their number. */
@@ -85,13 +102,17 @@ final class JournalAgent {
   }
 
   /**
-   * Words: request id, live nodes, running journals, and the name of each local journal process.
+   * Words: request id, live nodes, running declared journals, and the name of each local journal
+   * process.
    */
   private AgentLine state(int request) {
     var words = new ArrayList<>();
     words.add(request);
     words.add(node.membership().members().stream().filter(Member::isUp).count());
-    words.add(node.fleet().workers().stream().filter(worker -> worker.pid().isPresent()).count());
+    words.add(
+        node.fleet().workers().stream()
+            .filter(worker -> worker.pid().isPresent() && isDeclared(worker))
+            .count());
     journals.keySet().removeIf(pid -> !node.system().isAlive(pid));
     words.addAll(journals.values());
     return AgentLine.of("state", words.toArray());

@@ -1,9 +1,5 @@
 package io.roster.testkit.journal;
 
-import io.roster.core.server.CallFailure;
-import io.roster.core.server.CallResult;
-import io.roster.core.signal.ExitReason;
-import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.options.Cookie;
@@ -16,37 +12,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
  * Writes consecutive numbers to all journals in parallel, retries each until it is acknowledged,
- * and prints the results. Commands on standard input: {@code write}, {@code finish}, {@code read}.
+ * reads the journals, and prints the results. Commands on standard input: {@code write}, {@code
+ * finish}, {@code read}.
  */
 public final class JournalClientMain {
 
   public static final String READY = "ready";
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration PAUSE = Duration.ofMillis(150);
-  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
-  /** How long retries continue after {@code finish}. */
-  private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(20);
-
-  private final String writer;
-  private final List<String> journals;
-  private final RosterClient client;
+  private final List<JournalCaller> callers;
   private final List<Thread> threads = new ArrayList<>();
-  private volatile long finishNanos;
-  private volatile boolean isFinishing;
 
   private JournalClientMain(String writer, List<String> journals, RosterClient client) {
-    this.writer = writer;
-    this.journals = journals;
-    this.client = client;
+    this.callers =
+        journals.stream().map(journal -> new JournalCaller(client, writer, journal)).toList();
   }
 
   /** Arguments: writer name, cluster name, client secret file, journal count, node addresses. */
@@ -64,7 +48,7 @@ public final class JournalClientMain {
       if (!client.awaitConnected(CONNECT_TIMEOUT)) {
         throw new IllegalStateException("expected a connection to a node, got: none");
       }
-      var journals = JournalModule.names(Integer.parseInt(arguments[3]));
+      var journals = JournalModule.allNames(Integer.parseInt(arguments[3]));
       System.out.println(AgentLine.of(READY));
       AgentInput.readAll(new JournalClientMain(arguments[0], journals, client)::on);
     }
@@ -72,15 +56,17 @@ public final class JournalClientMain {
 
   private void on(AgentLine line) {
     switch (line.verb()) {
-      case "write" -> forEachJournal(this::writeAll);
+      case "write" -> {
+        forEachJournal(JournalCaller::keepWriting);
+        forEachJournal(JournalCaller::keepReading);
+      }
       case "finish" -> {
-        finishNanos = System.nanoTime() + FINISH_TIMEOUT.toNanos();
-        isFinishing = true;
+        callers.forEach(JournalCaller::finish);
         join();
         System.out.println(AgentLine.of("finished", line.word(0)));
       }
       case "read" -> {
-        forEachJournal(this::read);
+        forEachJournal(JournalCaller::printContents);
         join();
         System.out.println(AgentLine.of("read", line.word(0)));
       }
@@ -89,9 +75,9 @@ public final class JournalClientMain {
     }
   }
 
-  private void forEachJournal(Consumer<String> action) {
-    for (var journal : journals) {
-      threads.add(Thread.ofVirtual().start(() -> action.accept(journal)));
+  private void forEachJournal(Consumer<JournalCaller> action) {
+    for (var caller : callers) {
+      threads.add(Thread.ofVirtual().start(() -> action.accept(caller)));
     }
   }
 
@@ -104,65 +90,5 @@ public final class JournalClientMain {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private void writeAll(String journal) {
-    for (long number = 1; !isFinishing; number++) {
-      write(journal, number);
-      LockSupport.parkNanos(PAUSE.toNanos());
-    }
-  }
-
-  private void write(String journal, long number) {
-    long began = System.nanoTime();
-    var why = "";
-    while (true) {
-      CallResult<Long> result =
-          client.call(
-              ClientTarget.global(journal),
-              replyTo -> new Journal.Write(writer, number, replyTo),
-              CALL_TIMEOUT);
-      switch (result) {
-        case CallResult.Replied<Long>(Long missing) -> {
-          print(journal, number, began, OptionalLong.of(missing), why);
-          return;
-        }
-        case CallResult.Failed<Long>(
-                CallFailure.ServerDown(var _, ExitReason.StateUnreachable unreachable)) -> {
-          // This counts as a reply: it is correct on this side of a split.
-          began = System.nanoTime();
-          why = unreachable.toString();
-        }
-        case CallResult.Failed<Long>(var failure) ->
-            why = "%s after %d ms".formatted(failure, (System.nanoTime() - began) / 1_000_000);
-      }
-      if (isFinishing && System.nanoTime() - finishNanos > 0) {
-        print(journal, number, began, OptionalLong.empty(), why);
-        return;
-      }
-      LockSupport.parkNanos(RETRY_DELAY.toNanos());
-    }
-  }
-
-  private void print(String journal, long number, long began, OptionalLong missing, String why) {
-    var written = new WriteResult(writer, journal, number, began, System.nanoTime(), missing, why);
-    System.out.println(written.toLine());
-  }
-
-  private void read(String journal) {
-    long deadline = System.nanoTime() + FINISH_TIMEOUT.toNanos();
-    do {
-      CallResult<Journal.Contents> result =
-          client.call(ClientTarget.global(journal), Journal.Read::new, CALL_TIMEOUT);
-      if (result instanceof CallResult.Replied<Journal.Contents>(var contents)) {
-        contents
-            .byWriter()
-            .forEach(
-                (author, entries) ->
-                    System.out.println(new WriterEntries(journal, author, entries).toLine()));
-        return;
-      }
-      LockSupport.parkNanos(RETRY_DELAY.toNanos());
-    } while (System.nanoTime() - deadline < 0);
   }
 }

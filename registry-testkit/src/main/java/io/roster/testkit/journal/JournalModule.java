@@ -1,5 +1,6 @@
 package io.roster.testkit.journal;
 
+import com.google.common.collect.Streams;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.NodeModule;
@@ -7,10 +8,12 @@ import io.roster.node.RosterNode;
 import io.roster.testkit.agent.AgentInput;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.WorkerType;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Installs journals and a {@link JournalAgent} if the property {@value #PROPERTY} is "on". */
 public final class JournalModule implements NodeModule {
@@ -22,6 +25,16 @@ public final class JournalModule implements NodeModule {
   private static final String MERGED = "drill.merged-journal";
 
   private static final String KEPT = "drill.journal";
+
+  /** The type of the journals with an id that clients keep running. */
+  private static final String BUSY = "drill.busy-journal";
+
+  /** The type of the journals with an id that are passivated between calls. */
+  private static final String IDLE = "drill.idle-journal";
+
+  private static final int BUSY_IDS = 8;
+  private static final int IDLE_IDS = 16;
+  private static final Duration IDLE_TIMEOUT = Duration.ofMillis(300);
 
   /** Journals report their own processes, so the check does not depend on the global names. */
   private final ConcurrentHashMap<Pid, ProcessName> alive = new ConcurrentHashMap<>();
@@ -39,7 +52,9 @@ public final class JournalModule implements NodeModule {
     context
         .message(MESSAGES, Journal.Message.class)
         .worker(type(KEPT, alive))
-        .worker(type(MERGED, alive).withMerge(Journal.State::merge));
+        .worker(type(MERGED, alive).withMerge(Journal.State::merge))
+        .worker(typeWithIds(BUSY))
+        .worker(typeWithIds(IDLE).withIdleTimeout(IDLE_TIMEOUT));
   }
 
   @Override
@@ -54,8 +69,31 @@ public final class JournalModule implements NodeModule {
     return "on".equals(System.getProperty(PROPERTY));
   }
 
+  /** The names of the declared journals. */
   public static List<String> names(int count) {
-    return IntStream.rangeClosed(1, count).mapToObj(number -> "journal-" + number).toList();
+    return numbered("journal-", count).toList();
+  }
+
+  /** The names of {@code declared} declared journals, and of those with an id. */
+  public static List<String> allNames(int declared) {
+    return Streams.concat(
+            names(declared).stream(),
+            numbered(BUSY + "/", BUSY_IDS),
+            numbered(IDLE + "/", IDLE_IDS))
+        .toList();
+  }
+
+  private static Stream<String> numbered(String prefix, int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(number -> prefix + number);
+  }
+
+  static boolean hasId(String name) {
+    return name.contains("/");
+  }
+
+  /** Whether clients call the journal so rarely that it is passivated. */
+  public static boolean fallsIdle(String name) {
+    return name.startsWith(IDLE);
   }
 
   /** Half of the journals merge their states after a split. The others keep a conflict. */
@@ -70,5 +108,11 @@ public final class JournalModule implements NodeModule {
         Journal.class,
         String.class,
         (worker, _) -> new Journal(pid -> started.put(pid, worker.name())));
+  }
+
+  private WorkerType<Journal.State, Journal.Message, String> typeWithIds(String alias) {
+    return WorkerType.perId(
+            alias, Journal.class, worker -> new Journal(pid -> alive.put(pid, worker.name())))
+        .withMerge(Journal.State::merge);
   }
 }

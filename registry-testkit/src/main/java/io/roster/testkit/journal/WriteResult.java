@@ -21,6 +21,9 @@ public record WriteResult(
 
   public static final String VERB = "written";
 
+  /** Starts {@code failure} if every failed attempt waited until its deadline. */
+  public static final String TIMED_OUT = "timed out: ";
+
   AgentLine toLine() {
     return AgentLine.of(
         VERB,
@@ -44,6 +47,10 @@ public record WriteResult(
             ? OptionalLong.empty()
             : OptionalLong.of(Long.parseLong(line.word(5))),
         line.word(6));
+  }
+
+  public WriteResult withBegin(long nanos) {
+    return new WriteResult(writer, journal, number, nanos, endedNanos, missing, failure);
   }
 
   public boolean isAcknowledged() {

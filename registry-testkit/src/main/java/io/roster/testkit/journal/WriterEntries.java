@@ -9,9 +9,19 @@ public record WriterEntries(String journal, String writer, Entries entries) {
 
   public static final String VERB = "held";
 
+  /** The verb for the attempts that a journal has handled. */
+  public static final String HANDLED = "handled";
+
+  /** The verb for the attempts that failed as certainly not run. */
+  public static final String REFUSED = "refused";
+
   private static final int FIRST_RANGE = 4;
 
   AgentLine toLine() {
+    return toLine(VERB);
+  }
+
+  AgentLine toLine(String verb) {
     var words = new ArrayList<>();
     words.add(journal);
     words.add(writer);
@@ -21,7 +31,7 @@ public record WriterEntries(String journal, String writer, Entries entries) {
       words.add(range.first());
       words.add(range.last());
     }
-    return AgentLine.of(VERB, words.toArray());
+    return AgentLine.of(verb, words.toArray());
   }
 
   public static WriterEntries parse(AgentLine line) {

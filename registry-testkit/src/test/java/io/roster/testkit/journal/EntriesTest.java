@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.journal.Entries.Range;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,13 @@ class EntriesTest {
     var held = new WriterEntries("journal-1", "client1", entries(1, 2, 2, 7, 5));
 
     assertThat(AgentLine.parse(held.toLine().toString()).map(WriterEntries::parse)).contains(held);
+  }
+
+  @Test
+  void a_read_survives_a_round_trip() {
+    var read = new ReadResult("eve", "j", 5, 6, Map.of("ada", entries(1, 2, 7), "bob", entries(1)));
+
+    assertThat(AgentLine.parse(read.toLine().toString()).map(ReadResult::parse)).contains(read);
   }
 
   private static Entries entries(long... numbers) {

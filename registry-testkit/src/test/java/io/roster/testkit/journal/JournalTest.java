@@ -50,6 +50,17 @@ class JournalTest {
     assertThat(write(4)).isEqualTo(2);
   }
 
+  @Test
+  void every_attempt_is_recorded_also_if_it_repeats_a_write() {
+    for (long attempt : new long[] {1, 3}) {
+      journal
+          .<Long>call(replyTo -> new Journal.Write("ada", 1, replyTo, attempt), TIMEOUT)
+          .orElseThrow();
+    }
+
+    assertThat(contents().attempts()).containsEntry("ada", Entries.NONE.with(1).with(3));
+  }
+
   private long write(long number) {
     return write("ada", number);
   }

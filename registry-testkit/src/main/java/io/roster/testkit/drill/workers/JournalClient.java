@@ -6,11 +6,14 @@ import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.journal.JournalClientMain;
+import io.roster.testkit.journal.ReadResult;
 import io.roster.testkit.journal.WriteResult;
 import io.roster.testkit.journal.WriterEntries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Controls a {@link JournalClientMain} process and collects its results. Thread-safe. */
 final class JournalClient {
@@ -20,6 +23,9 @@ final class JournalClient {
   private final NodeReplies replies = new NodeReplies();
   private final List<WriteResult> writes = new ArrayList<>();
   private final List<WriterEntries> held = new ArrayList<>();
+  private final List<ReadResult> reads = new ArrayList<>();
+  private final List<WriterEntries> refused = new ArrayList<>();
+  private final List<WriterEntries> handled = new ArrayList<>();
   private final JvmNode program;
 
   private JournalClient(JvmCluster programs, JvmLaunch launch) {
@@ -42,6 +48,9 @@ final class JournalClient {
     switch (line.verb()) {
       case WriteResult.VERB -> add(writes, WriteResult.parse(line));
       case WriterEntries.VERB -> add(held, WriterEntries.parse(line));
+      case ReadResult.VERB -> add(reads, ReadResult.parse(line));
+      case WriterEntries.REFUSED -> add(refused, WriterEntries.parse(line));
+      case WriterEntries.HANDLED -> add(handled, WriterEntries.parse(line));
       case "finished", "read" -> replies.on(line);
       default -> {
         /*
@@ -55,7 +64,7 @@ final class JournalClient {
     list.add(element);
   }
 
-  /** Starts writing and returns at once. */
+  /** Starts writing and reading, and returns at once. */
   void write() {
     program.writeLine(AgentLine.of("write").toString());
   }
@@ -76,6 +85,20 @@ final class JournalClient {
     return List.copyOf(writes);
   }
 
+  synchronized List<ReadResult> reads() {
+    return List.copyOf(reads);
+  }
+
+  /** This client's attempts that failed as certainly not run. Complete after {@link #finish}. */
+  synchronized List<WriterEntries> refused() {
+    return List.copyOf(refused);
+  }
+
+  /** The attempts of all clients that the journals have handled. Complete after {@link #read}. */
+  synchronized List<WriterEntries> handled() {
+    return List.copyOf(handled);
+  }
+
   synchronized List<WriteResult> since(long nanos) {
     int first = writes.size();
     while (first > 0 && writes.get(first - 1).endedNanos() >= nanos) {
@@ -84,9 +107,9 @@ final class JournalClient {
     return List.copyOf(writes.subList(first, writes.size()));
   }
 
-  /** The number of journals that have replied since the given time. */
-  long answering(long nanos) {
-    return since(nanos).stream().map(WriteResult::journal).distinct().count();
+  /** The journals that have replied to a write since the given time. */
+  Set<String> answering(long nanos) {
+    return since(nanos).stream().map(WriteResult::journal).collect(Collectors.toSet());
   }
 
   private void ask(String verb) throws InterruptedException {

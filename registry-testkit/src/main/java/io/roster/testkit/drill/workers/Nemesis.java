@@ -20,7 +20,9 @@ final class Nemesis {
   private static final Duration DRAIN_MAX = Duration.ofMillis(500);
 
   private final WorkerCluster cluster;
+  private final DrillDatabase database;
   private final int joiner;
+  private final int storeHost;
   private final List<Integer> clientHosts;
   private final Range<Duration> hold;
   private final Random random;
@@ -28,8 +30,14 @@ final class Nemesis {
   private final List<Step> steps = new ArrayList<>();
 
   Nemesis(
-      WorkerCluster cluster, WorkerDrillOptions options, Random random, Consumer<String> progress) {
+      WorkerCluster cluster,
+      DrillDatabase database,
+      WorkerDrillOptions options,
+      Random random,
+      Consumer<String> progress) {
     this.cluster = cluster;
+    this.database = database;
+    this.storeHost = options.storeHost();
     this.joiner = options.joiner();
     this.clientHosts = options.clientHosts();
     this.hold = options.hold();
@@ -67,6 +75,9 @@ final class Nemesis {
       case ROLLING -> restartEach(nodes);
       case SPLIT -> split(nodes);
       case LINK -> breakLink(victim, nodes.get(1));
+      case KILL_ALL -> killAll(nodes);
+      case STORE_KILL -> killStore();
+      case STORE_CUT -> cutStore(victim);
     }
     cluster.awaitRecovery();
   }
@@ -137,7 +148,10 @@ final class Nemesis {
     var hosts = new ArrayList<List<Integer>>();
     for (int side = 0; side < sides.size(); side++) {
       var all = new ArrayList<>(sides.get(side));
-      all.add(clientHosts.get(side));
+      // With a database, the first client reaches both sides and must find the one that works.
+      if (side > 0 || database.url().isEmpty()) {
+        all.add(clientHosts.get(side));
+      }
       hosts.add(all);
     }
     cluster.network().split(hosts);
@@ -151,6 +165,35 @@ final class Nemesis {
     cluster.network().split(List.of(List.of(one), List.of(other)));
     hold();
     step(Kind.LINK_HEAL, "healing the network");
+    cluster.network().heal();
+  }
+
+  private void killAll(List<Integer> nodes) throws InterruptedException {
+    step(Kind.KILL_ALL, "kill -9 of all nodes");
+    nodes.forEach(number -> cluster.node(number).startKill());
+    for (int number : nodes) {
+      cluster.kill(number);
+    }
+    nodes.forEach(cluster::start);
+    for (int number : nodes) {
+      cluster.awaitReady(number);
+    }
+    cluster.awaitPlacement();
+  }
+
+  private void killStore() throws InterruptedException {
+    step(Kind.STORE_KILL, "kill -9 of the database");
+    database.server().kill();
+    hold();
+    progress.accept("the database starts");
+    database.server().restart();
+  }
+
+  private void cutStore(int victim) throws InterruptedException {
+    step(Kind.STORE_CUT, "cutting the network between n%d and the database".formatted(victim));
+    cluster.network().split(List.of(List.of(victim), List.of(storeHost)));
+    hold();
+    step(Kind.STORE_HEAL, "healing the network");
     cluster.network().heal();
   }
 

@@ -19,7 +19,11 @@ public record Step(Kind kind, long atNanos) {
     SPLIT("split", 3_000),
     HEAL("end of the split", 3_000),
     LINK("broken link"),
-    LINK_HEAL("end of the broken link");
+    LINK_HEAL("end of the broken link"),
+    KILL_ALL("kill of all nodes"),
+    STORE_KILL("kill of the database"),
+    STORE_CUT("database cut", 5_000),
+    STORE_HEAL("end of the database cut", 3_000);
 
     private final String text;
     private final long allowedNanos;

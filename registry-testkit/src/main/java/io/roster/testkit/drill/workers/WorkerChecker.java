@@ -2,6 +2,7 @@ package io.roster.testkit.drill.workers;
 
 import io.roster.testkit.drill.workers.WorkerVerdict.Found;
 import io.roster.testkit.drill.workers.WorkerVerdict.Period;
+import io.roster.testkit.drill.workers.WorkerVerdict.Reads;
 import io.roster.testkit.journal.Entries;
 import io.roster.testkit.journal.WriteResult;
 import io.roster.testkit.journal.WriterEntries;
@@ -12,12 +13,14 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Checks that every acknowledged write is in its journal once and in order, and that no reply was
- * late. During a rolling restart, no attempt may fail. It uses only the recorded history.
+ * Checks that every acknowledged write is in its journal once and in order, that no read was stale,
+ * that no refused attempt has run, and that no reply was late. During a rolling restart, no attempt
+ * may fail. With a database, each journal must have one history. It uses only the recorded history.
  */
 public final class WorkerChecker {
 
@@ -42,6 +45,9 @@ public final class WorkerChecker {
       new TreeMap<>(Comparator.comparing(Part::journal).thenComparing(Part::writer));
   private final List<String> complaints = new ArrayList<>();
 
+  /** The complaints that a slow machine can cause. */
+  private final List<String> delays = new ArrayList<>();
+
   private WorkerChecker(WorkerHistory history) {
     this.history = history;
   }
@@ -59,6 +65,11 @@ public final class WorkerChecker {
     checkAnswers();
     var found = checkJournals();
     int notAliveOnce = checkProcesses();
+    var reads = checkReads();
+    long refusedButRun = checkRefusals();
+    if (history.hasDatabase() && history.kept().conflicts() > 0) {
+      complaints.add("%d conflicting states were kept".formatted(history.kept().conflicts()));
+    }
     if (acknowledged.isEmpty()) {
       complaints.add("nothing was acknowledged");
     }
@@ -69,7 +80,11 @@ public final class WorkerChecker {
         notAliveOnce,
         history.kept().conflicts(),
         periods(),
-        complaints);
+        Stream.concat(complaints.stream(), delays.stream()).toList(),
+        reads,
+        refusedButRun,
+        history.passivations(),
+        complaints.isEmpty());
   }
 
   private Tally tally(Step.Kind kind) {
@@ -80,7 +95,10 @@ public final class WorkerChecker {
     var missing = new HashMap<Part, Long>();
     var late = new ArrayList<String>();
     var failed = new ArrayList<String>();
-    for (var written : history.writes()) {
+    var timedOut = new ArrayList<String>();
+    var incomplete = new ArrayList<String>();
+    for (var recorded : history.writes()) {
+      var written = withoutTimeOnSmallerSide(recorded);
       var kind = kindOf(written);
       var tally = tally(kind);
       tally.longestNanos = Math.max(tally.longestNanos, written.nanos());
@@ -89,7 +107,8 @@ public final class WorkerChecker {
         late.add(describe(written, kind));
       }
       if (kind == Step.Kind.ROLLING && !written.failure().isEmpty()) {
-        failed.add(written.journal() + ": " + written.failure());
+        (written.failure().startsWith(WriteResult.TIMED_OUT) ? timedOut : failed)
+            .add(written.journal() + ": " + written.failure());
       }
       if (written.isAcknowledged()) {
         var part = new Part(written.journal(), written.writer());
@@ -99,10 +118,28 @@ public final class WorkerChecker {
         long before = missing.getOrDefault(part, 0L);
         tally.missing += Math.max(0, now - before);
         missing.put(part, now);
+        if (now > 0 && history.hasDatabase()) {
+          incomplete.add(
+              "%s lacked %d of %s (%s)".formatted(part.journal(), now, part.writer(), kind));
+        }
       }
     }
-    report("answers that took too long", late);
+    complaint("answers that took too long", late).ifPresent(delays::add);
+    complaint("calls that timed out during a rolling restart", timedOut).ifPresent(delays::add);
     report("calls that failed during a rolling restart", failed);
+    report("replies that lacked acknowledged writes", incomplete);
+  }
+
+  /** With a database, a client on the smaller side may have to wait until the split ends. */
+  private WriteResult withoutTimeOnSmallerSide(WriteResult written) {
+    if (!history.hasDatabase() || !written.writer().equals(WorkerHistory.SMALLER_SIDE_CLIENT)) {
+      return written;
+    }
+    return steps.subMap(written.beganNanos(), true, written.endedNanos(), true).values().stream()
+        .filter(step -> step.kind() == Step.Kind.HEAL)
+        .findFirst()
+        .map(heal -> written.withBegin(heal.atNanos()))
+        .orElse(written);
   }
 
   /** The kind with the highest time limit among the steps that overlap the write. */
@@ -128,7 +165,10 @@ public final class WorkerChecker {
 
   private Found checkJournals() {
     var held = byPart(history.held().stream());
-    var heldOrKept = byPart(Stream.concat(history.held().stream(), history.kept().held().stream()));
+    var heldOrKept =
+        history.hasDatabase()
+            ? held
+            : byPart(Stream.concat(history.held().stream(), history.kept().held().stream()));
     var lost = new ArrayList<String>();
     long sum = 0;
     for (var entry : acknowledged.entrySet()) {
@@ -151,6 +191,46 @@ public final class WorkerChecker {
     return new Found(sum, duplicated, outOfOrder);
   }
 
+  /** After a cut, the memory store can have two histories, and one of them may only be kept. */
+  private Reads checkReads() {
+    long strictUntilNanos =
+        history.steps().stream()
+            .filter(step -> step.kind() == Step.Kind.SPLIT || step.kind() == Step.Kind.LINK)
+            .filter(_ -> !history.hasDatabase())
+            .mapToLong(Step::atNanos)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    var stale = StaleReads.find(history.writes(), history.reads());
+    report(
+        "stale reads",
+        stale.stream()
+            .filter(it -> it.read().endedNanos() < strictUntilNanos)
+            .map(it -> "%s (%s)".formatted(it.why(), kindAt(it.read().endedNanos())))
+            .toList());
+    return new Reads(history.reads().size(), stale.size());
+  }
+
+  private Step.Kind kindAt(long nanos) {
+    var step = steps.floorEntry(nanos);
+    return step == null ? Step.Kind.WARM_UP : step.getValue().kind();
+  }
+
+  private long checkRefusals() {
+    var handled = byPart(history.attempts().handled().stream());
+    var examples = new ArrayList<String>();
+    long sum = 0;
+    for (var refused : history.attempts().refused()) {
+      var part = new Part(refused.journal(), refused.writer());
+      long run = refused.entries().countShared(handled.getOrDefault(part, Entries.NONE));
+      if (run > 0) {
+        sum += run;
+        examples.add("%s ran %d of %s".formatted(part.journal(), run, part.writer()));
+      }
+    }
+    report("journals that ran calls which had failed as certainly not run", examples);
+    return sum;
+  }
+
   private static Map<Part, Entries> byPart(Stream<WriterEntries> all) {
     var parts = new HashMap<Part, Entries>();
     all.forEach(
@@ -171,15 +251,19 @@ public final class WorkerChecker {
   }
 
   private void report(String what, List<String> examples) {
-    if (!examples.isEmpty()) {
-      complaints.add(
-          "%d %s: %s%s"
-              .formatted(
-                  examples.size(),
-                  what,
-                  String.join("; ", examples.subList(0, Math.min(EXAMPLES, examples.size()))),
-                  examples.size() > EXAMPLES ? "; …" : ""));
-    }
+    complaint(what, examples).ifPresent(complaints::add);
+  }
+
+  private static Optional<String> complaint(String what, List<String> examples) {
+    return examples.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "%d %s: %s%s"
+                .formatted(
+                    examples.size(),
+                    what,
+                    String.join("; ", examples.subList(0, Math.min(EXAMPLES, examples.size()))),
+                    examples.size() > EXAMPLES ? "; …" : ""));
   }
 
   private List<Period> periods() {

@@ -9,6 +9,7 @@ import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.drill.workers.WorkerHistory.Kept;
+import io.roster.testkit.journal.Journal;
 import io.roster.testkit.journal.JournalClientMain;
 import io.roster.testkit.journal.JournalModule;
 import io.roster.testkit.journal.WriterEntries;
@@ -17,18 +18,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** The node JVMs of a drill, on loopback or in network namespaces. Not thread-safe. */
 final class WorkerCluster implements AutoCloseable {
-
-  static final String NAME = "drill";
 
   private static final List<String> CLIENT_OPTIONS =
       List.of(JvmLaunch.NODE_LOGGING, "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -51,10 +53,14 @@ final class WorkerCluster implements AutoCloseable {
           "-XX:TieredStopAtLevel=1",
           "-D" + JournalModule.PROPERTY + "=on");
 
+  /** New for each drill, because a database keeps the workers of earlier ones. */
+  private final String clusterName = "drill-" + HexFormat.of().toHexDigits(new Random().nextLong());
+
   private final JvmCluster jvms;
   private final JvmCluster clients;
   private final List<String> journals;
   private final Optional<NetnsNetwork> network;
+  private final Optional<String> store;
   private final SecretFile secret;
   private final SecretFile clientSecret;
   private final NodeReplies replies = new NodeReplies();
@@ -64,7 +70,18 @@ final class WorkerCluster implements AutoCloseable {
 
   private final Map<Integer, ReadyLine> addresses = new TreeMap<>();
 
-  WorkerCluster(Path folder, List<String> journals, Optional<NetnsNetwork> network) {
+  /** The addresses that each node had last, also if it is not running. */
+  private final Map<Integer, ReadyLine> lastAddresses = new TreeMap<>();
+
+  private final AtomicInteger passivations = new AtomicInteger();
+
+  /**
+   * @param journals the declared ones
+   * @param store a JDBC URL; empty for the memory store
+   */
+  WorkerCluster(
+      Path folder, List<String> journals, Optional<NetnsNetwork> network, Optional<String> store) {
+    this.store = store;
     this.journals = journals;
     this.jvms = JvmCluster.open(folder, ReadyLine::is);
     this.clients = JvmCluster.open(folder, JournalClient::isReadyLine);
@@ -90,13 +107,17 @@ final class WorkerCluster implements AutoCloseable {
                 "node",
                 "--json",
                 "--name=n" + number,
-                "--cluster=" + NAME,
+                "--cluster=" + clusterName,
                 "--bind=" + address,
                 "--port=0",
                 "--unencrypted",
                 "--secret-file=" + secret.path(),
                 "--client-secret-file=" + clientSecret.path()));
-    if (!addresses.isEmpty()) {
+    if (store.isPresent()) {
+      // The nodes find each other through the database.
+      arguments.add("--store=" + store.get());
+      arguments.addAll(lastPorts(number));
+    } else if (!addresses.isEmpty()) {
       arguments.add(
           addresses.values().stream()
               .map(ready -> ready.gossip().toString())
@@ -108,6 +129,18 @@ final class WorkerCluster implements AutoCloseable {
             .withJvmOptions(classCache())
             .withPlace(place(number));
     running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
+  }
+
+  /** After all nodes were killed, clients know only their earlier addresses. */
+  private List<String> lastPorts(int number) {
+    var last = lastAddresses.get(number);
+    return last == null
+        ? List.of()
+        : List.of(
+            "--gossip-port=" + last.gossip().port(),
+            "--link-port=" + last.link().port(),
+            "--arbiter-port=" + last.arbiter().port(),
+            "--admin-port=" + last.admin().port());
   }
 
   /** The launcher's AOT cache halves the CPU time that a start takes from the other nodes. */
@@ -124,13 +157,25 @@ final class WorkerCluster implements AutoCloseable {
   private void on(AgentLine line) {
     if (line.verb().equals(WriterEntries.VERB)) {
       kept.add(WriterEntries.parse(line));
+    } else if (line.verb().equals(Journal.PASSIVATED)) {
+      passivations.incrementAndGet();
     } else {
       replies.on(line);
     }
   }
 
   void awaitReady(int number) throws InterruptedException {
-    addresses.put(number, ReadyLine.parse(node(number).awaitReady(READY_TIMEOUT)));
+    var ready = ReadyLine.parse(node(number).awaitReady(READY_TIMEOUT));
+    addresses.put(number, ready);
+    lastAddresses.put(number, ready);
+  }
+
+  String name() {
+    return clusterName;
+  }
+
+  int passivations() {
+    return passivations.get();
   }
 
   List<Integer> running() {
@@ -166,7 +211,10 @@ final class WorkerCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until all records are replicated and all nodes see exactly one process per journal. */
+  /**
+   * Waits until all nodes see one process per declared journal, and no journal has two. All records
+   * must be replicated or, with a database, all nodes must be ready.
+   */
   void awaitRecovery() throws InterruptedException {
     await(this::findProblem);
   }
@@ -192,7 +240,7 @@ final class WorkerCluster implements AutoCloseable {
 
   private static void await(Check check) throws InterruptedException {
     long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
-    var wrong = check.problem();
+    var wrong = problemOf(check);
     while (wrong.isPresent()) {
       if (System.nanoTime() - deadline > 0) {
         throw new IllegalStateException(
@@ -200,7 +248,15 @@ final class WorkerCluster implements AutoCloseable {
                 .formatted(RECOVERY_TIMEOUT.toSeconds(), wrong.get()));
       }
       Thread.sleep(POLL);
-      wrong = check.problem();
+      wrong = problemOf(check);
+    }
+  }
+
+  private static Optional<String> problemOf(Check check) throws InterruptedException {
+    try {
+      return check.problem();
+    } catch (CommandFailed e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
@@ -227,14 +283,17 @@ final class WorkerCluster implements AutoCloseable {
       return wrong;
     }
     for (int number : running()) {
-      if (!Boolean.parseBoolean(ask(number, "copies").word(1))) {
+      if (store.isPresent() && !Boolean.parseBoolean(ask(number, "ready").word(1))) {
+        return Optional.of("n%d is not ready".formatted(number));
+      }
+      if (store.isEmpty() && !Boolean.parseBoolean(ask(number, "copies").word(1))) {
         return Optional.of("n%d reports records without backups".formatted(number));
       }
     }
     return Optional.empty();
   }
 
-  /** The number of processes of each journal. */
+  /** The number of processes of each declared journal, and of each other one that runs. */
   Map<String, Integer> processes() throws InterruptedException {
     return processes(views().values());
   }
@@ -267,14 +326,31 @@ final class WorkerCluster implements AutoCloseable {
     var all = new ArrayList<>(List.of(words));
     all.addFirst(question.id());
     node(number).writeLine(AgentLine.of(verb, all.toArray()).toString());
-    return replies.await(question, REPLY_TIMEOUT, "node n" + number);
+    var answer = replies.await(question, REPLY_TIMEOUT, "node n" + number);
+    if (answer.verb().equals("failed")) {
+      throw new CommandFailed("node n%d: %s".formatted(number, answer.word(1)));
+    }
+    return answer;
+  }
+
+  /** A node has replied with an error. It may succeed later. */
+  private static final class CommandFailed extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    CommandFailed(String message) {
+      super(message);
+    }
   }
 
   /** Starts a client on a host without a node, and waits until it is connected. */
   JournalClient client(String name, int host) throws InterruptedException {
     var arguments =
         new ArrayList<>(
-            List.of(name, NAME, clientSecret.path().toString(), String.valueOf(journals.size())));
+            List.of(
+                name,
+                clusterName,
+                clientSecret.path().toString(),
+                String.valueOf(journals.size())));
     addresses.values().forEach(ready -> arguments.add(ready.link().toString()));
     var launch =
         JvmLaunch.of(name, JournalClientMain.class.getName(), arguments)
@@ -295,6 +371,5 @@ final class WorkerCluster implements AutoCloseable {
   public void close() {
     clients.close();
     jvms.close();
-    network.ifPresent(NetnsNetwork::close);
   }
 }

@@ -1,5 +1,7 @@
 package io.roster.testkit.drill.workers;
 
+import io.roster.testkit.drill.workers.WorkerHistory.Attempts;
+import io.roster.testkit.drill.workers.WorkerHistory.Kept;
 import io.roster.testkit.journal.JournalModule;
 import io.roster.testkit.journal.WriteResult;
 import io.roster.testkit.network.NetnsNetwork;
@@ -8,24 +10,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
-/**
- * Injects faults while clients write to journals, then checks that the journals contain all
- * acknowledged writes.
- */
+/** Injects faults while clients write to journals and read them, then checks the history. */
 public final class WorkerDrill {
 
   private static final int JOURNALS = 40;
   private static final Duration WARM_UP = Duration.ofSeconds(5);
-  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int STEAL_PERCENT_MIN = 3;
 
   private final WorkerDrillOptions options;
   private final WorkerCluster cluster;
+  private final DrillDatabase database;
   private final Consumer<String> progress;
   private final Random random;
   private final List<JournalClient> clients = new ArrayList<>();
@@ -33,28 +36,39 @@ public final class WorkerDrill {
   private int faults;
 
   private WorkerDrill(
-      WorkerDrillOptions options, WorkerCluster cluster, Consumer<String> progress) {
+      WorkerDrillOptions options,
+      WorkerCluster cluster,
+      DrillDatabase database,
+      Consumer<String> progress) {
+    this.database = database;
     this.options = options;
     this.cluster = cluster;
     this.progress = progress;
     this.random = new Random(options.seed());
   }
 
-  /** Throws {@link IllegalStateException} if the network or the nodes cannot be started. */
+  /**
+   * Throws {@link IllegalStateException} if the network, the database or the nodes cannot be
+   * started.
+   */
   public static WorkerVerdict run(WorkerDrillOptions options, Path logs, Consumer<String> progress)
       throws InterruptedException {
     Optional<NetnsNetwork> network =
         options.needsNetwork()
             ? Optional.of(NetnsNetwork.open(options.clientHosts().getLast()))
             : Optional.empty();
-    try (var cluster = new WorkerCluster(logs, JournalModule.names(JOURNALS), network)) {
-      return WorkerChecker.check(new WorkerDrill(options, cluster, progress).run());
+    try (var database = DrillDatabase.open(options, network, logs);
+        var cluster =
+            new WorkerCluster(logs, JournalModule.names(JOURNALS), network, database.url())) {
+      return WorkerChecker.check(new WorkerDrill(options, cluster, database, progress).run());
+    } finally {
+      network.ifPresent(NetnsNetwork::close);
     }
   }
 
   private WorkerHistory run() throws InterruptedException {
     start();
-    var nemesis = new Nemesis(cluster, options, random, progress);
+    var nemesis = new Nemesis(cluster, database, options, random, progress);
     nemesis.warmUp();
     clients.forEach(JournalClient::write);
     Thread.sleep(WARM_UP);
@@ -69,7 +83,8 @@ public final class WorkerDrill {
   }
 
   private void start() throws InterruptedException {
-    progress.accept("starting %d nodes".formatted(options.nodes()));
+    progress.accept(
+        "starting %d nodes of the cluster %s".formatted(options.nodes(), cluster.name()));
     cluster.start(1);
     cluster.awaitReady(1);
     for (int node = 2; node <= options.nodes(); node++) {
@@ -108,9 +123,21 @@ public final class WorkerDrill {
   /** Ensures that no call is delayed by two faults in a row. */
   private void awaitAnswers() throws InterruptedException {
     long nowNanos = System.nanoTime();
-    while (clients.stream().anyMatch(client -> client.answering(nowNanos) < JOURNALS)
-        && System.nanoTime() - nowNanos < REPLY_TIMEOUT.toNanos()) {
-      Thread.sleep(POLL);
+    var busy =
+        JournalModule.allNames(JOURNALS).stream()
+            .filter(Predicate.not(JournalModule::fallsIdle))
+            .toList();
+    for (var client : clients) {
+      while (!client.answering(nowNanos).containsAll(busy)) {
+        if (System.nanoTime() - nowNanos > REPLY_TIMEOUT.toNanos()) {
+          var silent = new ArrayList<>(busy);
+          silent.removeAll(client.answering(nowNanos));
+          throw new IllegalStateException(
+              "the cluster has not recovered after %d s: client%d has no reply from %s"
+                  .formatted(REPLY_TIMEOUT.toSeconds(), clients.indexOf(client) + 1, silent));
+        }
+        Thread.sleep(POLL);
+      }
     }
   }
 
@@ -142,8 +169,29 @@ public final class WorkerDrill {
       client.finish();
     }
     var held = clients.getFirst().read();
-    var writes = clients.stream().flatMap(client -> client.writes().stream()).toList();
+    Map<String, Integer> processes = Map.of();
+    var kept = new Kept(0, List.of());
+    try {
+      kept = cluster.kept();
+      processes = cluster.processes();
+    } catch (IllegalStateException e) {
+      problems.add(String.valueOf(e.getMessage()));
+    }
     return new WorkerHistory(
-        faults, steps, writes, held, cluster.processes(), cluster.kept(), problems);
+        faults,
+        steps,
+        ofAllClients(JournalClient::writes),
+        held,
+        processes,
+        kept,
+        problems,
+        ofAllClients(JournalClient::reads),
+        new Attempts(ofAllClients(JournalClient::refused), clients.getFirst().handled()),
+        cluster.passivations(),
+        options.store().isDatabase());
+  }
+
+  private <T> List<T> ofAllClients(Function<JournalClient, List<T>> results) {
+    return clients.stream().flatMap(client -> results.apply(client).stream()).toList();
   }
 }

@@ -7,10 +7,15 @@ import java.util.List;
 /**
  * New faults start until {@code time} has passed, and each kind occurs at least once.
  *
- * @param hold how long a pause, a split or a broken link can last
+ * @param hold how long a pause, a cut or an outage of the database can last
  */
 public record WorkerDrillOptions(
-    int nodes, List<WorkerFault> faults, Duration time, Range<Duration> hold, long seed) {
+    int nodes,
+    List<WorkerFault> faults,
+    Duration time,
+    Range<Duration> hold,
+    long seed,
+    StoreChoice store) {
 
   private static final int NODES_MIN = 3;
 
@@ -22,7 +27,19 @@ public record WorkerDrillOptions(
     if (faults.isEmpty()) {
       throw new IllegalArgumentException("expected a fault, got: none");
     }
+    for (var fault : faults) {
+      var obstacle = store.obstacle(fault);
+      if (obstacle.isPresent()) {
+        throw new IllegalArgumentException("the fault %s %s".formatted(fault, obstacle.get()));
+      }
+    }
     faults = List.copyOf(faults);
+  }
+
+  /** A drill on the memory store. */
+  public WorkerDrillOptions(
+      int nodes, List<WorkerFault> faults, Duration time, Range<Duration> hold, long seed) {
+    this(nodes, faults, time, hold, seed, StoreChoice.MEMORY);
   }
 
   /** The number of the node that joins and leaves again. */
@@ -30,10 +47,15 @@ public record WorkerDrillOptions(
     return nodes + 1;
   }
 
-  /** A host for each client. In a split, the first is on the larger side. */
+  /** The host on which the nodes reach a database server. */
+  int storeHost() {
+    return joiner() + 1;
+  }
+
+  /** A host for each client. In a split, the second is on the smaller side. */
   List<Integer> clientHosts() {
-    int first = joiner() + 1;
-    return needsNetwork() ? List.of(first, first + 1) : List.of(first);
+    int first = storeHost() + 1;
+    return needsNetwork() || store.isDatabase() ? List.of(first, first + 1) : List.of(first);
   }
 
   public boolean needsNetwork() {

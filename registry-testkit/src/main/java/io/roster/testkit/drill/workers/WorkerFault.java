@@ -18,10 +18,16 @@ public enum WorkerFault {
   ROLLING,
   SPLIT,
   /** The link between two nodes fails. All other nodes reach both. */
-  LINK;
+  LINK,
+  /** {@code kill -9} of all nodes at once, then a restart. */
+  KILL_ALL,
+  /** {@code kill -9} of PostgreSQL, then a restart. */
+  STORE_KILL,
+  /** One node loses only the database. */
+  STORE_CUT;
 
   boolean needsNetwork() {
-    return this == SPLIT || this == LINK;
+    return this == SPLIT || this == LINK || this == STORE_CUT;
   }
 
   /** The name on the command line. */

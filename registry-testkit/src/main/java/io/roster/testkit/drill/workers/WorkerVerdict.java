@@ -6,7 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** The result of a drill. {@code notAliveOnce} counts journals without exactly one process. */
+/**
+ * The result of a drill.
+ *
+ * @param notAliveOnce journals with several processes, and declared ones with none
+ * @param refusedButRun attempts that failed as certainly not run and are in a final state
+ * @param isSafe whether all complaints are about time limits
+ */
 public record WorkerVerdict(
     int faults,
     long acknowledged,
@@ -14,19 +20,31 @@ public record WorkerVerdict(
     int notAliveOnce,
     int conflictsKept,
     List<Period> periods,
-    List<String> complaints) {
+    List<String> complaints,
+    Reads reads,
+    long refusedButRun,
+    int passivations,
+    boolean isSafe) {
+
+  /** {@code stale} includes those that the memory store allows after a cut. */
+  public record Reads(long answered, long stale) {}
 
   public record Found(long lost, long duplicated, long outOfOrder) {}
 
   /**
    * Reply statistics for one kind of step. {@code missing} counts the earlier writes that replies
-   * reported as absent, which is expected during a split.
+   * reported as absent, which is expected during a split of the memory store.
    */
   public record Period(
       Step.Kind kind, int steps, long answers, Duration longest, long late, long missing) {}
 
   public boolean isPass() {
     return complaints.isEmpty();
+  }
+
+  /** The number of writes that got no reply within their time limit. */
+  public long late() {
+    return periods.stream().mapToLong(Period::late).sum();
   }
 
   /** The slowest reply among those that have a time limit. */
@@ -58,12 +76,14 @@ public record WorkerVerdict(
   public String summary() {
     return String.format(
         Locale.ROOT,
-        "%d faults, %d writes acknowledged: %d lost, %d applied twice, %d out of order",
+        "%d faults, %d writes acknowledged: %d lost, %d applied twice, %d out of order; %d reads: %d stale",
         faults,
         acknowledged,
         found.lost(),
         found.duplicated(),
-        found.outOfOrder());
+        found.outOfOrder(),
+        reads.answered(),
+        reads.stale());
   }
 
   public JsonLine toJson() {
@@ -76,7 +96,15 @@ public record WorkerVerdict(
         .put("notAliveOnce", notAliveOnce)
         .put("conflictsKept", conflictsKept)
         .put("longestMs", longest().toMillis())
-        .put("faults", faults);
+        .put("faults", faults)
+        .put("reads", reads.answered())
+        .put("staleReads", reads.stale())
+        .put("missing", periods.stream().mapToLong(Period::missing).sum())
+        .put("refusedButRun", refusedButRun)
+        .put("passivations", passivations)
+        .put("safe", isSafe)
+        .put("late", late())
+        .put("complaints", complaints);
   }
 
   private static String millis(Duration duration) {

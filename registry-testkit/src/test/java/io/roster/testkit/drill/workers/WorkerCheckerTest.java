@@ -3,10 +3,13 @@ package io.roster.testkit.drill.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.testkit.drill.workers.Step.Kind;
+import io.roster.testkit.drill.workers.WorkerHistory.Attempts;
 import io.roster.testkit.drill.workers.WorkerHistory.Kept;
 import io.roster.testkit.drill.workers.WorkerVerdict.Found;
+import io.roster.testkit.drill.workers.WorkerVerdict.Reads;
 import io.roster.testkit.journal.Entries;
 import io.roster.testkit.journal.Entries.Range;
+import io.roster.testkit.journal.ReadResult;
 import io.roster.testkit.journal.WriteResult;
 import io.roster.testkit.journal.WriterEntries;
 import java.time.Duration;
@@ -34,6 +37,9 @@ class WorkerCheckerTest {
   private final Map<String, Integer> processes = new HashMap<>(Map.of("j", 1));
   private final List<WriterEntries> kept = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
+  private final List<ReadResult> reads = new ArrayList<>();
+  private final Attempts attempts = new Attempts(new ArrayList<>(), new ArrayList<>());
+  private boolean hasDatabase;
 
   WorkerCheckerTest() {
     for (int number = 1; number <= 3; number++) {
@@ -50,7 +56,9 @@ class WorkerCheckerTest {
     assertThat(verdict.toJson())
         .hasToString(
             "{\"ok\":true,\"acknowledged\":6,\"lost\":0,\"duplicated\":0,\"outOfOrder\":0,"
-                + "\"notAliveOnce\":0,\"conflictsKept\":0,\"longestMs\":0,\"faults\":1}");
+                + "\"notAliveOnce\":0,\"conflictsKept\":0,\"longestMs\":0,\"faults\":1,"
+                + "\"reads\":0,\"staleReads\":0,\"missing\":0,\"refusedButRun\":0,\"passivations\":0,"
+                + "\"safe\":true,\"late\":0,\"complaints\":[]}");
   }
 
   @Test
@@ -95,14 +103,14 @@ class WorkerCheckerTest {
   void a_write_that_was_applied_twice_fails_the_drill() {
     held.set(0, new WriterEntries("j", ADA, new Entries(List.of(new Range(1, 3)), 1, 0)));
 
-    assertThat(check().complaints()).containsExactly("1 writes were applied twice");
+    assertUnsafe("1 writes were applied twice");
   }
 
   @Test
   void a_write_that_was_applied_after_a_later_one_fails_the_drill() {
     held.set(0, new WriterEntries("j", ADA, new Entries(List.of(new Range(1, 3)), 0, 1)));
 
-    assertThat(check().complaints()).containsExactly("1 writes were applied after a later one");
+    assertUnsafe("1 writes were applied after a later one");
   }
 
   @ParameterizedTest(name = "{0} processes")
@@ -123,6 +131,8 @@ class WorkerCheckerTest {
     "JOIN, 1000, true", "JOIN, 1001, false",
     "LEAVE, 1000, true", "LEAVE, 1001, false",
     "ROLLING, 1000, true", "ROLLING, 1001, false",
+    "STORE_CUT, 5000, true", "STORE_CUT, 5001, false",
+    "KILL_ALL, 60000, true", "STORE_KILL, 60000, true",
     "LINK, 60000, true",
   })
   void a_reply_may_take_as_long_as_its_fault_allows(Kind kind, int millis, boolean passes) {
@@ -171,20 +181,190 @@ class WorkerCheckerTest {
   void a_cluster_that_does_not_recover_fails_the_drill() {
     problems.add("the cluster has not recovered");
 
-    assertThat(check().complaints()).containsExactly("the cluster has not recovered");
+    assertUnsafe("the cluster has not recovered");
   }
 
   @Test
   void a_drill_without_writes_fails() {
     writes.clear();
 
-    assertThat(check().complaints()).containsExactly("nothing was acknowledged");
+    assertUnsafe("nothing was acknowledged");
+  }
+
+  @Test
+  void a_read_without_a_write_that_was_acknowledged_before_it_began_is_stale() {
+    reads.add(read(311, 320, 3, 2));
+
+    assertUnsafe("1 stale reads: eve read j without 1 of bob (warm-up)");
+    assertThat(check().toJson().toString())
+        .contains("\"staleReads\":1", "\"safe\":false", "\"complaints\":[\"1 stale reads");
+  }
+
+  @Test
+  void a_read_of_an_empty_journal_is_stale_after_the_first_write() {
+    reads.add(new ReadResult("eve", "j", nanos(111), nanos(120), Map.of()));
+
+    assertThat(check().reads()).isEqualTo(new Reads(1, 1));
+  }
+
+  @Test
+  void a_read_with_the_latest_write_but_without_an_earlier_one_is_stale() {
+    var shown = Map.of(ADA, Entries.of(new Range(2, 3)), BOB, Entries.of(new Range(1, 3)));
+    reads.add(new ReadResult("eve", "j", nanos(400), nanos(410), shown));
+
+    assertUnsafe("1 stale reads: eve read j without 1 of ada (warm-up)");
+  }
+
+  @Test
+  void a_read_may_show_or_lack_a_write_that_overlaps_it() {
+    reads.add(read(305, 900, 2, 2));
+    reads.add(read(290, 306, 3, 3));
+
+    assertThat(check().isPass()).isTrue();
+    assertThat(check().reads()).isEqualTo(new Reads(2, 0));
+  }
+
+  @Test
+  void a_read_without_what_an_earlier_read_showed_is_stale() {
+    reads.add(read(303, 304, 2, 2));
+    reads.add(read(301, 302, 3, 2));
+
+    assertUnsafe("1 stale reads: eve read j without 1 of ada (warm-up)");
+  }
+
+  @Test
+  void a_read_need_not_show_unanswered_writes_or_those_of_another_journal() {
+    writes.add(new WriteResult(ADA, "j", 4, nanos(400), nanos(410), OptionalLong.empty(), "lost"));
+    reads.add(read(500, 510, 3, 3));
+    reads.add(new ReadResult("eve", "other", nanos(600), nanos(610), Map.of()));
+
+    assertThat(check().reads()).isEqualTo(new Reads(2, 0));
+  }
+
+  @ParameterizedTest(name = "{0}, database: {1}")
+  @CsvSource({
+    "SPLIT, false, true",
+    "LINK, false, true",
+    "PAUSE, false, false",
+    "SPLIT, true, false",
+    "LINK, true, false",
+  })
+  void only_the_memory_store_may_have_stale_reads_after_a_cut(
+      Kind kind, boolean database, boolean isSafe) {
+    hasDatabase = database;
+    steps.add(step(kind, 2_000));
+    reads.add(read(2_100, 2_110, 3, 2));
+
+    assertThat(check().isSafe()).isEqualTo(isSafe);
+    assertThat(check().reads().stale()).isEqualTo(1);
+  }
+
+  @Test
+  void a_later_split_does_not_excuse_a_stale_read() {
+    steps.add(step(Kind.SPLIT, 2_000));
+    reads.add(read(1_100, 1_110, 3, 2));
+
+    assertUnsafe("1 stale reads: eve read j without 1 of bob (kill)");
+  }
+
+  @Test
+  void with_a_database_no_reply_may_lack_a_write() {
+    steps.add(step(Kind.SPLIT, 2_000));
+    writes.add(new WriteResult(ADA, "j", 4, nanos(2_100), nanos(2_110), OptionalLong.of(2), ""));
+    held.set(0, held(ADA, 1, 4));
+    assertThat(check().isPass()).isTrue();
+
+    hasDatabase = true;
+
+    assertUnsafe("1 replies that lacked acknowledged writes: j lacked 2 of ada (split)");
+  }
+
+  @Test
+  void with_a_database_a_kept_state_is_a_violation_and_its_writes_are_lost() {
+    hasDatabase = true;
+    held.set(1, held(BOB, 1, 1));
+    kept.add(held(BOB, 1, 3));
+
+    assertUnsafe(
+        "1 journals that lost acknowledged writes: j lost 2 of bob",
+        "1 conflicting states were kept");
+  }
+
+  @Test
+  void an_attempt_that_failed_as_certainly_not_run_must_not_be_in_the_state() {
+    attempts.handled().add(held(ADA, 1, 3));
+    attempts.refused().add(held(ADA, 4, 9));
+    attempts.refused().add(held(BOB, 1, 3));
+    assertThat(check().isPass()).isTrue();
+
+    attempts.handled().add(held(ADA, 9, 10));
+
+    assertUnsafe("1 journals that ran calls which had failed as certainly not run: j ran 1 of ada");
+    assertThat(check().refusedButRun()).isEqualTo(1);
+  }
+
+  @Test
+  void a_late_reply_fails_the_drill_but_is_safe() {
+    writes.add(written(ADA, 4, 1_100, 1_501));
+    held.set(0, held(ADA, 1, 4));
+
+    assertThat(check().toJson().toString())
+        .contains("\"ok\":false", "\"safe\":true", "\"late\":1", "took too long: j answered");
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({"timed out: no reply, true", "connection lost, false"})
+  void a_call_that_fails_during_a_rolling_restart_is_safe_only_if_it_timed_out(
+      String failure, boolean isSafe) {
+    steps.add(step(Kind.ROLLING, 2_000));
+    writes.add(
+        new WriteResult(ADA, "j", 4, nanos(2_100), nanos(4_200), OptionalLong.of(0), failure));
+    held.set(0, held(ADA, 1, 4));
+
+    assertThat(check().isPass()).isFalse();
+    assertThat(check().isSafe()).isEqualTo(isSafe);
+  }
+
+  @ParameterizedTest(name = "{0}, database: {1}, {2} ms after the heal")
+  @CsvSource({
+    "client2, true, 3000, 0", "client2, true, 3001, 1",
+    "client1, true, 100, 1", "client2, false, 100, 1",
+  })
+  void with_a_database_the_time_of_the_client_on_the_smaller_side_counts_from_the_heal(
+      String writer, boolean database, int millis, int late) {
+    hasDatabase = database;
+    steps.add(step(Kind.SPLIT, 10_000));
+    steps.add(step(Kind.HEAL, 20_000));
+    writes.add(written(writer, 1, 10_000, 10_000 + millis));
+
+    assertThat(check().late()).isEqualTo(late);
+  }
+
+  private void assertUnsafe(String... complaints) {
+    assertThat(check().complaints()).containsExactly(complaints);
+    assertThat(check().isSafe()).isFalse();
+  }
+
+  private static ReadResult read(int beganMillis, int endedMillis, int lastOfAda, int lastOfBob) {
+    var shown =
+        Map.of(ADA, Entries.of(new Range(1, lastOfAda)), BOB, Entries.of(new Range(1, lastOfBob)));
+    return new ReadResult("eve", "j", nanos(beganMillis), nanos(endedMillis), shown);
   }
 
   private WorkerVerdict check() {
     return WorkerChecker.check(
         new WorkerHistory(
-            1, steps, writes, held, processes, new Kept(kept.size(), kept), problems));
+            1,
+            steps,
+            writes,
+            held,
+            processes,
+            new Kept(kept.size(), kept),
+            problems,
+            reads,
+            attempts,
+            0,
+            hasDatabase));
   }
 
   private static Step step(Kind kind, int atMillis) {
