@@ -7,6 +7,7 @@ import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -292,7 +293,9 @@ final class Handovers {
   }
 
   private List<Move> all() {
-    return Stream.concat(leaving.values().stream(), arriving.values().stream()).toList();
+    var all = new ArrayList<>(leaving.values());
+    all.addAll(arriving.values());
+    return all;
   }
 
   private void giveUp(Move move) {

@@ -41,10 +41,6 @@ public final class Placement {
         : candidates.ring.owner(shard.key()).map(candidates.nodes::get).map(Node::id);
   }
 
-  Set<NodeId> up() {
-    return nodes.keySet();
-  }
-
   Set<String> typesOf(NodeId node) {
     return types.getOrDefault(node, Set.of());
   }
@@ -66,8 +62,7 @@ public final class Placement {
   // These return whether a ring has changed.
 
   boolean onUp(Node node) {
-    nodes.put(node.id, node);
-    return update();
+    return !node.equals(nodes.put(node.id, node)) && update();
   }
 
   /** Keeps its types: it may return on a link that has not closed. */

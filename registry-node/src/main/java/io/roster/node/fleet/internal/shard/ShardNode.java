@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal.shard;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -131,6 +130,9 @@ public final class ShardNode {
   /** Shards whose header is being read. */
   private final Set<ShardId> sought = new HashSet<>();
 
+  /** The other nodes that are up. */
+  private final Set<NodeId> reached = new HashSet<>();
+
   private final List<Header> toAnnounce = new ArrayList<>();
   private final List<Header> toShare = new ArrayList<>();
   private final List<Header> toBury = new ArrayList<>();
@@ -224,13 +226,14 @@ public final class ShardNode {
   }
 
   public void onUp(Placement.Node node) {
-    if (!placement.up().contains(node.id())) {
+    if (!node.id().equals(self) && reached.add(node.id())) {
       beatNanos = host.nowNanos();
     }
     onRings(placement.onUp(node));
   }
 
   public void onDown(NodeId node) {
+    reached.remove(node);
     beatNanos = host.nowNanos();
     onRings(placement.onDown(node));
     onLinkDown(node);
@@ -370,7 +373,8 @@ public final class ShardNode {
       directory.beginReading();
       errands.add(readings, true, true);
     }
-    if (standing == Standing.WORKING && hasRead && !awaitsRoll && placement.isComplete()) {
+    boolean mayAct = standing == Standing.WORKING && hasRead && !awaitsRoll;
+    if (mayAct && !unreviewed.isEmpty() && placement.isComplete()) {
       List<ShardId> due = List.copyOf(unreviewed);
       unreviewed.clear();
       due.stream().filter(shard -> !reconcile(shard)).forEach(unreviewed::add);
@@ -382,19 +386,15 @@ public final class ShardNode {
 
   // The working side
 
-  private Set<NodeId> reached() {
-    return Set.copyOf(Sets.difference(placement.up(), Set.of(self)));
-  }
-
   private void beat() {
     isBeating = true;
     beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
-    NodeTable.Presence own = host.presence(reached(), ++beats);
+    NodeTable.Presence own = host.presence(Set.copyOf(reached), ++beats);
     ask(
         store -> store.nodes().beat(own),
         roll -> {
           awaitsRoll = false;
-          witness.onRoll(roll, reached(), host.nowNanos()).ifPresent(this::propose);
+          witness.onRoll(roll, reached, host.nowNanos()).ifPresent(this::propose);
           witness.strangers(host.nowNanos()).forEach(host::meet);
         });
   }
@@ -442,7 +442,7 @@ public final class ShardNode {
     }
     // A node that has paused does not know yet whether the store is away.
     isStoreAway = isAdmitted && witness.isStoreAway(host.nowNanos());
-    if (isAdmitted && witness.isOutside(reached(), host.nowNanos())) {
+    if (isAdmitted && witness.isOutside(reached, host.nowNanos())) {
       standing = Standing.OUTSIDE;
       router.refuse(
           new CallFailure.NotSent(

@@ -591,7 +591,11 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
         shard.onUncertainWrite();
       }
       if (!isCutOff) {
-        shard.host.store().commit(write, this);
+        if (deletes && write.kind() == Change.Kind.DELETE) {
+          writeIfDue(); // it may have to leave a version now
+        } else {
+          shard.host.store().commit(write, this);
+        }
         return;
       }
     }

@@ -22,13 +22,14 @@ public record Change(
     /** It gets the state, and the version {@code base + 1}. */
     PUT,
     /**
-     * It is deleted with its kept states, whatever its version. So is the header of a declared
-     * worker.
+     * It is deleted with its kept states, if it has version {@code base} or does not exist. A
+     * declared worker is deleted with its header, whatever its version.
      */
     DELETE,
     /**
-     * Like {@code DELETE}, but a row without a state stays, with the version {@code base + 1}. It
-     * stops an earlier {@code PUT} that is still on its way. Not for declared workers.
+     * Like {@code DELETE}, but leaves a row without a state and with the version {@code base + 1},
+     * also if there was none. So no version returns, and an earlier attempt that is still on its
+     * way cannot apply. Not for declared workers.
      */
     ERASE
   }

@@ -146,6 +146,10 @@ public final class InMemoryDatabase implements Database, NodeTable {
       case CONFIRM -> Change.Result.COMMITTED;
       case PUT, ERASE -> write(change);
       case DELETE -> {
+        Stored row = rowsOf(change.lease().type()).get(change.name().value());
+        if (row != null && row.version != change.base() && !change.lease().shard().isDeclared()) {
+          yield Change.Result.CONFLICT;
+        }
         delete(change.lease(), change.name());
         yield Change.Result.COMMITTED;
       }
@@ -155,10 +159,10 @@ public final class InMemoryDatabase implements Database, NodeTable {
   private Change.Result write(Change change) {
     var table = rowsOf(change.lease().type());
     Stored before = table.getOrDefault(change.name().value(), new Stored(0, 0, Optional.empty()));
-    if (before.version != change.base()) {
+    boolean isPut = change.kind() == Change.Kind.PUT;
+    if (before.version != change.base() && (isPut || before.version != 0)) {
       return before.version == change.base() + 1 ? Change.Result.COMMITTED : Change.Result.CONFLICT;
     }
-    boolean isPut = change.kind() == Change.Kind.PUT;
     long generation = before.state.isPresent() ? before.generation : ++generations;
     var state = Optional.of(change.state()).filter(_ -> isPut);
     table.put(change.name().value(), new Stored(change.base() + 1, generation, state));

@@ -1,0 +1,415 @@
+package io.roster.testkit.shards;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toSet;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.InMemoryDatabase;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.testkit.sim.FaultSchedule;
+import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** A cluster with a database: its nodes, gossip, callers and faults. */
+final class ShardsSim {
+
+  static final int SHARDS = 4;
+  static final String PER_ID = "cart";
+  static final String DECLARED = "job";
+
+  /** The last id is stopped now and then. */
+  static final List<ProcessName> WORKERS =
+      Stream.of("job-1", "cart/a", "cart/b", "cart/temp").map(ProcessName::new).toList();
+
+  enum Kind {
+    /** A node drains, and comes back. */
+    DRAIN,
+    JOIN,
+    KILL,
+    KILL_ALL,
+    KILL_PROCESS,
+    PAUSE,
+    SPLIT,
+    /** A node loses the others and the database. */
+    ISOLATE,
+    RESET_LINK,
+    STORE_DOWN,
+    STORE_CUT,
+    STORE_FLAKY
+  }
+
+  record Plan(int nodes, boolean holdsAnswers) {}
+
+  final Simulation simulation;
+  final RandomGenerator random;
+  final Plan plan;
+  final InMemoryDatabase database = new InMemoryDatabase("sim", SHARDS);
+  final Ledger ledger;
+  final List<SimParcel> sent = new ArrayList<>();
+  final StoreException lost = new StoreException("lost", true, null);
+  final StoreException unsent = new StoreException("unsent", false, null);
+
+  int outages;
+  int flakiness;
+
+  private final Map<NodeId, SimShardNode> all = new HashMap<>();
+  private final List<SimShardNode> nodes = new ArrayList<>();
+  private final Map<Set<NodeId>, SimShardNode.Wire> wires = new HashMap<>();
+  private long incarnations;
+  private int names;
+  private int sides;
+  private char entries;
+  private boolean isCalling;
+
+  ShardsSim(Simulation simulation, Plan plan) {
+    this.simulation = simulation;
+    this.plan = plan;
+    random = simulation.random();
+    ledger = new Ledger(plan.holdsAnswers);
+    for (int i = 0; i < plan.nodes; i++) {
+      var _ = start(nextName());
+    }
+    SimShardNode first = nodes.getFirst();
+    first.execute(
+        () -> first.node.declare(WORKERS.getFirst(), DECLARED, ByteString.EMPTY, _ -> {}));
+    awaitCalm();
+  }
+
+  List<SimShardNode> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  SimShardNode node(NodeId id) {
+    return requireNonNull(all.get(id));
+  }
+
+  void later(int millisMax, Runnable action) {
+    long nanos = millisMax == 0 ? 0 : random.nextLong(millisMax * 1_000_000L);
+    simulation.at(simulation.nowNanos() + nanos, action);
+  }
+
+  // Members and links
+
+  private NodeName nextName() {
+    return new NodeName(Character.toString('a' + names++));
+  }
+
+  private SimShardNode start(NodeName name) {
+    var node = new SimShardNode(this, new NodeId(name, ++incarnations));
+    all.put(node.id, node);
+    nodes.add(node);
+    gossip(node, 100);
+    return node;
+  }
+
+  private static boolean areConnected(SimShardNode one, SimShardNode other) {
+    return one.isAlive
+        && other.isAlive
+        && one.side == other.side
+        && !one.isPaused()
+        && !other.isPaused();
+  }
+
+  /** Each other node learns by itself whether it reaches this one, and the other way round. */
+  private void gossip(SimShardNode node, int millisMax) {
+    for (SimShardNode other : nodes) {
+      if (!other.equals(node)) {
+        later(millisMax, () -> observe(other, node));
+        later(millisMax, () -> observe(node, other));
+      }
+    }
+  }
+
+  private void observe(SimShardNode observer, SimShardNode peer) {
+    boolean isUp = areConnected(observer, peer);
+    SimShardNode.Wire wire = wires.get(Set.of(observer.id, peer.id));
+    if (wire != null && (wire.isBroken || !isUp)) {
+      unlink(observer, peer);
+    }
+    if (isUp) {
+      Placement.Node seen = peer.describe();
+      observer.execute(() -> observer.node.onUp(seen));
+      link(observer, peer);
+    } else if (!observer.isPaused()) {
+      observer.execute(() -> observer.node.onDown(peer.id));
+    }
+  }
+
+  private void link(SimShardNode one, SimShardNode other) {
+    var wire = new SimShardNode.Wire();
+    if (wires.putIfAbsent(Set.of(one.id, other.id), wire) == null) {
+      bothWays(
+          one,
+          other,
+          (node, peer) -> {
+            node.links.put(peer, wire);
+            node.execute(() -> node.node.onLinkUp(peer));
+          });
+    }
+  }
+
+  private void unlink(SimShardNode one, SimShardNode other) {
+    SimShardNode.Wire wire = wires.remove(Set.of(one.id, other.id));
+    if (wire != null) {
+      wire.isBroken = true;
+      bothWays(
+          one,
+          other,
+          (node, peer) -> {
+            node.links.remove(peer);
+            node.execute(() -> node.node.onLinkDown(peer));
+          });
+    }
+  }
+
+  private static void bothWays(
+      SimShardNode one, SimShardNode other, BiConsumer<SimShardNode, NodeId> action) {
+    one.run(() -> action.accept(one, other.id));
+    other.run(() -> action.accept(other, one.id));
+  }
+
+  // Faults. Each returns the action that ends it.
+
+  Runnable inject(FaultSchedule.Fault<Kind> fault) {
+    if (nodes.isEmpty()) {
+      return () -> {};
+    }
+    SimShardNode node = fault.target(nodes);
+    return switch (fault.kind()) {
+      case DRAIN -> drain(node);
+      case JOIN -> join();
+      case KILL -> kill(node);
+      case KILL_ALL -> {
+        List<Runnable> restarts = nodes().stream().map(this::kill).toList();
+        yield () -> restarts.forEach(Runnable::run);
+      }
+      case KILL_PROCESS -> {
+        node.run(() -> List.copyOf(node.processes.values()).forEach(ShardsSim::kill));
+        yield () -> {};
+      }
+      case PAUSE -> pause(node);
+      case SPLIT -> split(Stream.of(node, fault.otherTarget(nodes)).distinct().toList());
+      case ISOLATE -> {
+        Runnable heal = split(List.of(node));
+        node.storeCuts++;
+        yield () -> {
+          node.storeCuts--;
+          heal.run();
+        };
+      }
+      case RESET_LINK -> {
+        nodes.stream().filter(it -> !it.equals(node)).forEach(other -> unlink(node, other));
+        gossip(node, 300);
+        yield () -> {};
+      }
+      case STORE_DOWN -> storeDown();
+      case STORE_CUT -> {
+        node.storeCuts++;
+        yield () -> node.storeCuts--;
+      }
+      case STORE_FLAKY -> {
+        flakiness++;
+        yield () -> flakiness--;
+      }
+    };
+  }
+
+  private static void kill(SimProcess process) {
+    process.exit(ExitReason.killed(), List.of());
+  }
+
+  Runnable kill(SimShardNode node) {
+    node.isAlive = false;
+    nodes.remove(node);
+    nodes.forEach(other -> unlink(node, other));
+    gossip(node, 700);
+    return () -> start(node.id.name());
+  }
+
+  private Runnable join() {
+    if (nodes.size() < 5) {
+      var _ = start(nextName());
+    }
+    return () -> {};
+  }
+
+  /** One node always stays, as a rolling restart would see to. */
+  private Runnable drain(SimShardNode node) {
+    if (nodes.stream().noneMatch(other -> !other.equals(node) && !other.isLeaving)) {
+      return () -> {};
+    }
+    setLeaving(node, true);
+    return () -> setLeaving(node, false);
+  }
+
+  private void setLeaving(SimShardNode node, boolean isLeaving) {
+    node.isLeaving = isLeaving;
+    node.execute(() -> node.node.onUp(node.describe()));
+    gossip(node, 200);
+  }
+
+  private Runnable pause(SimShardNode node) {
+    Runnable resume = node.pause();
+    gossip(node, 1_500);
+    return () -> {
+      resume.run();
+      gossip(node, 500);
+    };
+  }
+
+  Runnable split(List<SimShardNode> group) {
+    int side = ++sides;
+    group.forEach(node -> node.side = side);
+    regroup();
+    return () -> {
+      group.forEach(node -> node.side = node.side == side ? 0 : node.side);
+      regroup();
+    };
+  }
+
+  private void regroup() {
+    wires.forEach(
+        (ends, wire) ->
+            wire.isBroken |= ends.stream().map(end -> node(end).side).distinct().count() > 1);
+    for (SimShardNode observer : nodes) {
+      // A slow node keeps serving after the others have taken its shards.
+      int slowness = random.nextInt(3) == 0 ? 2_500 : 0;
+      for (SimShardNode peer : nodes) {
+        if (!peer.equals(observer)) {
+          long millis = slowness + random.nextInt(600);
+          simulation.after(Duration.ofMillis(millis), () -> observe(observer, peer));
+        }
+      }
+    }
+  }
+
+  Runnable storeDown() {
+    outages++;
+    return () -> outages--;
+  }
+
+  // Callers
+
+  static ShardId shardOf(ProcessName worker) {
+    return worker.equals(WORKERS.getFirst())
+        ? ShardId.declared(worker)
+        : ShardId.of(PER_ID, worker, SHARDS);
+  }
+
+  void startCalling() {
+    isCalling = true;
+    call();
+  }
+
+  void stopCalling() {
+    isCalling = false;
+  }
+
+  /** Sends a few messages in a row, so that their order is at stake. */
+  private void call() {
+    if (!isCalling) {
+      return;
+    }
+    later(100, this::call);
+    if (nodes.isEmpty()) {
+      return;
+    }
+    SimShardNode node = nodes.get(random.nextInt(nodes.size()));
+    ProcessName worker = WORKERS.get(random.nextInt(WORKERS.size()));
+    int choice = random.nextInt(10);
+    if (choice == 0) {
+      node.run(() -> List.copyOf(node.processes.values()).forEach(SimProcess::passivate));
+    } else if (choice == 1 || (choice < 5 && worker.equals(WORKERS.getLast()))) {
+      var kind = choice == 1 ? Parcel.Kind.WAKE : Parcel.Kind.STOP;
+      node.run(() -> send(new SimParcel(node, worker, kind, SimParcel.READ, choice == 1)));
+    } else {
+      for (int i = random.nextInt(5); i >= 0; i--) {
+        later(40, () -> node.run(() -> append(node, worker)));
+      }
+    }
+  }
+
+  private void append(SimShardNode node, ProcessName worker) {
+    int choice = random.nextInt(4);
+    char entry = choice == 0 ? SimParcel.READ : ++entries;
+    send(new SimParcel(node, worker, Parcel.Kind.MESSAGE, entry, choice < 3));
+  }
+
+  private void send(SimParcel parcel) {
+    simulation.note(() -> "%s sends %s".formatted(parcel.sender, parcel));
+    sent.add(parcel);
+    parcel.sender.router.send(shardOf(parcel.worker()), parcel);
+  }
+
+  /** Reads every worker from these nodes, and waits for each reply or failure. */
+  List<SimParcel> readAll(List<SimShardNode> from) {
+    var reads = new ArrayList<SimParcel>();
+    for (SimShardNode node : from) {
+      for (ProcessName worker : WORKERS) {
+        reads.add(new SimParcel(node, worker, Parcel.Kind.MESSAGE, SimParcel.READ, true));
+      }
+    }
+    reads.forEach(this::send);
+    var _ =
+        simulation.runUntil(
+            "answering " + reads,
+            Duration.ofSeconds(20),
+            () -> reads.stream().allMatch(read -> read.isAnswered || read.failure != null));
+    return reads;
+  }
+
+  // Goals
+
+  void awaitCalm() {
+    awaitCalm(nodes());
+  }
+
+  /** Waits until these nodes work, and each shard is open where their rings place it. */
+  void awaitCalm(List<SimShardNode> side) {
+    for (int round = 0; !isCalm(side); round++) {
+      if (round == 200) {
+        throw simulation.failure(
+            "expected " + side + " to run all shards, got: " + database.headers(), null);
+      }
+      simulation.runFor(Duration.ofMillis(100));
+    }
+  }
+
+  private boolean isCalm(List<SimShardNode> side) {
+    Set<NodeId> ids = side.stream().map(node -> node.id).collect(toSet());
+    List<Header> headers = database.headers();
+    return headers.size() == SHARDS + 1
+        && side.stream()
+            .allMatch(node -> node.node.side().equals(ids) && node.node.moves().isEmpty())
+        && headers.stream().allMatch(header -> side.stream().allMatch(node -> knows(node, header)))
+        && side.stream().mapToInt(node -> node.node.shards().size()).sum() == headers.size()
+        && side.stream()
+            .flatMap(node -> node.processes.values().stream())
+            .anyMatch(it -> it.isStarted && it.slot.lease().shard().isDeclared());
+  }
+
+  private boolean knows(SimShardNode node, Header header) {
+    return node.node.standing() == ShardNode.Standing.WORKING
+        && header.owner().isPresent()
+        && node.node.placement.place(header.type(), header.shard()).equals(header.owner())
+        && node.router.target(header.shard()).equals(Optional.of(header));
+  }
+}

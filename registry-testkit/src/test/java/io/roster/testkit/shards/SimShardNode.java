@@ -1,0 +1,286 @@
+package io.roster.testkit.shards;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.protocol.Ring;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.shard.Router;
+import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.shard.StoreClient;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.ShardId;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** One incarnation of a node: the real router and {@link ShardNode}, on simulated links. */
+final class SimShardNode implements ShardNode.Host, Router.Host {
+
+  private static final Object CONTROL = "control";
+  private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("none", 1);
+
+  /** Building a ring takes longer than a whole run. */
+  private static final Map<Map<NodeName, Integer>, Ring> RINGS = new ConcurrentHashMap<>();
+
+  /** The connections between two nodes. A broken one loses frames until its ends notice. */
+  static final class Wire {
+    boolean isBroken;
+    final Map<List<Object>, Long> lastArrival = new HashMap<>();
+  }
+
+  final ShardsSim world;
+  final NodeId id;
+  final Router router;
+  final ShardNode node;
+  final Map<Pid, SimProcess> processes = new LinkedHashMap<>();
+
+  /** The links as this node knows them. */
+  final Map<NodeId, Wire> links = new LinkedHashMap<>();
+
+  int side;
+  int storeCuts;
+  boolean isAlive = true;
+  boolean isLeaving;
+
+  private final SimStore store;
+  private final long clockSkewMicros;
+  private final Queue<Runnable> held = new ArrayDeque<>();
+  private int pauses;
+  private boolean wasStoreAway;
+  private long serials;
+  private long tickNanos = Long.MAX_VALUE;
+
+  SimShardNode(ShardsSim world, NodeId id) {
+    this.world = world;
+    this.id = id;
+    clockSkewMicros = world.random.nextLong(60_000_000);
+    store = new SimStore(world, this);
+    router = new Router(id, this);
+    node = new ShardNode(id, ShardsSim.SHARDS, router, this);
+    execute(
+        () -> {
+          node.onUp(describe());
+          node.setTypes(Set.of(ShardsSim.PER_ID, ShardsSim.DECLARED));
+          node.admit();
+        });
+  }
+
+  Placement.Node describe() {
+    return new Placement.Node(id, 1, isLeaving, false);
+  }
+
+  boolean isPaused() {
+    return pauses > 0;
+  }
+
+  /** Returns the action that ends the pause. */
+  Runnable pause() {
+    pauses++;
+    return () -> {
+      pauses--;
+      while (pauses == 0 && !held.isEmpty()) {
+        run(held.remove());
+      }
+    };
+  }
+
+  void run(Runnable task) {
+    if (isPaused()) {
+      held.add(task);
+    } else if (isAlive) {
+      task.run();
+    }
+  }
+
+  /** Runs a task on the node's thread. */
+  void execute(Runnable task) {
+    world.later(
+        0,
+        () ->
+            run(
+                () -> {
+                  task.run();
+                  tickWithin(0);
+                }));
+  }
+
+  private void tickWithin(long millis) {
+    long due = nowNanos() + millis * 1_000_000;
+    if (due < tickNanos) {
+      tickNanos = due;
+      world.simulation.at(due, () -> run(() -> tick(due)));
+    }
+  }
+
+  private void tick(long due) {
+    if (due == tickNanos) {
+      tickNanos = Long.MAX_VALUE;
+      boolean wasAway = node.isStoreAway() || wasStoreAway;
+      tickWithin(node.tick() ? 100 : 200);
+      wasStoreAway = node.isStoreAway();
+      if (wasAway) {
+        node.shards().forEach(it -> it.slots().forEach(slot -> slot.expire(Optional.empty())));
+      }
+    }
+  }
+
+  /** Frames on one lane keep their order. Returns false if there is no link. */
+  boolean send(NodeId to, Object lane, Consumer<SimShardNode> arrival) {
+    Wire wire = links.get(to);
+    if (wire == null) {
+      return false;
+    }
+    long delay = world.random.nextLong(world.random.nextInt(6) == 0 ? 60_000_000 : 3_000_000);
+    SimShardNode peer = world.node(to);
+    world.simulation.at(
+        wire.lastArrival.merge(List.of(to, lane), nowNanos() + delay, Math::max),
+        () -> {
+          if (!wire.isBroken) {
+            peer.run(() -> arrival.accept(peer));
+          }
+        });
+    return true;
+  }
+
+  void deliver(Pid process, SimParcel parcel) {
+    SimProcess receiver = processes.get(process);
+    if (receiver != null) {
+      receiver.deliver(parcel);
+    }
+  }
+
+  @Override
+  public Sent send(NodeId to, ShardTraffic traffic) {
+    var message = (ShardMessage) traffic;
+    world.simulation.note(() -> "%s -> %s: %s".formatted(id, to, message));
+    Object lane = message instanceof ShardMessage.Forwarded(Header lease) ? lease.shard() : CONTROL;
+    return send(to, lane, peer -> peer.execute(() -> peer.node.onMessage(id, message)))
+        ? new Sent.Queued()
+        : new Sent.NotConnected();
+  }
+
+  @Override
+  public boolean offer(Header lease, Parcel parcel) {
+    return node.find(lease.shard()).filter(it -> it.offer(lease.epoch(), parcel)).isPresent();
+  }
+
+  @Override
+  public boolean sendMarker(Header lease) {
+    ShardId shard = lease.shard();
+    return send(
+        lease.owner().orElseThrow(),
+        shard,
+        owner -> owner.send(id, shard, _ -> router.onMarker(shard, lease.epoch())));
+  }
+
+  @Override
+  public void onHolding(ShardId shard) {
+    execute(() -> node.onHolding(shard));
+  }
+
+  @Override
+  public long nowNanos() {
+    return world.simulation.nowNanos();
+  }
+
+  @Override
+  public long nowMicros() {
+    return nowNanos() / 1_000 + clockSkewMicros + 1;
+  }
+
+  @Override
+  public NodeTable.Presence presence(Set<NodeId> reaches, long beats) {
+    return new NodeTable.Presence(id, NOWHERE, reaches, beats);
+  }
+
+  @Override
+  public void meet(NodeTable.Presence stranger) {}
+
+  @Override
+  public Ring ringOf(Map<NodeName, Integer> weights) {
+    return RINGS.computeIfAbsent(weights, Ring::new);
+  }
+
+  @Override
+  public ShardNode.Type type(String alias) {
+    return new ShardNode.Type(alias.equals(ShardsSim.PER_ID), world.plan.holdsAnswers(), true);
+  }
+
+  @Override
+  public boolean hasRoomFor(int workers) {
+    return true;
+  }
+
+  @Override
+  public Set<NodeId> peers() {
+    return links.keySet();
+  }
+
+  @Override
+  public String obstacle(ShardId shard) {
+    return "no owner";
+  }
+
+  @Override
+  public void onMoveEnded(ShardNode.Moving move, Optional<String> failure) {
+    world.simulation.note(() -> "%s: %s has ended: %s".formatted(id, move, failure));
+  }
+
+  @Override
+  public void onShutDown(int workers) {}
+
+  @Override
+  public StoreClient store() {
+    return store;
+  }
+
+  @Override
+  public Slot.Body spawn(Slot slot) {
+    var process = new SimProcess(this, slot, new Pid(id, ++serials));
+    processes.put(process.pid(), process);
+    return process;
+  }
+
+  @Override
+  public Optional<String> refusal(ProcessName worker) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean isStoreAway() {
+    return node.isStoreAway();
+  }
+
+  @Override
+  public void keep(Header lease, Kept state) {
+    execute(() -> node.keep(lease, state, () -> {}));
+  }
+
+  @Override
+  public void onChanged(Shard shard) {
+    execute(() -> node.onChanged(shard));
+  }
+
+  @Override
+  public String toString() {
+    return id.toString();
+  }
+}

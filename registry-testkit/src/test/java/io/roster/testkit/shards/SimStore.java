@@ -1,0 +1,93 @@
+package io.roster.testkit.shards;
+
+import com.google.protobuf.ByteString;
+import io.roster.node.fleet.internal.shard.StoreClient;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** One node's connection to the database. Its results are late, lost or repeated. */
+final class SimStore implements StoreClient {
+
+  private final ShardsSim world;
+  private final SimShardNode node;
+
+  SimStore(ShardsSim world, SimShardNode node) {
+    this.world = world;
+    this.node = node;
+  }
+
+  @Override
+  public void load(WorkerStore.Load load, Reply<Row> reply) {
+    submit(store -> store.load(List.of(load)).getFirst(), reply, false);
+  }
+
+  @Override
+  public void commit(Change change, Reply<Change.Result> reply) {
+    submit(_ -> apply(change), reply, false);
+  }
+
+  private Change.Result apply(Change change) {
+    var row = List.of(new WorkerStore.Load(change.lease(), change.name(), false));
+    Row before = world.database.load(row).getFirst();
+    Change.Result result = world.database.commit(List.of(change)).getFirst();
+    Row after = world.database.load(row).getFirst();
+    world.simulation.note(
+        () ->
+            "%s: %s %s on %d: %s"
+                .formatted(node, change.kind(), change.name(), change.base(), result));
+    if (!after.state().equals(before.state())) {
+      world.ledger.onRow(change.name(), after.state().map(ByteString::toStringUtf8));
+    }
+    return result;
+  }
+
+  @Override
+  public <T> void submit(Query<T> query, Reply<T> reply) {
+    submit(query, reply, true);
+  }
+
+  @Override
+  public <T> void submitUrgent(Query<T> query, Reply<T> reply) {
+    submit(query, reply, true);
+  }
+
+  private <T> void submit(Query<T> query, Reply<T> reply, boolean isForNode) {
+    Consumer<Runnable> answer = isForNode ? node::execute : node::run;
+    world.later(
+        2,
+        () -> {
+          if (world.outages > 0 || node.storeCuts > 0) {
+            boolean isLate = !isForNode && world.random.nextInt(3) == 0;
+            if (isLate) {
+              var _ = run(query);
+            }
+            fail(reply, answer, isLate);
+          } else if (world.flakiness > 0 && world.random.nextInt(4) == 0) {
+            // The node repeats it, and this attempt applies before or after that.
+            world.later(world.random.nextBoolean() ? 1 : 1_500, () -> run(query));
+            fail(reply, answer, true);
+          } else {
+            T result = run(query);
+            int millis = world.flakiness > 0 && world.random.nextInt(8) == 0 ? 1_200 : 2;
+            world.later(millis, () -> answer.accept(() -> reply.onResult(result)));
+          }
+        });
+  }
+
+  private <T> T run(Query<T> query) {
+    try {
+      return query.on(world.database);
+    } catch (StoreException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void fail(Reply<?> reply, Consumer<Runnable> answer, boolean mayHaveApplied) {
+    StoreException failure = mayHaveApplied ? world.lost : world.unsent;
+    world.later(400, () -> answer.accept(() -> reply.onFailure(failure)));
+  }
+}

@@ -1,0 +1,135 @@
+package io.roster.testkit.shards;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.server.CallFailure;
+import io.roster.node.fleet.internal.shard.ShardNode.Standing;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Which nodes run the workers when they do not all reach each other and the database. */
+class WorkingSideTest {
+
+  private static ShardsSim cluster(int nodes, long seed) {
+    return new ShardsSim(new Simulation(seed), new ShardsSim.Plan(nodes, true));
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 10);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void the_survivor_of_two_works_although_it_would_lose_a_tie(long seed) {
+    ShardsSim world = cluster(2, seed);
+    Duration begin = world.simulation.now();
+
+    var _ = world.kill(world.nodes().getFirst());
+
+    world.awaitCalm();
+    assertThat(world.simulation.now().minus(begin)).isLessThan(Duration.ofSeconds(2));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void the_larger_side_works(long seed) {
+    ShardsSim world = cluster(3, seed);
+
+    var _ = world.split(world.nodes().subList(0, 1));
+
+    assertOnlySide(world, world.nodes().subList(1, 3));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void one_of_two_equal_sides_works(long seed) {
+    ShardsSim world = cluster(4, seed);
+
+    Runnable heal = world.split(world.nodes().subList(2, 4));
+
+    assertOnlySide(world, world.nodes().subList(0, 2));
+    heal.run();
+    world.awaitCalm();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void one_of_three_sides_works_without_a_majority(long seed) {
+    ShardsSim world = cluster(5, seed);
+
+    var _ = world.split(world.nodes().subList(1, 3));
+    var _ = world.split(world.nodes().subList(3, 5));
+
+    world.simulation.runFor(Duration.ofSeconds(5));
+    List<SimShardNode> working =
+        world.nodes().stream().filter(it -> it.node.standing() == Standing.WORKING).toList();
+    assertThat(working).isIn(world.nodes().subList(1, 3), world.nodes().subList(3, 5));
+    assertOnlySide(world, working);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void the_working_side_continues_after_an_outage_during_a_split(long seed) {
+    ShardsSim world = cluster(3, seed);
+    List<SimShardNode> larger = world.nodes().subList(1, 3);
+    var _ = world.split(world.nodes().subList(0, 1));
+    world.awaitCalm(larger);
+    List<Header> before = world.database.headers();
+
+    Runnable back = world.storeDown();
+    world.simulation.runFor(Duration.ofSeconds(10));
+    back.run();
+
+    assertOnlySide(world, larger);
+    assertThat(world.database.headers()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void an_outage_moves_nothing(long seed) {
+    ShardsSim world = cluster(3, seed);
+    List<Header> before = world.database.headers();
+
+    Runnable back = world.storeDown();
+    world.simulation.runFor(Duration.ofSeconds(10));
+    back.run();
+    world.simulation.runFor(Duration.ofSeconds(10));
+
+    assertThat(world.database.headers()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void a_node_without_the_database_loses_its_shards_and_forwards_calls(long seed) {
+    ShardsSim world = cluster(3, seed);
+    SimShardNode cut = world.nodes().getFirst();
+
+    cut.storeCuts++;
+
+    world.awaitCalm(world.nodes().subList(1, 3));
+    assertThat(world.readAll(List.of(cut))).allMatch(read -> read.isAnswered);
+    assertThat(cut.node.shards()).isEmpty();
+    cut.storeCuts--;
+    world.awaitCalm();
+  }
+
+  private static void assertOnlySide(ShardsSim world, List<SimShardNode> side) {
+    world.simulation.runFor(Duration.ofSeconds(5));
+    world.awaitCalm(side);
+    List<Header> settled = world.database.headers();
+    world.simulation.runFor(Duration.ofSeconds(20));
+
+    assertThat(world.database.headers()).isEqualTo(settled);
+    assertThat(world.readAll(side)).allMatch(read -> read.isAnswered);
+    var others = world.nodes().stream().filter(node -> !side.contains(node)).toList();
+    Duration begin = world.simulation.now();
+    assertThat(world.readAll(others)).allMatch(read -> read.failure instanceof CallFailure.NotSent);
+    assertThat(world.simulation.now()).isEqualTo(begin);
+    assertThat(others).allMatch(node -> node.node.shards().isEmpty());
+  }
+}

@@ -1,0 +1,5 @@
+/** Runs the real router, shards and slots in a simulated cluster. */
+@NullMarked
+package io.roster.testkit.shards;
+
+import org.jspecify.annotations.NullMarked;
