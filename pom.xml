@@ -19,6 +19,7 @@
     <module>registry-net</module>
     <module>registry-client</module>
     <module>registry-node</module>
+    <module>registry-sql</module>
     <module>registry-app</module>
     <module>registry-junit</module>
     <module>registry-spring-boot-starter</module>
@@ -45,6 +46,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <hikaricp.version>7.0.2</hikaricp.version>
     <japicmp.version>0.26.5</japicmp.version>
     <javalin.version>7.2.3</javalin.version>
     <jctools.version>4.0.7</jctools.version>
@@ -59,9 +61,11 @@
     <pekko.version>1.2.1</pekko.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <sqlite.version>3.53.4.0</sqlite.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <!-- Flags that Hazelcast and Netty need on JDK 25; the launcher passes the same. -->
@@ -249,6 +253,11 @@
       <dependency>
         <groupId>io.roster</groupId>
         <artifactId>registry-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
+        <artifactId>registry-sql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -445,7 +454,7 @@
             <!-- One site for the API: ./mvnw -DskipTests javadoc:aggregate -->
             <doctitle>Roster ${project.version}</doctitle>
             <windowtitle>Roster</windowtitle>
-            <skippedModules>proto,registry-fuzz,registry-testkit,registry-demo,registry-bench,deploy</skippedModules>
+            <skippedModules>proto,registry-fuzz,registry-sql,registry-testkit,registry-demo,registry-bench,deploy</skippedModules>
             <sourceFileExcludes>
               <sourceFileExclude>**/internal/**</sourceFileExclude>
               <sourceFileExclude>**/wire/**</sourceFileExclude>

@@ -29,6 +29,10 @@
       <groupId>io.roster</groupId>
       <artifactId>registry-node</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-sql</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

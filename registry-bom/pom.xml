@@ -51,6 +51,11 @@
       </dependency>
       <dependency>
         <groupId>io.roster</groupId>
+        <artifactId>registry-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
         <artifactId>registry-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

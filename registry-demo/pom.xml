@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.roster</groupId>
+      <artifactId>registry-sql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
       <artifactId>registry-testkit</artifactId>
     </dependency>
     <dependency>

@@ -40,6 +40,10 @@
       <artifactId>registry-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-sql</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

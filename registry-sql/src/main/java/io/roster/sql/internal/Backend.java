@@ -1,0 +1,67 @@
+package io.roster.sql.internal;
+
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.StoreException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+
+/** The connections to one database, and its dialect. Thread-safe. */
+interface Backend extends AutoCloseable {
+
+  /** Heartbeats have a connection of their own. */
+  enum Access {
+    READ,
+    WRITE,
+    HEARTBEAT
+  }
+
+  /** Requests on one connection. */
+  interface Work<T> {
+    T run(Session session) throws SQLException;
+  }
+
+  /** Converts the current row. */
+  interface Reader<T> {
+    T read(ResultSet row) throws SQLException;
+
+    default void readAll(ResultSet rows, List<T> into) throws SQLException {
+      while (rows.next()) {
+        into.add(read(rows));
+      }
+    }
+  }
+
+  /** A connection during one call. Each request is atomic. */
+  interface Session {
+
+    <T> List<T> query(Request request, Reader<T> reader, Object... parameters) throws SQLException;
+
+    /**
+     * Runs a request for each item, in their order.
+     *
+     * @param items the parameters after the cluster: strings, integers, longs or byte arrays
+     */
+    <T> List<T> batch(Request request, Reader<T> reader, long cluster, List<List<Object>> items)
+        throws SQLException;
+
+    /** Applies all changes, or none if it throws a {@linkplain Backend#isRefusal refusal}. */
+    List<Change.Result> commit(ClusterKey cluster, List<Change> changes) throws SQLException;
+
+    /** Extends the call's time limit for the transfer of so many bytes. */
+    void allow(long bytes);
+  }
+
+  /** Runs the work within a time limit. If a statement fails, its exception is the cause. */
+  <T> T call(Access access, Work<T> work) throws StoreException;
+
+  /** Whether the data of a statement, and not the state of the database, made it fail. */
+  boolean isRefusal(SQLException failure);
+
+  String location();
+
+  List<String> warnings() throws StoreException;
+
+  @Override
+  void close();
+}

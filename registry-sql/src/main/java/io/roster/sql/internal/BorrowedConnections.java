@@ -1,0 +1,114 @@
+package io.roster.sql.internal;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.sql.internal.Backend.Access;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connections of the application's data source. Each call borrows one. Heartbeats keep theirs, so
+ * that a busy application cannot make its node look dead.
+ */
+final class BorrowedConnections implements Connections {
+
+  private final DataSource source;
+  private final Semaphore shared = new Semaphore(SHARED, true);
+  private final AtomicReference<@Nullable Connection> forHeartbeats = new AtomicReference<>();
+  private volatile boolean isClosed;
+
+  BorrowedConnections(DataSource source) {
+    this.source = source;
+  }
+
+  /** Asks on another thread, because the data source may wait much longer. */
+  static Connection borrow(DataSource source, Duration wait) throws SQLException {
+    var result = new CompletableFuture<Connection>();
+    Thread asking =
+        Thread.startVirtualThread(
+            () -> {
+              try {
+                Connection connection = source.getConnection();
+                if (!result.complete(connection)) {
+                  connection.close();
+                }
+              } catch (SQLException | RuntimeException e) {
+                result.completeExceptionally(e);
+              }
+            });
+    try {
+      return result.get(wait.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw new SQLException(Failures.describe(Objects.requireNonNullElse(e.getCause(), e)));
+    } catch (TimeoutException | InterruptedException e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      if (!result.cancel(false) && result.state() == Future.State.SUCCESS) {
+        return result.resultNow();
+      }
+      asking.interrupt();
+      throw noConnection(wait);
+    }
+  }
+
+  private static SQLException noConnection(Duration wait) {
+    return new SQLException("the DataSource gave no connection within " + wait.toSeconds() + " s");
+  }
+
+  @Override
+  public Connection take(Access access) throws SQLException {
+    if (access == Access.HEARTBEAT) {
+      Connection kept = forHeartbeats.getAndSet(null);
+      return kept != null ? kept : borrow(source, HEARTBEAT_WAIT);
+    }
+    if (!Uninterruptibles.tryAcquireUninterruptibly(shared, WAIT)) {
+      throw noConnection(WAIT);
+    }
+    try {
+      return borrow(source, WAIT);
+    } catch (SQLException e) {
+      shared.release();
+      throw e;
+    }
+  }
+
+  @Override
+  public void giveBack(Access access, Connection connection, boolean isBroken) {
+    if (access != Access.HEARTBEAT) {
+      release(connection);
+      shared.release();
+    } else if (isBroken || !forHeartbeats.compareAndSet(null, connection)) {
+      release(connection);
+    } else if (isClosed) {
+      close();
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    Connection kept = forHeartbeats.getAndSet(null);
+    if (kept != null) {
+      release(kept);
+    }
+  }
+
+  private static void release(Connection connection) {
+    try {
+      connection.close();
+    } catch (SQLException _) {
+      // It is broken, and the data source drops it.
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.roster.sql.internal;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.roster.sql.internal.Backend.Access;
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** The node's own connections: one pool for heartbeats, and one for all other calls. */
+final class PooledConnections implements Connections {
+
+  private final Reconnecting source;
+  private final HikariDataSource shared;
+  private final HikariDataSource heartbeats;
+
+  PooledConnections(PostgresLogin login) {
+    source = new Reconnecting(login);
+    shared = pool("roster-store", SHARED, WAIT);
+    heartbeats = pool("roster-heartbeat", 1, HEARTBEAT_WAIT);
+  }
+
+  private HikariDataSource pool(String name, int size, Duration wait) {
+    var config = new HikariConfig();
+    config.setPoolName(name);
+    config.setDataSource(source);
+    config.setMaximumPoolSize(size);
+    config.setConnectionTimeout(wait.toMillis());
+    config.setValidationTimeout(500);
+    config.setInitializationFailTimeout(-1);
+    return new HikariDataSource(config);
+  }
+
+  private HikariDataSource poolFor(Access access) {
+    return access == Access.HEARTBEAT ? heartbeats : shared;
+  }
+
+  @Override
+  public Connection take(Access access) throws SQLException {
+    try {
+      return poolFor(access).getConnection();
+    } catch (SQLException e) {
+      throw Objects.requireNonNullElse(source.lastFailure, e);
+    }
+  }
+
+  @Override
+  public void giveBack(Access access, Connection connection, boolean isBroken) {
+    if (isBroken) {
+      // The others are probably broken too, and each would cost a call its time limit.
+      poolFor(access).getHikariPoolMXBean().softEvictConnections();
+    }
+    try {
+      connection.close();
+    } catch (SQLException _) {
+      // The pool has dropped it.
+    }
+  }
+
+  @Override
+  public void close() {
+    source.closed.countDown();
+    shared.close();
+    heartbeats.close();
+  }
+
+  /**
+   * Tries until it has a connection. If it threw instead, HikariCP would back off for up to five
+   * seconds, which cannot be configured.
+   */
+  private static final class Reconnecting implements DataSource {
+
+    private static final int ATTEMPT_EVERY_MILLIS = 150;
+
+    private final PostgresLogin login;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable SQLException lastFailure;
+
+    Reconnecting(PostgresLogin login) {
+      this.login = login;
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+      try {
+        long next = System.nanoTime();
+        while (!closed.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ATTEMPT_EVERY_MILLIS);
+          try {
+            Connection connection = login.connectPromptly();
+            lastFailure = null;
+            return connection;
+          } catch (SQLException e) {
+            lastFailure = e;
+          }
+        }
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+      throw new SQLException("the store is closed");
+    }
+
+    @Override
+    public Connection getConnection(String user, String password) throws SQLException {
+      throw new SQLFeatureNotSupportedException();
+    }
+
+    /** How long the pool's shutdown waits for an attempt, in seconds. */
+    @Override
+    public int getLoginTimeout() {
+      return 4;
+    }
+
+    @Override
+    public void setLoginTimeout(int seconds) {}
+
+    @Override
+    public @Nullable PrintWriter getLogWriter() {
+      return null;
+    }
+
+    @Override
+    public void setLogWriter(PrintWriter writer) {}
+
+    @Override
+    public java.util.logging.Logger getParentLogger() throws SQLFeatureNotSupportedException {
+      throw new SQLFeatureNotSupportedException();
+    }
+
+    @Override
+    public <T> T unwrap(Class<T> type) throws SQLException {
+      throw new SQLFeatureNotSupportedException();
+    }
+
+    @Override
+    public boolean isWrapperFor(Class<?> type) {
+      return false;
+    }
+  }
+}

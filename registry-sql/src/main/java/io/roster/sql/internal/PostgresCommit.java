@@ -1,0 +1,152 @@
+package io.roster.sql.internal;
+
+import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
+import static io.roster.node.fleet.internal.store.Change.Result.CONFLICT;
+import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
+
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Ints;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Header;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * The arguments and the result of the function {@code roster_commit}. Each lease is sent once, and
+ * a confirmation is only its lease.
+ */
+final class PostgresCommit {
+
+  static final String FUNCTION = "roster_commit";
+
+  private static final int UPDATE = 1;
+  private static final int INSERT = 2;
+  private static final int MERGE = 3;
+  private static final int ERASE = 4;
+  private static final int DELETE = 5;
+
+  private final List<Change> changes;
+  private final List<Change> writes;
+
+  /** In the lock order. */
+  private final List<Header> leases;
+
+  /** The position of each lease. In SQL, the first is 1. */
+  private final Map<Header, Integer> numbers = new HashMap<>();
+
+  PostgresCommit(List<Change> changes) {
+    this.changes = changes;
+    writes = new ArrayList<>(changes);
+    writes.removeIf(change -> change.kind() == Change.Kind.CONFIRM);
+    changes.forEach(change -> numbers.put(change.lease(), 0));
+    leases = new ArrayList<>(numbers.keySet());
+    leases.sort(Comparator.comparing(Header::shard));
+    for (int i = 0; i < leases.size(); i++) {
+      numbers.put(leases.get(i), i + 1);
+    }
+  }
+
+  long bytes() {
+    long bytes = 0;
+    for (Change write : writes) {
+      bytes += write.state().size();
+    }
+    return bytes;
+  }
+
+  Object[] parameters(ClusterKey cluster) {
+    var shard = new String[leases.size()];
+    var part = new int[shard.length];
+    var typeKey = new long[shard.length];
+    var generation = new long[shard.length];
+    var epoch = new long[shard.length];
+    var owner = new String[shard.length];
+    var inserts = new int[shard.length];
+    for (int i = 0; i < shard.length; i++) {
+      Header header = leases.get(i);
+      boolean isSameType = i > 0 && leases.get(i - 1).type().equals(header.type());
+      shard[i] = header.shard().name();
+      part[i] = header.shard().index();
+      typeKey[i] = isSameType ? typeKey[i - 1] : cluster.typeKey(header.type());
+      generation[i] = header.generation();
+      epoch[i] = header.epoch();
+      owner[i] = Columns.owner(header);
+    }
+    var lease = new int[writes.size()];
+    var kind = new int[lease.length];
+    var name = new String[lease.length];
+    var base = new long[lease.length];
+    var state = new byte[lease.length][];
+    var mergedBy = new ArrayList<Integer>();
+    var merged = new ArrayList<String>();
+    for (int i = 0; i < lease.length; i++) {
+      Change write = writes.get(i);
+      lease[i] = Objects.requireNonNull(numbers.get(write.lease()));
+      kind[i] = kindOf(write);
+      name[i] = write.name().value();
+      base[i] = write.base();
+      state[i] = write.state().toByteArray();
+      if (kind[i] == INSERT) {
+        inserts[lease[i] - 1]++;
+      } else if (kind[i] == MERGE) {
+        mergedBy.addAll(Collections.nCopies(write.merged().size(), i + 1));
+        merged.addAll(write.merged());
+      }
+    }
+    return new Object[] {
+      cluster.id(),
+      shard,
+      part,
+      typeKey,
+      generation,
+      epoch,
+      owner,
+      inserts,
+      lease,
+      kind,
+      name,
+      base,
+      state,
+      Ints.toArray(mergedBy),
+      merged.toArray(String[]::new)
+    };
+  }
+
+  private static int kindOf(Change write) {
+    return switch (write.kind()) {
+      case PUT -> !write.merged().isEmpty() ? MERGE : write.base() == 0 ? INSERT : UPDATE;
+      case ERASE -> ERASE;
+      case DELETE -> DELETE;
+      case CONFIRM -> throw new AssertionError("a confirmation is not a write");
+    };
+  }
+
+  List<Change.Result> results(Integer[] problems) {
+    if (problems.length == 0) {
+      return Collections.nCopies(changes.size(), COMMITTED);
+    }
+    var fenced = new HashSet<Header>();
+    Set<Change> conflicts = Sets.newIdentityHashSet();
+    for (int problem : problems) {
+      if (problem < 0) {
+        fenced.add(leases.get(-problem - 1));
+      } else {
+        conflicts.add(writes.get(problem - 1));
+      }
+    }
+    return changes.stream()
+        .map(
+            it ->
+                fenced.contains(it.lease())
+                    ? FENCED
+                    : conflicts.contains(it) ? CONFLICT : COMMITTED)
+        .toList();
+  }
+}

@@ -1,0 +1,55 @@
+package io.roster.sql.internal;
+
+import io.roster.node.config.internal.StoreUrl;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Properties;
+
+/** Opens connections for a URL. The driver logs URLs, so credentials are passed beside it. */
+final class PostgresLogin {
+
+  private final String url;
+  private final Properties properties = new Properties();
+
+  PostgresLogin(StoreUrl.Postgres url, String user, String password) {
+    this.url = url.location() + url.parameters();
+    properties.putAll(url.credentials());
+    if (!user.isEmpty()) {
+      properties.setProperty("user", user);
+    }
+    if (!password.isEmpty()) {
+      properties.setProperty("password", password);
+    }
+    // These are defaults. Parameters of the URL override them.
+    properties.setProperty("ApplicationName", "roster");
+    properties.setProperty("targetServerType", url.location().contains(",") ? "primary" : "any");
+    // Otherwise the messages of exceptions can quote states.
+    properties.setProperty("logServerErrorDetail", "false");
+  }
+
+  /** For the start of a node, where a failure is final. */
+  Connection connectPatiently() throws SQLException {
+    return connect(Map.of("connectTimeout", "5", "socketTimeout", "10"));
+  }
+
+  /** For a pool, which tries again. */
+  Connection connectPromptly() throws SQLException {
+    Connection connection =
+        connect(Map.of("socketFactory", PromptSockets.class.getName(), "socketTimeout", "3"));
+    // From here on, each call has its own time limit.
+    connection.setNetworkTimeout(Runnable::run, 0);
+    return connection;
+  }
+
+  private Connection connect(Map<String, String> more) throws SQLException {
+    var all = new Properties();
+    all.putAll(properties);
+    all.putAll(more);
+    Connection connection = new org.postgresql.Driver().connect(url, all);
+    if (connection == null) {
+      throw new SQLException("the driver does not accept the URL");
+    }
+    return connection;
+  }
+}

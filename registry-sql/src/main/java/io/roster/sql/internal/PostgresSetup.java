@@ -1,0 +1,128 @@
+package io.roster.sql.internal;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What a node checks and creates in PostgreSQL when it starts. */
+final class PostgresSetup {
+
+  private static final List<String> TABLES =
+      List.of(
+          "roster_clusters",
+          "roster_nodes",
+          "roster_shards",
+          "roster_workers",
+          "roster_counts",
+          "roster_kept");
+  private static final List<String> FUNCTIONS =
+      Stream.concat(
+              Stream.of(PostgresCommit.FUNCTION),
+              Stream.of(Request.values()).map(Request::postgresFunction))
+          .toList();
+  private static final String ADVICE = "; 'roster store sql' prints the SQL for an administrator";
+  private static final int TIMEOUT_MILLIS = 15_000;
+
+  private static final String UNFIT =
+      """
+      SELECT 'expected PostgreSQL 12 or newer, got: ' || current_setting('server_version')
+      WHERE current_setting('server_version_num')::int4 < 120000
+      UNION ALL SELECT 'expected a database with the encoding UTF8, got: ' || current_setting('server_encoding')
+      WHERE current_setting('server_encoding') NOT IN ('UTF8', 'SQL_ASCII')
+      UNION ALL SELECT 'expected a primary that accepts writes, got: a standby or a read-only session'
+      WHERE current_setting('transaction_read_only')::bool
+      """;
+
+  private static final String MISSING_PRIVILEGES =
+      """
+      SELECT p || ' on ' || t FROM unnest('{%s}'::text[]) t, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p
+      WHERE NOT has_table_privilege(t, p)
+      UNION ALL SELECT 'USAGE on roster_serials' WHERE NOT has_sequence_privilege('roster_serials', 'USAGE')
+      UNION ALL SELECT 'EXECUTE on ' || f FROM unnest('{%s}'::text[]) f
+      WHERE NOT has_function_privilege(f::regproc::oid, 'EXECUTE')
+      """
+          .formatted(String.join(",", TABLES), String.join(",", FUNCTIONS));
+
+  private PostgresSetup() {}
+
+  /** The statements that give a user, who does not own the tables, all that a node needs. */
+  static String grants(String user) {
+    return """
+        GRANT SELECT ON roster_schema TO %1$s;
+        GRANT SELECT, INSERT, UPDATE, DELETE ON %2$s TO %1$s;
+        GRANT USAGE ON SEQUENCE roster_serials TO %1$s;
+        GRANT EXECUTE ON FUNCTION %3$s TO %1$s;
+        """
+        .formatted(
+            '"' + user.replace("\"", "\"\"") + '"',
+            String.join(", ", TABLES),
+            String.join(", ", FUNCTIONS));
+  }
+
+  /** Returns whether the connection's isolation level was READ COMMITTED. */
+  static boolean prepare(Connection connection) throws SQLException {
+    int timeout = connection.getNetworkTimeout();
+    connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
+    try (var mode = Autocommit.enter(connection, true)) {
+      List<String> unfit = texts(connection, UNFIT);
+      if (!unfit.isEmpty()) {
+        throw new SQLException(unfit.getFirst());
+      }
+      if (version(connection) < Schemas.VERSION) {
+        upgrade(connection);
+      }
+      Schemas.refuseNewer(version(connection));
+      List<String> missing = texts(connection, MISSING_PRIVILEGES);
+      if (!missing.isEmpty()) {
+        throw new SQLException(
+            "the user lacks the privilege "
+                + missing.getFirst()
+                + (missing.size() > 1 ? " and " + (missing.size() - 1) + " more" : "")
+                + ADVICE);
+      }
+      return mode.wasReadCommitted();
+    } finally {
+      if (!connection.isClosed()) {
+        connection.setNetworkTimeout(Runnable::run, timeout);
+      }
+    }
+  }
+
+  private static int version(Connection connection) throws SQLException {
+    var isReadable =
+        texts(
+            connection,
+            "SELECT has_table_privilege(t, 'SELECT')::text FROM to_regclass('roster_schema') t WHERE t IS NOT NULL");
+    if (isReadable.contains("false")) {
+      throw new SQLException("the user lacks the privilege SELECT on roster_schema" + ADVICE);
+    }
+    return isReadable.isEmpty()
+        ? 0
+        : Integer.parseInt(
+            texts(connection, "SELECT coalesce(max(version), 0) FROM roster_schema").getFirst());
+  }
+
+  private static void upgrade(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.setEscapeProcessing(false);
+      statement.execute(Schemas.postgres());
+    } catch (SQLException e) {
+      throw new SQLException("cannot create Roster's tables: " + Failures.describe(e) + ADVICE);
+    }
+  }
+
+  static List<String> texts(Connection connection, String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      var texts = new ArrayList<String>();
+      while (rows.next()) {
+        texts.add(rows.getString(1));
+      }
+      return texts;
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.roster.sql.internal;
+
+import com.google.common.collect.ImmutableList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What a node asks of its database, besides commits. On PostgreSQL, a request calls the function of
+ * its name in {@code postgresql.sql}. On SQLite, it runs the statements here; the last one returns
+ * the rows. Both take the same parameters.
+ */
+enum Request {
+  JOIN(
+      "INSERT INTO roster_clusters (name, id, shards) VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING",
+      "SELECT id, shards FROM roster_clusters WHERE name = ?1"),
+  ALL_HEADERS(
+      "SELECT name, part, type, generation, epoch, owner FROM roster_shards WHERE cluster = ?1"),
+  HEADERS(
+      """
+      SELECT name, part, type, generation, epoch, owner FROM roster_shards
+      WHERE cluster = ?1 AND name = ?2 AND part = ?3
+      """),
+  DECLARE(
+      """
+      INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, args)
+      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) ON CONFLICT DO NOTHING
+      """),
+  REMOVE(
+      """
+      DELETE FROM roster_workers WHERE name = ?2 AND type_key = (SELECT type_key FROM roster_shards
+        WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3)
+      """,
+      """
+      DELETE FROM roster_kept WHERE cluster = ?1 AND name = ?2 AND type_key = (SELECT type_key
+        FROM roster_shards WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3)
+      """,
+      "DELETE FROM roster_shards WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3"),
+  OPEN(
+      """
+      INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, owner)
+      SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8 FROM roster_clusters
+      WHERE id = ?1 AND instr(',' || side || ',', ',' || ?8 || ',') AND (?9 = 0 AND ?3 >= 0
+        OR EXISTS (SELECT 1 FROM roster_shards WHERE cluster = ?1 AND name = ?2 AND part = ?3))
+      ON CONFLICT DO UPDATE SET type = ?4, type_key = ?5, generation = ?6, epoch = ?7, owner = ?8
+      WHERE epoch = ?9
+      """),
+  RELEASE(
+      """
+      UPDATE roster_shards SET owner = NULL
+      WHERE cluster = ?1 AND name = ?2 AND part = ?3 AND generation = ?4 AND epoch = ?5 AND owner = ?6
+      """),
+  LOAD(
+      """
+      SELECT version, bytes, iif(bytes <= ?6, state), iif(bytes <= ?6, args),
+        ?5 AND EXISTS (SELECT 1 FROM roster_kept WHERE cluster = ?1 AND name = ?3)
+      FROM (SELECT version, state, args, ifnull(length(state), 0) + ifnull(length(args), 0) AS bytes
+        FROM (SELECT 1)
+        LEFT JOIN roster_workers w ON w.type_key = ?2 AND w.name = ?3
+        LEFT JOIN roster_shards s ON ?4 < 0 AND s.cluster = ?1 AND s.part = -1 AND s.name = ?3)
+      """),
+  SCAN(
+      """
+      SELECT name, generation FROM roster_workers
+      WHERE type_key = ?1 AND name > ?2 AND typeof(state) = 'blob' ORDER BY name LIMIT ?3
+      """),
+  EXISTS("SELECT typeof(state) = 'blob' FROM roster_workers WHERE type_key = ?1 AND name = ?2"),
+  COUNT("SELECT type, ids FROM roster_counts WHERE cluster = ?1 AND ids <> 0"),
+  KEEP(
+      """
+      INSERT INTO roster_kept (cluster, type, name, id, node, since_millis, base_hash, state, type_key)
+      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9) ON CONFLICT DO NOTHING
+      """),
+  OLDEST_KEPT(
+      """
+      SELECT type, name, id, node, since_millis, length(state) FROM roster_kept
+      WHERE cluster = ?1 ORDER BY serial LIMIT ?2
+      """),
+  KEPT_OF(
+      """
+      SELECT type, name, id, node, since_millis, length(state) FROM roster_kept
+      WHERE cluster = ?1 AND name = ?2 ORDER BY serial
+      """),
+  KEPT_STATE(
+      "SELECT base_hash, state FROM roster_kept WHERE cluster = ?1 AND name = ?2 AND id = ?3"),
+  DISCARD("DELETE FROM roster_kept WHERE cluster = ?1 AND name = ?2 AND id = ?3 RETURNING id"),
+  BEAT(
+      """
+      REPLACE INTO roster_nodes (cluster, node, host, port, reaches, beats, seen)
+      VALUES (?1, ?2, ?3, ?4, ?5, ?6, unixepoch())
+      """,
+      "DELETE FROM roster_nodes WHERE cluster = ?1 AND seen < unixepoch() - 3600",
+      """
+      SELECT node, host, port, reaches, beats, side_version, side
+      FROM roster_nodes, roster_clusters WHERE cluster = ?1 AND id = ?1 ORDER BY serial
+      """),
+  CHOOSE(
+      "UPDATE roster_clusters SET side_version = ?2, side = ?3 WHERE id = ?1 AND side_version = ?2 - 1",
+      "SELECT side_version, side FROM roster_clusters WHERE id = ?1"),
+  LEAVE("DELETE FROM roster_nodes WHERE cluster = ?1 AND node = ?2"),
+  SEEDS("SELECT host, port FROM roster_nodes WHERE cluster = ?1 ORDER BY serial DESC LIMIT 16");
+
+  private final ImmutableList<String> sqlite;
+  private final String function = "roster_" + name().toLowerCase(Locale.ROOT);
+
+  Request(String... sqlite) {
+    this.sqlite = ImmutableList.copyOf(sqlite);
+  }
+
+  List<String> sqliteStatements() {
+    return sqlite;
+  }
+
+  String postgresFunction() {
+    return function;
+  }
+}

@@ -1,0 +1,48 @@
+package io.roster.sql.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.io.Resources;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.sql.SQLException;
+
+/** The scripts that create the tables, and the version of their layout. */
+final class Schemas {
+
+  /** A change to a table or function needs a new version, and a step to it in both scripts. */
+  static final int VERSION = 1;
+
+  private static final String FUNCTION_SETTINGS =
+      """
+
+      SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+      SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off\
+      """;
+
+  private Schemas() {}
+
+  static String postgres() {
+    return script("postgresql.sql").replace(" {settings}", FUNCTION_SETTINGS);
+  }
+
+  static String sqlite() {
+    return script("sqlite.sql");
+  }
+
+  private static String script(String name) {
+    try {
+      return Resources.toString(Resources.getResource(Schemas.class, name), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static void refuseNewer(int version) throws SQLException {
+    if (version > VERSION) {
+      throw new SQLException(
+          "expected schema version %d or older, got: %d; a newer Roster has upgraded this database"
+              .formatted(VERSION, version));
+    }
+  }
+}

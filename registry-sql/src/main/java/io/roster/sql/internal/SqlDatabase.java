@@ -1,0 +1,348 @@
+package io.roster.sql.internal;
+
+import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
+import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
+import static io.roster.sql.internal.Backend.Access.READ;
+import static io.roster.sql.internal.Backend.Access.WRITE;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.sql.internal.Backend.Session;
+import java.security.SecureRandom;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The store of one cluster in a SQL database of either dialect. */
+final class SqlDatabase implements Database {
+
+  private static final int SHARDS_PER_TYPE = 256;
+
+  /** A batch returns rows up to this size. Larger ones are loaded one by one. */
+  private static final int BATCHED_ROW_BYTES_MAX = 16 << 10;
+
+  private final Backend backend;
+  private final ClusterKey cluster;
+  private final int shardsPerType;
+
+  private SqlDatabase(Backend backend, ClusterKey cluster, int shardsPerType) {
+    this.backend = backend;
+    this.cluster = cluster;
+    this.shardsPerType = shardsPerType;
+  }
+
+  /** Finds or creates the cluster's row. */
+  static SqlDatabase join(Backend backend, String name) throws StoreException {
+    long id = new SecureRandom().nextLong();
+    Backend.Reader<SqlDatabase> reader =
+        row -> new SqlDatabase(backend, new ClusterKey(row.getLong(1)), row.getInt(2));
+    return backend
+        .call(WRITE, session -> session.query(Request.JOIN, reader, name, id, SHARDS_PER_TYPE))
+        .getFirst();
+  }
+
+  @Override
+  public String id() {
+    return HexFormat.of().toHexDigits(cluster.id());
+  }
+
+  @Override
+  public String location() {
+    return backend.location();
+  }
+
+  @Override
+  public List<String> warnings() throws StoreException {
+    return backend.warnings();
+  }
+
+  @Override
+  public int shardsPerType() {
+    return shardsPerType;
+  }
+
+  @Override
+  public List<Header> headers() throws StoreException {
+    return read(Request.ALL_HEADERS, Columns::header, cluster.id());
+  }
+
+  @Override
+  public List<Header> headers(List<ShardId> shards) throws StoreException {
+    return backend.call(READ, session -> headers(session, shards.stream()));
+  }
+
+  private List<Header> headers(Session session, Stream<ShardId> shards) throws SQLException {
+    var keys =
+        shards.distinct().map(shard -> List.<Object>of(shard.name(), shard.index())).toList();
+    return session.batch(Request.HEADERS, Columns::header, cluster.id(), keys);
+  }
+
+  @Override
+  public List<Header> declare(List<Declaration> workers) throws StoreException {
+    return backend.call(
+        WRITE,
+        session -> {
+          for (var part : Commits.split(workers, worker -> worker.args().size())) {
+            session.allow(part.stream().mapToLong(worker -> worker.args().size()).sum());
+            write(
+                session,
+                Request.DECLARE,
+                part,
+                Declaration::header,
+                it -> columns(it.header(), it.args().toByteArray()));
+          }
+          return headers(session, workers.stream().map(worker -> worker.header().shard()));
+        });
+  }
+
+  @Override
+  public void remove(List<Header> workers) throws StoreException {
+    backend.call(
+        WRITE,
+        session ->
+            write(
+                session,
+                Request.REMOVE,
+                workers,
+                it -> it,
+                it -> List.of(it.shard().name(), it.generation())));
+  }
+
+  @Override
+  public List<Header> open(List<Opening> openings) throws StoreException {
+    return backend.call(
+        WRITE,
+        session -> {
+          write(
+              session,
+              Request.OPEN,
+              openings,
+              Opening::next,
+              it -> columns(it.next(), Columns.owner(it.next()), it.over()));
+          return headers(session, openings.stream().map(opening -> opening.next().shard()));
+        });
+  }
+
+  @Override
+  public void release(List<Header> leases) throws StoreException {
+    Function<Header, List<Object>> columns =
+        it ->
+            List.of(
+                it.shard().name(),
+                it.shard().index(),
+                it.generation(),
+                it.epoch(),
+                Columns.owner(it));
+    backend.call(WRITE, session -> write(session, Request.RELEASE, leases, it -> it, columns));
+  }
+
+  /** Sorts the items by shard, which is the lock order. */
+  private <T> List<Boolean> write(
+      Session session,
+      Request request,
+      List<T> items,
+      Function<T, Header> header,
+      Function<T, List<Object>> columns)
+      throws SQLException {
+    var sorted = items.stream().sorted(Comparator.comparing(header.andThen(Header::shard)));
+    return session.batch(request, Columns::ignore, cluster.id(), sorted.map(columns).toList());
+  }
+
+  private List<Object> columns(Header header, Object... more) {
+    return ImmutableList.builder()
+        .add(header.shard().name(), header.shard().index())
+        .add(header.type(), cluster.typeKey(header.type()), header.generation(), header.epoch())
+        .add(more)
+        .build();
+  }
+
+  @Override
+  public List<Row> load(List<Load> loads) throws StoreException {
+    return backend.call(
+        READ,
+        session -> {
+          List<Found> found = find(session, loads, BATCHED_ROW_BYTES_MAX);
+          var rows = new ArrayList<Row>(loads.size());
+          for (int i = 0; i < loads.size(); i++) {
+            rows.add(complete(session, loads.get(i), found.get(i)));
+          }
+          return rows;
+        });
+  }
+
+  /** A row without its kept states. It also lacks the state and arguments if they are too large. */
+  private record Found(Row row, int bytes, boolean hasKept) {
+
+    static Found read(ResultSet row) throws SQLException {
+      var args = Columns.bytes(row, 4).orElse(ByteString.EMPTY);
+      return new Found(
+          new Row(row.getLong(1), Columns.bytes(row, 3), args, List.of()),
+          row.getInt(2),
+          row.getBoolean(5));
+    }
+  }
+
+  private List<Found> find(Session session, List<Load> loads, int bytesMax) throws SQLException {
+    var typeKeys = new HashMap<String, Long>();
+    var keys = new ArrayList<List<Object>>(loads.size());
+    for (Load load : loads) {
+      Long typeKey = typeKeys.computeIfAbsent(load.lease().type(), cluster::typeKey);
+      keys.add(
+          List.of(
+              typeKey,
+              load.name().value(),
+              load.lease().shard().index(),
+              load.withKept() ? 1 : 0,
+              bytesMax));
+    }
+    return session.batch(Request.LOAD, Found::read, cluster.id(), keys);
+  }
+
+  private Row complete(Session session, Load load, Found found) throws SQLException {
+    Row row = found.row();
+    if (found.bytes() > BATCHED_ROW_BYTES_MAX) {
+      session.allow(found.bytes());
+      row = find(session, List.of(load), Integer.MAX_VALUE).getFirst().row();
+    }
+    if (!found.hasKept()) {
+      return row;
+    }
+    var kept = keptOf(session, load.name(), it -> it.type().equals(load.lease().type()));
+    return new Row(row.version(), row.state(), row.args(), kept);
+  }
+
+  @Override
+  public List<Change.Result> commit(List<Change> changes) throws StoreException {
+    if (changes.stream().anyMatch(change -> change.kind() != Change.Kind.CONFIRM)) {
+      return new Commits(backend, cluster).apply(changes);
+    }
+    // A read needs no lock and no log record.
+    var current = new HashSet<>(headers(Lists.transform(changes, it -> it.lease().shard())));
+    return changes.stream().map(it -> current.contains(it.lease()) ? COMMITTED : FENCED).toList();
+  }
+
+  @Override
+  public List<Listed> scan(String type, String after, int limit) throws StoreException {
+    // PostgreSQL refuses a NUL. No name has one, so the same names follow the text before it.
+    String start = after.indexOf(0) < 0 ? after : after.substring(0, after.indexOf(0));
+    return read(
+        Request.SCAN,
+        row -> new Listed(new ProcessName(row.getString(1)), row.getLong(2)),
+        cluster.typeKey(type),
+        start,
+        limit);
+  }
+
+  @Override
+  public boolean exists(String type, ProcessName name) throws StoreException {
+    return read(Request.EXISTS, row -> row.getBoolean(1), cluster.typeKey(type), name.value())
+        .contains(true);
+  }
+
+  @Override
+  public Map<String, Long> counts() throws StoreException {
+    return ImmutableMap.copyOf(
+        read(Request.COUNT, row -> Map.entry(row.getString(1), row.getLong(2)), cluster.id()));
+  }
+
+  @Override
+  public void keep(Kept state) throws StoreException {
+    backend.call(
+        WRITE,
+        session -> {
+          session.allow(state.state().size());
+          return session.query(
+              Request.KEEP,
+              Columns::ignore,
+              cluster.id(),
+              state.type(),
+              state.name().value(),
+              state.id(),
+              state.node().value(),
+              state.sinceMillis(),
+              state.baseHash(),
+              state.state().toByteArray(),
+              cluster.typeKey(state.type()));
+        });
+  }
+
+  @Override
+  public List<Kept.Summary> kept(int limit) throws StoreException {
+    return read(Request.OLDEST_KEPT, Columns::summary, cluster.id(), limit);
+  }
+
+  @Override
+  public Optional<Kept> findKept(ProcessName name, String id) throws StoreException {
+    return backend.call(READ, session -> keptOf(session, name, it -> it.id().equals(id))).stream()
+        .findAny();
+  }
+
+  private List<Kept> keptOf(Session session, ProcessName name, Predicate<Kept.Summary> isWanted)
+      throws SQLException {
+    var kept = new ArrayList<Kept>();
+    for (var it : session.query(Request.KEPT_OF, Columns::summary, cluster.id(), name.value())) {
+      if (isWanted.test(it)) {
+        Backend.Reader<Kept> reader =
+            row ->
+                new Kept(
+                    it.type(),
+                    name,
+                    it.id(),
+                    it.node(),
+                    it.sinceMillis(),
+                    row.getLong(1),
+                    Columns.bytes(row, 2).orElseThrow());
+        session.allow(it.bytes());
+        kept.addAll(session.query(Request.KEPT_STATE, reader, cluster.id(), name.value(), it.id()));
+      }
+    }
+    return kept;
+  }
+
+  @Override
+  public boolean discard(ProcessName name, String id) throws StoreException {
+    return id.indexOf(0) < 0
+        && !backend
+            .call(
+                WRITE,
+                session ->
+                    session.query(Request.DISCARD, Columns::ignore, cluster.id(), name.value(), id))
+            .isEmpty();
+  }
+
+  private <T> List<T> read(Request request, Backend.Reader<T> reader, Object... parameters)
+      throws StoreException {
+    return backend.call(READ, session -> session.query(request, reader, parameters));
+  }
+
+  @Override
+  public NodeTable nodes() {
+    return new SqlNodeTable(backend, cluster.id());
+  }
+
+  @Override
+  public void close() {
+    backend.close();
+  }
+}

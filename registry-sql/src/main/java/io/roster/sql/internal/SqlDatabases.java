@@ -1,0 +1,74 @@
+package io.roster.sql.internal;
+
+import io.roster.node.config.NodeOptions;
+import io.roster.node.config.internal.StoreUrl;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.internal.Databases;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the store of a node. Found by {@link java.util.ServiceLoader}. */
+public final class SqlDatabases implements Databases.Provider {
+
+  @Override
+  public Database open(NodeOptions options) throws StoreException {
+    Backend backend = connect(options);
+    try {
+      return SqlDatabase.join(backend, options.cluster());
+    } catch (StoreException | RuntimeException e) {
+      backend.close();
+      throw e;
+    }
+  }
+
+  private static Backend connect(NodeOptions options) throws StoreException {
+    if (options.storeDataSource().isPresent()) {
+      return connect(options.storeDataSource().get());
+    }
+    return switch (StoreUrl.parse(options.storeUrl().orElseThrow())) {
+      case StoreUrl.Sqlite(Path file) -> SqliteBackend.open(file);
+      case StoreUrl.Postgres url -> {
+        var login = new PostgresLogin(url, options.storeUser(), options.storePassword());
+        try (Connection first = login.connectPatiently()) {
+          boolean isReadCommitted = PostgresSetup.prepare(first);
+          yield new PostgresBackend(url.location(), new PooledConnections(login), isReadCommitted);
+        } catch (SQLException e) {
+          throw Failures.notSent(url.location(), Failures.describe(e));
+        }
+      }
+    };
+  }
+
+  private static Backend connect(DataSource source) throws StoreException {
+    String location = "in the application's DataSource";
+    try (Connection first = BorrowedConnections.borrow(source, Duration.ofSeconds(10))) {
+      String product = first.getMetaData().getDatabaseProductName();
+      return switch (product) {
+        case "PostgreSQL" -> {
+          location = locationOf(first.getMetaData().getURL()).orElse(location);
+          boolean isReadCommitted = PostgresSetup.prepare(first);
+          yield new PostgresBackend(location, new BorrowedConnections(source), isReadCommitted);
+        }
+        // Durability depends on the settings of each connection, so the node opens its own.
+        case "SQLite" -> SqliteBackend.open(SqliteBackend.fileOf(first));
+        default -> throw new SQLException("expected PostgreSQL or SQLite, got: " + product);
+      };
+    } catch (SQLException e) {
+      throw Failures.notSent(location, Failures.describe(e));
+    }
+  }
+
+  private static Optional<String> locationOf(@Nullable String url) {
+    try {
+      return Optional.ofNullable(url).map(text -> StoreUrl.parse(text).location());
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.roster.sql.internal;
+
+import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
+import static io.roster.node.fleet.internal.store.Change.Result.CONFLICT;
+import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
+
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+
+/** Applies one batch of changes in a transaction that holds SQLite's write lock. */
+final class SqliteCommit {
+
+  private static final String ROW = " WHERE type_key = ?1 AND name = ?2";
+  private static final String DELETE_KEPT = "DELETE FROM roster_kept" + ROW + " AND cluster = ?3";
+
+  private final SqliteSession session;
+  private final ClusterKey cluster;
+  private final Map<String, Long> added = new HashMap<>();
+
+  /** The generation of the rows that this batch creates; zero until it is needed. */
+  private long generation;
+
+  private record Stored(long version, boolean hasState) {
+    boolean isAbsentOr(long base) {
+      return version == 0 || version == base;
+    }
+  }
+
+  SqliteCommit(SqliteSession session, ClusterKey cluster) {
+    this.session = session;
+    this.cluster = cluster;
+  }
+
+  List<Change.Result> apply(List<Change> changes) throws SQLException {
+    var held = new HashSet<Header>();
+    for (ShardId shard : changes.stream().map(it -> it.lease().shard()).distinct().toList()) {
+      held.addAll(
+          session.query(
+              Request.HEADERS, Columns::header, cluster.id(), shard.name(), shard.index()));
+    }
+    var results = new ArrayList<Change.Result>(changes.size());
+    for (Change change : changes) {
+      results.add(held.contains(change.lease()) ? apply(change) : FENCED);
+    }
+    for (var count : added.entrySet()) {
+      session.update(
+          "INSERT INTO roster_counts VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET ids = ids + ?3",
+          cluster.id(),
+          count.getKey(),
+          count.getValue());
+    }
+    return results;
+  }
+
+  private Change.Result apply(Change change) throws SQLException {
+    long type = cluster.typeKey(change.lease().type());
+    return switch (change.kind()) {
+      case CONFIRM -> COMMITTED;
+      case PUT -> put(type, change);
+      case ERASE -> erase(type, change);
+      case DELETE -> delete(type, change);
+    };
+  }
+
+  private Change.Result put(long type, Change change) throws SQLException {
+    String name = change.name().value();
+    byte[] state = change.state().toByteArray();
+    String update =
+        "UPDATE roster_workers SET version = ?3 + 1, state = ?4"
+            + ROW
+            + " AND version = ?3 AND typeof(state) = 'blob'";
+    if (change.base() == 0 || session.update(update, type, name, change.base(), state) == 0) {
+      Stored before = find(type, name);
+      if (before.version() != change.base()) {
+        return repeated(before, change);
+      }
+      session.update(
+          "REPLACE INTO roster_workers (type_key, name, version, generation, state) VALUES (?1, ?2, ?3, ?4, ?5)",
+          type,
+          name,
+          change.base() + 1,
+          generation(),
+          state);
+      count(change, 1);
+    }
+    for (String id : change.merged()) {
+      session.update(DELETE_KEPT + " AND id = ?4", type, name, cluster.id(), id);
+    }
+    return COMMITTED;
+  }
+
+  private Change.Result erase(long type, Change change) throws SQLException {
+    String name = change.name().value();
+    Stored before = find(type, name);
+    if (!before.isAbsentOr(change.base())) {
+      return repeated(before, change);
+    }
+    session.update(
+        "REPLACE INTO roster_workers (type_key, name, version, generation) VALUES (?1, ?2, ?3, 0)",
+        type,
+        name,
+        change.base() + 1);
+    session.update(DELETE_KEPT, type, name, cluster.id());
+    count(change, before.hasState() ? -1 : 0);
+    return COMMITTED;
+  }
+
+  private Change.Result delete(long type, Change change) throws SQLException {
+    String name = change.name().value();
+    Stored before = find(type, name);
+    if (!before.isAbsentOr(change.base()) && !change.lease().shard().isDeclared()) {
+      return CONFLICT;
+    }
+    count(change, before.hasState() ? -1 : 0);
+    session.update("DELETE FROM roster_workers" + ROW, type, name);
+    session.update(DELETE_KEPT, type, name, cluster.id());
+    Header lease = change.lease();
+    if (lease.shard().isDeclared()) {
+      session.query(
+          Request.REMOVE, Columns::ignore, cluster.id(), lease.shard().name(), lease.generation());
+    }
+    return COMMITTED;
+  }
+
+  private static Change.Result repeated(Stored row, Change change) {
+    return row.version() == change.base() + 1 ? COMMITTED : CONFLICT;
+  }
+
+  private Stored find(long type, String name) throws SQLException {
+    List<Stored> rows =
+        session.query(
+            "SELECT version, typeof(state) = 'blob' FROM roster_workers" + ROW,
+            row -> new Stored(row.getLong(1), row.getBoolean(2)),
+            type,
+            name);
+    return rows.isEmpty() ? new Stored(0, false) : rows.getFirst();
+  }
+
+  private long generation() throws SQLException {
+    if (generation == 0) {
+      String next =
+          "UPDATE roster_clusters SET generations = generations + 1 WHERE id = ?1 RETURNING generations";
+      generation = session.query(next, row -> row.getLong(1), cluster.id()).getFirst();
+    }
+    return generation;
+  }
+
+  private void count(Change change, long ids) {
+    if (ids != 0 && !change.lease().shard().isDeclared()) {
+      added.merge(change.lease().type(), ids, Long::sum);
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.roster.sql.internal;
+
+import com.google.common.collect.ObjectArrays;
+import io.roster.node.fleet.internal.store.Change;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One connection to a SQLite file, with its prepared statements. Used by one thread at a time. */
+final class SqliteSession implements Backend.Session, AutoCloseable {
+
+  private final Connection connection;
+  private final Map<String, PreparedStatement> statements = new HashMap<>();
+
+  SqliteSession(Connection connection) {
+    this.connection = connection;
+  }
+
+  @Override
+  public <T> List<T> query(Request request, Backend.Reader<T> reader, Object... parameters)
+      throws SQLException {
+    List<T> rows = List.of();
+    for (String sql : request.sqliteStatements()) {
+      rows = query(sql, reader, parameters);
+    }
+    return rows;
+  }
+
+  <T> List<T> query(String sql, Backend.Reader<T> reader, Object... parameters)
+      throws SQLException {
+    PreparedStatement statement = bind(sql, parameters);
+    var result = new ArrayList<T>();
+    if (statement.execute()) {
+      try (ResultSet rows = statement.getResultSet()) {
+        reader.readAll(rows, result);
+      }
+    }
+    statement.clearParameters();
+    return result;
+  }
+
+  @Override
+  public <T> List<T> batch(
+      Request request, Backend.Reader<T> reader, long cluster, List<List<Object>> items)
+      throws SQLException {
+    var rows = new ArrayList<T>();
+    for (List<Object> item : items) {
+      rows.addAll(query(request, reader, ObjectArrays.concat((Object) cluster, item.toArray())));
+    }
+    return rows;
+  }
+
+  @Override
+  public List<Change.Result> commit(ClusterKey cluster, List<Change> changes) throws SQLException {
+    return new SqliteCommit(this, cluster).apply(changes);
+  }
+
+  /** Only the wait for the lock has a time limit. */
+  @Override
+  public void allow(long bytes) {}
+
+  /** Returns the number of changed rows. */
+  int update(String sql, Object... parameters) throws SQLException {
+    PreparedStatement statement = bind(sql, parameters);
+    int rows = statement.executeUpdate();
+    statement.clearParameters();
+    return rows;
+  }
+
+  /** A statement may use only the first parameters. */
+  private PreparedStatement bind(String sql, Object[] parameters) throws SQLException {
+    PreparedStatement statement = statements.get(sql);
+    if (statement == null) {
+      statement = connection.prepareStatement(sql);
+      statements.put(sql, statement);
+    }
+    int count = statement.getParameterMetaData().getParameterCount();
+    for (int i = 0; i < count; i++) {
+      statement.setObject(i + 1, parameters[i]);
+    }
+    return statement;
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.close();
+    } catch (SQLException _) {
+      // Nothing more can be done with it.
+    }
+  }
+}
