@@ -58,7 +58,8 @@
     <netty.version>4.2.20.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
-    <pekko.version>1.2.1</pekko.version>
+    <pekko.version>1.7.0</pekko.version>
+    <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
     <postgresql.version>42.7.13</postgresql.version>
@@ -268,6 +269,27 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-actor-typed_2.13</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-sharding-typed_2.13</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-jdbc_2.13</artifactId>
+        <version>${pekko-jdbc.version}</version>
+      </dependency>
+      <!-- The JDBC plugin asks for an older one, and Pekko refuses mixed versions. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-query_2.13</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-typed_2.13</artifactId>
         <version>${pekko.version}</version>
       </dependency>
       <dependency>

@@ -29,8 +29,7 @@ public final class BenchOptions {
   public int run(Suite suite, CommandSpec spec) throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    Effort effort = quick ? Effort.QUICK : Effort.FULL;
-    var result = Session.run(suite.only(only), effort, line -> print(err, line));
+    var result = Session.run(suite.only(only), effort(), line -> print(err, line));
     ResultPrinter.print(result, out, json);
     result.failures().forEach(failure -> err.println("roster: " + failure));
     err.flush();
@@ -40,7 +39,12 @@ public final class BenchOptions {
         : RosterCommand.FAILED;
   }
 
-  private static void print(PrintWriter err, String line) {
+  public Effort effort() {
+    return quick ? Effort.QUICK : Effort.FULL;
+  }
+
+  /** Prints a line of progress. */
+  public static void print(PrintWriter err, String line) {
     err.println("bench: " + line);
     err.flush();
   }

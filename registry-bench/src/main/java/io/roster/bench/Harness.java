@@ -39,6 +39,11 @@ public final class Harness {
   /** Runs each body in a process and waits for all. Throws if one fails or times out. */
   public static void runAll(ProcessSystem system, List<ProcessBody> bodies)
       throws InterruptedException {
+    runAll(system, bodies, TIMEOUT);
+  }
+
+  public static void runAll(ProcessSystem system, List<ProcessBody> bodies, Duration timeout)
+      throws InterruptedException {
     var done = new CountDownLatch(bodies.size());
     var failure = new AtomicReference<@Nullable Throwable>();
     for (ProcessBody body : bodies) {
@@ -55,9 +60,9 @@ public final class Harness {
                 }
               });
     }
-    if (!done.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+    if (!done.await(timeout.toSeconds(), TimeUnit.SECONDS)) {
       throw new IllegalStateException(
-          "expected all processes to be done within " + TIMEOUT + ", left: " + done.getCount());
+          "expected all processes to be done within " + timeout + ", left: " + done.getCount());
     }
     if (failure.get() != null) {
       throw new IllegalStateException("a process failed: " + failure.get(), failure.get());

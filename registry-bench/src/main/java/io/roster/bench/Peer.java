@@ -12,6 +12,11 @@ public interface Peer {
     return true;
   }
 
+  /** Why it does not run if it is not installed. Follows the title in a message. */
+  default String absence() {
+    return "is not installed";
+  }
+
   /** Runs the workloads with these keys and returns the results by key. */
   Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception;
 }

@@ -90,7 +90,7 @@ public final class Session {
   private Map<String, Double> theirs(Group group, Peer peer, Set<String> keys)
       throws InterruptedException {
     if (!peer.isInstalled()) {
-      progress.accept(peer.title() + " is not installed: no comparison of " + group.title());
+      progress.accept(peer.title() + " " + peer.absence() + ": no comparison of " + group.title());
       return Map.of();
     }
     progress.accept(peer.title() + ": " + group.title());

@@ -9,6 +9,7 @@ import io.roster.bench.local.RegistryWorkloads;
 import io.roster.bench.local.SupervisionWorkloads;
 import io.roster.bench.remote.BenchCluster;
 import io.roster.bench.remote.RemoteWorkloads;
+import io.roster.bench.store.StoreBench;
 import io.roster.bench.stress.StressWorkloads;
 import io.roster.bench.workers.CallWorkloads;
 import io.roster.bench.workers.FleetWorkloads;
@@ -60,8 +61,15 @@ public final class BenchCommand implements RosterCommand {
     }
   }
 
-  @Command(description = "Workers on three nodes, compared with Hazelcast.", footer = EXIT_CODES)
-  int workers(@Mixin BenchOptions options) throws Exception {
+  @Command(
+      description =
+          "Workers on three nodes: in memory, compared with Hazelcast; or with --store in a"
+              + " database, compared with Pekko and bare PostgreSQL.",
+      footer = EXIT_CODES)
+  int workers(@Mixin BenchOptions options, @Mixin StoreBench store) throws Exception {
+    if (store.isChosen()) {
+      return store.run(options, spec);
+    }
     try (var cluster = BenchCluster.start("bench-b", "bench-c")) {
       var groups = List.of(new CallWorkloads(cluster).group(), new FleetWorkloads(cluster).group());
       return options.run(new Suite("workers", groups), spec);

@@ -1,0 +1,86 @@
+package io.roster.bench.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.roster.node.config.internal.StoreUrl;
+import java.net.URLEncoder;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.UUID;
+
+/** The database of a run. */
+public final class BenchStore {
+
+  private final String url;
+  private final boolean isPostgres;
+
+  /** Throws {@link IllegalArgumentException} if a node would refuse the URL. */
+  public BenchStore(String url) {
+    this.url = url;
+    this.isPostgres = StoreUrl.parse(url) instanceof StoreUrl.Postgres;
+  }
+
+  public boolean isPostgres() {
+    return isPostgres;
+  }
+
+  /** Creates an empty place for one cluster or peer. */
+  public Space newSpace() throws SQLException {
+    String name = "roster_bench_" + UUID.randomUUID().toString().substring(0, 8);
+    if (!isPostgres()) {
+      return new Space(name, url);
+    }
+    execute(url, "CREATE SCHEMA " + name);
+    return new Space(name, with(url, "currentSchema", name));
+  }
+
+  /** Sets a parameter of a PostgreSQL URL. The driver uses the last value of a parameter. */
+  public static String with(String url, String parameter, String value) {
+    return url
+        + (url.contains("?") ? "&" : "?")
+        + parameter
+        + "="
+        + URLEncoder.encode(value, UTF_8);
+  }
+
+  private static void execute(String url, String sql) throws SQLException {
+    try (var connection = DriverManager.getConnection(url);
+        var statement = connection.createStatement()) {
+      statement.execute(sql);
+    } catch (SQLException e) {
+      // The driver quotes a URL that it cannot parse, with its password.
+      throw new SQLException(String.valueOf(e.getMessage()).replace(url, "the URL"));
+    }
+  }
+
+  /** A cluster name that was never used. On PostgreSQL, also a schema, which closing drops. */
+  public final class Space implements AutoCloseable {
+
+    private final String name;
+    private final String ownUrl;
+
+    private Space(String name, String ownUrl) {
+      this.name = name;
+      this.ownUrl = ownUrl;
+    }
+
+    public String cluster() {
+      return name.replace('_', '-');
+    }
+
+    public String url() {
+      return ownUrl;
+    }
+
+    public void execute(String sql) throws SQLException {
+      BenchStore.execute(ownUrl, sql);
+    }
+
+    @Override
+    public void close() throws SQLException {
+      if (isPostgres()) {
+        execute("DROP SCHEMA IF EXISTS " + name + " CASCADE");
+      }
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package io.roster.bench.load;
+
+import io.roster.bench.ResultLines;
+import io.roster.testkit.cluster.JvmCluster;
+import io.roster.testkit.cluster.JvmLaunch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * The JVMs of a cluster of Roster or of a peer, and the measurements that both get. The callers run
+ * in the first node.
+ */
+public final class LoadCluster implements AutoCloseable {
+
+  public static final int NODES = 3;
+
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xms1g",
+          "-Xmx1g",
+          "-XX:+UseG1GC",
+          "-XX:+AlwaysPreTouch",
+          "-XX:+ExitOnOutOfMemoryError",
+          JvmLaunch.NODE_LOGGING);
+
+  private static final int ROUNDS = 3;
+
+  /** The share of a step that the JIT compilers of all nodes may use together when it is steady. */
+  private static final double COMPILING_MAX = 0.05;
+
+  private static final int STEADY_STEPS = 2;
+  private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+
+  private final Rig rig;
+  private final String title;
+  private final Class<?> main;
+  private final BenchStore.Space space;
+  private final JvmCluster jvms;
+  private final List<LoadNode> nodes = new ArrayList<>();
+  private boolean isWarm;
+
+  /**
+   * Creates a cluster without nodes.
+   *
+   * @param title begins the names of its nodes
+   * @param main gets the node's name, the cluster's name, the number of callers, and the address of
+   *     the first node unless it is the first
+   */
+  public LoadCluster(Rig rig, String title, Class<?> main, BenchStore.Space space) {
+    this.rig = rig;
+    this.title = title;
+    this.main = main;
+    this.space = space;
+    this.jvms = JvmCluster.open(rig.logs(), line -> line.startsWith(LoadServer.READY));
+  }
+
+  /** Starts three nodes, and waits until each knows the others. */
+  public void start() throws InterruptedException {
+    rig.progress().accept(title + ": starting three nodes");
+    while (nodes.size() < NODES) {
+      var _ = add();
+    }
+    for (LoadNode node : nodes) {
+      var _ = node.awaitReady();
+    }
+    var _ = askAll("members " + NODES);
+  }
+
+  /** Starts another node. It waits only for the first node. */
+  public LoadNode add() throws InterruptedException {
+    String name = title + "-" + (jvms.nodes().size() + 1);
+    var arguments =
+        new ArrayList<>(List.of(name, space.cluster(), String.valueOf(rig.plan().callers())));
+    if (!nodes.isEmpty()) {
+      arguments.add(first().awaitReady());
+    }
+    var launch =
+        JvmLaunch.of(name, main.getName(), arguments)
+            .withJvmOptions(JVM_OPTIONS)
+            .withJvmOptions(rig.jvmOptions().stream().map(o -> o.replace("{node}", name)).toList());
+    var answers = new LinkedBlockingQueue<String>();
+    var jvm =
+        jvms.start(
+            launch,
+            line -> {
+              if (line.startsWith(LoadServer.ANSWER) || line.startsWith(LoadServer.FAILURE)) {
+                answers.add(line);
+              }
+            });
+    jvm.writeLine(space.url());
+    var node = new LoadNode(jvm, answers);
+    nodes.add(node);
+    return node;
+  }
+
+  public LoadNode first() {
+    return nodes.getFirst();
+  }
+
+  public LoadNode second() {
+    return nodes.get(1);
+  }
+
+  /** Sends SIGKILL and waits for the exit. */
+  public void kill(LoadNode node) throws InterruptedException {
+    nodes.remove(node);
+    node.kill();
+  }
+
+  /** Lets the JVM exit normally, so that it writes its flight recording. */
+  public void exit(LoadNode node) throws InterruptedException {
+    nodes.remove(node);
+    node.send(LoadServer.EXIT);
+    node.awaitExit();
+  }
+
+  /** The answers of all nodes, which work concurrently. */
+  public double[] askAll(String request) throws InterruptedException {
+    nodes.forEach(node -> node.send(request));
+    var answers = new double[nodes.size()];
+    var failures = new ArrayList<IllegalStateException>();
+    for (int i = 0; i < answers.length; i++) {
+      try {
+        answers[i] = nodes.get(i).answer();
+      } catch (IllegalStateException e) {
+        // Every answer must be read before the next request.
+        failures.add(e);
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+    return answers;
+  }
+
+  public double sum(String request) throws InterruptedException {
+    return Arrays.stream(askAll(request)).sum();
+  }
+
+  /** The calls per second of callers that each have their own id. */
+  public double ownIdsRate() throws InterruptedException {
+    warmUp();
+    return median("own " + rig.plan().round());
+  }
+
+  /** Warms up with callers that each have their own id, unless it has done that before. */
+  public void warmUp() throws InterruptedException {
+    if (!isWarm) {
+      warmUp("calls/s", "own " + rig.plan().round(), rig.plan().warmUp());
+      isWarm = true;
+    }
+  }
+
+  /** Warms up the start of ids, with ids that are passivated. */
+  public void warmUpNewIds() throws InterruptedException {
+    warmUp();
+    warmUp(
+        "new ids/s",
+        "brief " + Math.ceilDiv(rig.plan().ids(), 10),
+        rig.plan().warmUp().dividedBy(3));
+    var _ = first().ask("passivated");
+  }
+
+  /** Repeats a request until the JIT compilers are idle or the time is over. */
+  public void warmUp(String unit, String request, Duration limit) throws InterruptedException {
+    long begun = System.nanoTime();
+    var reported = Duration.ZERO;
+    double compiled = sum("compiling");
+    int steady = 0;
+    boolean isOver = false;
+    while (!isOver) {
+      long stepBegun = System.nanoTime();
+      double figure = first().ask(request);
+      double before = compiled;
+      compiled = sum("compiling");
+      steady = compiled - before <= COMPILING_MAX * since(stepBegun).toMillis() ? steady + 1 : 0;
+      var time = since(begun);
+      isOver = steady == STEADY_STEPS || time.compareTo(limit) >= 0;
+      if (isOver || time.minus(reported).compareTo(REPORT_EVERY) >= 0) {
+        reported = time;
+        String end = steady == STEADY_STEPS ? ", steady" : isOver ? ", still compiling" : "";
+        rig.progress()
+            .accept(
+                "%s: warm-up, %s %s after %d s%s"
+                    .formatted(title, ResultLines.text(figure), unit, time.toSeconds(), end));
+      }
+    }
+  }
+
+  /** The median of three answers of the first node. */
+  public double median(String request) throws InterruptedException {
+    var figures = new double[ROUNDS];
+    for (int i = 0; i < ROUNDS; i++) {
+      figures[i] = first().ask(request);
+    }
+    Arrays.sort(figures);
+    return figures[ROUNDS / 2];
+  }
+
+  public static Duration since(long nanos) {
+    return Duration.ofNanos(System.nanoTime() - nanos);
+  }
+
+  public static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+
+  /** Ends all JVMs at once. The nodes do not leave the cluster. */
+  @Override
+  public void close() {
+    nodes.forEach(node -> node.send(LoadServer.EXIT));
+    try (jvms) {
+      for (LoadNode node : nodes) {
+        node.awaitExit();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    nodes.clear();
+  }
+}

@@ -1,0 +1,157 @@
+package io.roster.bench.store;
+
+import com.google.protobuf.ByteString;
+import io.roster.bench.load.BenchStore;
+import io.roster.bench.load.LoadCluster;
+import io.roster.bench.load.Rig;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+
+/** Writes to the database from this JVM, without nodes. */
+final class BareWrites {
+
+  private static final int STATE_BYTES = 200;
+  private static final int ROWS_OF_ONE = 100;
+  private static final int ROUNDS = 3;
+
+  private static final String UPDATE_ONE =
+      "UPDATE states SET version = version + 1, state = ? WHERE name = ? AND version = ?";
+
+  private static final String UPDATE_MANY =
+      """
+      UPDATE states SET version = states.version + 1, state = batch.state
+      FROM unnest(?::text[], ?::bytea[]) AS batch(name, state)
+      WHERE states.name = batch.name AND states.version = ?
+      """;
+
+  private final Rig rig;
+
+  private interface Write {
+
+    void run(int turn) throws Exception;
+  }
+
+  BareWrites(Rig rig) {
+    this.rig = rig;
+  }
+
+  /** The median microseconds of the store's own statement for one row. */
+  double storeStatement() throws Exception {
+    var state = ByteString.copyFrom(new byte[STATE_BYTES]);
+    try (var space = rig.store().newSpace();
+        var writer = DirectWriter.open(space)) {
+      return medianMicros(
+          turn ->
+              writer.commit(
+                  List.of(writer.put("row-" + turn % ROWS_OF_ONE, turn / ROWS_OF_ONE, state))));
+    }
+  }
+
+  /** The median microseconds of an update that checks only the row's version. */
+  double singleUpdate() throws Exception {
+    try (var space = rig.store().newSpace();
+        var connection = DriverManager.getConnection(space.url())) {
+      createRows(space, ROWS_OF_ONE);
+      try (var update = connection.prepareStatement(UPDATE_ONE)) {
+        return medianMicros(
+            turn -> {
+              update.setBytes(1, new byte[STATE_BYTES]);
+              update.setString(2, "row-" + turn % ROWS_OF_ONE);
+              update.setLong(3, turn / ROWS_OF_ONE);
+              expectRows(1, update.executeUpdate());
+            });
+      }
+    }
+  }
+
+  private double medianMicros(Write write) throws Exception {
+    var nanos = new Histogram(3);
+    int turn = 0;
+    // The first two rounds are the warm-up.
+    for (int round = 0; round < ROUNDS; round++) {
+      nanos.reset();
+      long end = System.nanoTime() + rig.plan().round().toNanos();
+      do {
+        long begun = System.nanoTime();
+        write.run(turn++);
+        nanos.recordValue(System.nanoTime() - begun);
+      } while (System.nanoTime() - end < 0);
+    }
+    return nanos.getValueAtPercentile(50) / 1e3;
+  }
+
+  /** Rows per second. One connection for each node updates its share of the callers' rows. */
+  double batchedUpdates() throws Exception {
+    int rows = rig.plan().callers();
+    try (var space = rig.store().newSpace();
+        var threads = Executors.newCachedThreadPool()) {
+      createRows(space, rows);
+      List<Callable<Double>> writers =
+          IntStream.range(0, LoadCluster.NODES)
+              .mapToObj(
+                  node ->
+                      IntStream.range(0, rows)
+                          .filter(row -> row % LoadCluster.NODES == node)
+                          .mapToObj(row -> "row-" + row)
+                          .toArray(String[]::new))
+              .<Callable<Double>>map(names -> () -> updateAll(space, names))
+              .toList();
+      double sum = 0;
+      for (var rate : threads.invokeAll(writers)) {
+        sum += rate.get();
+      }
+      return sum;
+    }
+  }
+
+  private double updateAll(BenchStore.Space space, String[] names) throws SQLException {
+    var states = new byte[names.length][STATE_BYTES];
+    try (var connection = DriverManager.getConnection(space.url());
+        var settings = connection.createStatement();
+        var update = connection.prepareStatement(UPDATE_MANY)) {
+      // The planner would scan the table, because it is small.
+      settings.execute(
+          "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off");
+      long version = 0;
+      // The first round is the warm-up.
+      var rates = new double[1 + ROUNDS];
+      for (int round = 0; round < rates.length; round++) {
+        long begun = System.nanoTime();
+        long first = version;
+        do {
+          update.setObject(1, names);
+          update.setObject(2, states);
+          update.setLong(3, version++);
+          expectRows(names.length, update.executeUpdate());
+        } while (LoadCluster.since(begun).compareTo(rig.plan().round()) < 0);
+        rates[round] = (version - first) * names.length / LoadCluster.secondsSince(begun);
+      }
+      Arrays.sort(rates, 1, rates.length);
+      return rates[1 + ROUNDS / 2];
+    }
+  }
+
+  private static void createRows(BenchStore.Space space, int rows) throws SQLException {
+    space.execute(
+        """
+        CREATE TABLE states (name text COLLATE "C" PRIMARY KEY, version int8, state bytea)
+          WITH (fillfactor = 80);
+        INSERT INTO states SELECT 'row-' || n, 0, repeat('x', %d)::bytea
+          FROM generate_series(0, %d) AS n
+        """
+            .formatted(STATE_BYTES, rows - 1));
+  }
+
+  private static void expectRows(int expected, int updated) {
+    if (updated != expected) {
+      throw new IllegalStateException(
+          "expected to update %d rows, got: %d".formatted(expected, updated));
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.roster.bench.store;
+
+import static io.roster.bench.store.StoreNode.IDLE_PREFIX;
+
+import com.google.protobuf.ByteString;
+import io.roster.bench.load.BenchStore;
+import io.roster.bench.load.LoadCluster;
+import io.roster.bench.load.Rig;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/** Starts one cluster on a store with few idle ids, and one on a store with many. */
+final class IdleIds {
+
+  static final int FEW = 1_000;
+
+  private static final int REPORT_EVERY = 500_000;
+
+  private final Rig rig;
+  private final Once<ByteString> state = new Once<>(this::stateAfterOneCall);
+  private final Once<Start> few;
+  private final Once<Start> many;
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+  private record Start(double seconds, double[] heapOfEachNode) {}
+
+  IdleIds(Rig rig) {
+    this.rig = rig;
+    this.few = new Once<>(() -> start("few", FEW));
+    this.many = new Once<>(() -> start("many", rig.plan().idleIds()));
+  }
+
+  /** The largest difference of any node. */
+  double heapGrowth() throws Exception {
+    double[] before = few.get().heapOfEachNode();
+    double[] after = many.get().heapOfEachNode();
+    return IntStream.range(0, after.length)
+        .mapToDouble(i -> after[i] - before[i])
+        .max()
+        .orElseThrow();
+  }
+
+  double secondsWithFew() throws Exception {
+    return few.get().seconds();
+  }
+
+  double secondsWithMany() throws Exception {
+    return many.get().seconds();
+  }
+
+  /** A real node writes it, so that the benchmark need not know the stored format. */
+  private ByteString stateAfterOneCall() throws Exception {
+    rig.progress().accept("seed: storing one counter");
+    try (var space = rig.store().newSpace()) {
+      try (var cluster = new LoadCluster(rig, "seed", StoreNode.class, space)) {
+        var node = cluster.add();
+        var _ = node.awaitReady();
+        var _ = node.ask("seed");
+      }
+      try (var writer = DirectWriter.open(space)) {
+        return writer.read(IDLE_PREFIX + 0);
+      }
+    }
+  }
+
+  private Start start(String title, int ids) throws Exception {
+    var stored = state.get();
+    try (var space = rig.store().newSpace();
+        var cluster = new LoadCluster(rig, title, StoreNode.class, space)) {
+      fill(space, ids, stored);
+      long begun = System.nanoTime();
+      cluster.start();
+      double seconds = LoadCluster.secondsSince(begun);
+      var _ = cluster.first().ask("idle " + ids);
+      // Gives background work, such as metrics, the time to use memory.
+      Thread.sleep(rig.plan().round());
+      return new Start(seconds, cluster.askAll("heap"));
+    }
+  }
+
+  private void fill(BenchStore.Space space, int ids, ByteString stored) throws StoreException {
+    try (var writer = DirectWriter.open(space)) {
+      for (int from = 0; from < ids; from += WorkerStore.BATCH_MAX) {
+        if (from % REPORT_EVERY == 0) {
+          rig.progress().accept(String.format(Locale.ROOT, "storing ids: %,d of %,d", from, ids));
+        }
+        writer.commit(
+            IntStream.range(from, Math.min(ids, from + WorkerStore.BATCH_MAX))
+                .mapToObj(i -> writer.put(IDLE_PREFIX + i, 0, stored))
+                .toList());
+      }
+    }
+  }
+}

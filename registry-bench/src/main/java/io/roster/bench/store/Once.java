@@ -1,0 +1,28 @@
+package io.roster.bench.store;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/** A step that several rows need. It runs at most once. */
+final class Once<T> {
+
+  private final FutureTask<T> task;
+
+  Once(Callable<T> step) {
+    task = new FutureTask<>(step);
+  }
+
+  T get() throws Exception {
+    if (task.state() == Future.State.FAILED) {
+      throw new IllegalStateException("it needs a step that has failed above");
+    }
+    task.run();
+    try {
+      return task.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof Exception cause ? cause : e;
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package io.roster.bench.store;
+
+import io.roster.bench.Effort;
+import io.roster.bench.Group;
+import io.roster.bench.Peer;
+import io.roster.bench.Suite;
+import io.roster.bench.Threshold;
+import io.roster.bench.Unit;
+import io.roster.bench.Workload;
+import io.roster.bench.load.Rig;
+import io.roster.bench.pekko.DurablePeer;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** The rows of the benchmark on a database, with their peers and goals. */
+final class StoreWorkloads implements AutoCloseable {
+
+  /** Which peers run. */
+  enum Peers {
+    ALL,
+    /** The database without nodes, but not Pekko. */
+    BARE,
+    NONE
+  }
+
+  private static final String FIGURE = "figure";
+  private static final Threshold NO_GOAL = new Threshold.None();
+
+  /** Two starts of the same cluster differ by up to this factor. */
+  private static final double START_TOLERANCE = 1.2;
+
+  private final Rig rig;
+  private final Peers peers;
+  private final RunningCluster running;
+  private final IdleIds idle;
+  private final BareWrites bare;
+
+  StoreWorkloads(Rig rig, Peers peers) {
+    this.rig = rig;
+    this.peers = peers;
+    this.running = new RunningCluster(rig);
+    this.idle = new IdleIds(rig);
+    this.bare = new BareWrites(rig);
+  }
+
+  /** The titles show these numbers of ids. A quick run uses fewer. */
+  Suite suite(int ids, int idleIds) {
+    return new Suite("workers", List.of(runningGroup(text(ids)), idleGroup(text(idleIds))));
+  }
+
+  private Group runningGroup(String ids) {
+    var batching = new Alone(DurablePeer.batching(rig), peers == Peers.ALL && isPostgres());
+    var jdbc = new Alone(DurablePeer.jdbc(rig), peers == Peers.ALL && isPostgres());
+    var statement =
+        bare("plain call + store's statement", true, () -> plain() + bare.storeStatement());
+    var update =
+        bare("plain call + simple UPDATE", isPostgres(), () -> plain() + bare.singleUpdate());
+    var batches = bare("PostgreSQL, batched", isPostgres(), bare::batchedUpdates);
+    var unpassivated =
+        new Figure("Roster, not passivated", () -> running.firstCalls.get().perSecond());
+    return new Group(
+        "running",
+        List.of(
+            Workload.of("one caller: plain call, p50", Unit.MICROSECONDS, _ -> plain()),
+            Workload.of(
+                    "one caller: stored call, p50",
+                    Unit.MICROSECONDS,
+                    _ -> running.latency.get().stored())
+                .versus(statement, FIGURE, 1 / 1.5)
+                .versus(update, FIGURE, NO_GOAL),
+            Workload.rate("1,000 callers, each with its own id", _ -> running.ownIdsRate())
+                .versus(batching, DurablePeer.OWN_IDS, 1.25)
+                .versus(jdbc, DurablePeer.OWN_IDS, NO_GOAL)
+                .versus(batches, FIGURE, NO_GOAL),
+            Workload.rate(
+                    "first calls to " + ids + " new ids", _ -> running.firstCalls.get().perSecond())
+                .versus(batching, DurablePeer.NEW_IDS, 3),
+            Workload.rate("first calls, passivated a second later", _ -> passivatedRate())
+                .versus(batching, DurablePeer.NEW_IDS, 1.5)
+                .versus(unpassivated, FIGURE, 0.5),
+            Workload.of(
+                    "heap for a running id, on all nodes",
+                    Unit.BYTES,
+                    _ -> running.firstCalls.get().bytesPerId())
+                .withGoal(new Threshold.AtMost(2_500)),
+            seconds(
+                    "join among " + ids + " ids: it has its share",
+                    () -> running.join.get().share())
+                .withGoal(new Threshold.AtMost(5)),
+            seconds("join: longest call", () -> running.join.get().longestCall())
+                .withGoal(new Threshold.AtMost(1)),
+            seconds(
+                    "kill -9 among " + ids + " ids: its ids answer",
+                    () -> running.kill.get().sample())
+                .withGoal(new Threshold.AtMost(2)),
+            seconds("kill -9: every one of them has answered", () -> running.kill.get().all()),
+            seconds(
+                "kill -9: longest call to another id",
+                () -> running.kill.get().longestOtherCall())));
+  }
+
+  private Group idleGroup(String ids) {
+    String few = text(IdleIds.FEW);
+    return new Group(
+        "idle",
+        List.of(
+            Workload.of(
+                    ids + " idle ids: more heap than " + few,
+                    Unit.BYTES,
+                    _ -> alone(idle::heapGrowth))
+                .withGoal(new Threshold.AtMost(10_000_000)),
+            seconds(ids + " idle ids: start of three nodes", () -> alone(idle::secondsWithMany))
+                .versus(
+                    new Figure("Roster, " + few + " idle ids", idle::secondsWithFew),
+                    FIGURE,
+                    1 / START_TOLERANCE)));
+  }
+
+  private double plain() throws Exception {
+    return running.latency.get().plain();
+  }
+
+  /** The rate without passivation comes first, because the nodes stop before the peers run. */
+  private double passivatedRate() throws Exception {
+    var _ = running.firstCalls.get();
+    return running.passivatedRate();
+  }
+
+  private boolean isPostgres() {
+    return rig.store().isPostgres();
+  }
+
+  private Peer bare(String title, boolean isPossible, Callable<Double> figure) {
+    return new Alone(new Figure(title, figure), isPossible && peers != Peers.NONE);
+  }
+
+  private <T> T alone(Callable<T> measurement) throws Exception {
+    running.close();
+    return measurement.call();
+  }
+
+  private static Workload seconds(String title, Callable<Double> measurement) {
+    return Workload.of(title, Unit.SECONDS, _ -> measurement.call());
+  }
+
+  private static String text(int number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+
+  @Override
+  public void close() throws SQLException {
+    running.close();
+  }
+
+  /** A peer with one result. */
+  private record Figure(String title, Callable<Double> figure) implements Peer {
+
+    @Override
+    public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
+      return Map.of(FIGURE, figure.call());
+    }
+  }
+
+  /** A peer that runs after Roster's nodes have stopped, unless it is left out. */
+  private final class Alone implements Peer {
+
+    private final Peer peer;
+    private final boolean isWanted;
+
+    Alone(Peer peer, boolean isWanted) {
+      this.peer = peer;
+      this.isWanted = isWanted;
+    }
+
+    @Override
+    public String title() {
+      return peer.title();
+    }
+
+    @Override
+    public boolean isInstalled() {
+      return isWanted;
+    }
+
+    @Override
+    public String absence() {
+      return isPostgres() || peers == Peers.NONE ? "is left out by --peers" : "needs PostgreSQL";
+    }
+
+    @Override
+    public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
+      return alone(() -> peer.measure(keys, effort));
+    }
+  }
+}
