@@ -69,6 +69,8 @@ class HouseRulesTest {
               "io.roster.net.transport.internal.link",
               "io.roster.node.fleet.internal.protocol",
               "io.roster.node.fleet.internal.record",
+              "io.roster.node.fleet.internal.shard",
+              "io.roster.node.fleet.internal.store",
               "io.roster.node.names.claim",
               "io.roster.node.names.internal")
           .should()

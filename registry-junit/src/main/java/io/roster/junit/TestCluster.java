@@ -101,8 +101,7 @@ public final class TestCluster implements AutoCloseable {
     return start(nodes, TestStore.of(nodes.getFirst()), modules);
   }
 
-  private static TestCluster start(
-      List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
+  static TestCluster start(List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
     var cluster = new TestCluster(List.of(modules), store);
     try {
       nodes.forEach(cluster::startNode);

@@ -60,6 +60,20 @@ class TestingGuideTest {
 
   // @end
 
+  // @start region=restart
+  @Test
+  @RosterCluster(store = RosterCluster.DATABASE, modules = ShopModule.class)
+  void a_basket_survives_the_crash_of_all_nodes(TestCluster cluster) {
+    var basket = cluster.worker(Basket.TYPE, "ada");
+    basket.<Integer>call(reply -> new Add("book", reply));
+
+    cluster.restartAll();
+
+    assertThat(basket.call(Read::new).items()).containsOnly("book");
+  }
+
+  // @end
+
   @RosterCluster(modules = ShopModule.class)
   // @start region=clock
   @Test

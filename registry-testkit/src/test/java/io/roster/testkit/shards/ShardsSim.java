@@ -397,6 +397,7 @@ final class ShardsSim {
     Set<NodeId> ids = side.stream().map(node -> node.id).collect(toSet());
     List<Header> headers = database.headers();
     return headers.size() == SHARDS + 1
+        && side.stream().flatMap(node -> node.links.values().stream()).noneMatch(it -> it.isBroken)
         && side.stream()
             .allMatch(node -> node.node.side().equals(ids) && node.node.moves().isEmpty())
         && headers.stream().allMatch(header -> side.stream().allMatch(node -> knows(node, header)))

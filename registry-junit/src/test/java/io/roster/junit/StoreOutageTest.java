@@ -1,0 +1,144 @@
+package io.roster.junit;
+
+import static io.roster.junit.Scripted.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.junit.Scripted.Message;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.InMemoryDatabase;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.worker.WorkerRef;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Workers while their database is away, or has been restored. */
+class StoreOutageTest {
+
+  /** Long enough for a slow machine to pass on the reason. */
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  private final Scripted words = new Scripted();
+  private final InMemoryDatabase database = new InMemoryDatabase("test", TestStore.SHARDS);
+  private volatile boolean isAway;
+
+  private TestCluster start() {
+    Database failing = failing(Database.class);
+    return TestCluster.start(
+        List.of(NodeOptions.loopback("a"), NodeOptions.loopback("b"), NodeOptions.loopback("c")),
+        () -> Optional.of(failing),
+        words.perId);
+  }
+
+  private <T> T failing(Class<T> port) {
+    return port.cast(
+        Proxy.newProxyInstance(
+            port.getClassLoader(),
+            new Class<?>[] {port},
+            (_, method, args) -> {
+              if (isAway && method.getExceptionTypes().length > 0) {
+                throw new StoreException("connection refused", false, null);
+              }
+              try {
+                return method.getName().equals("nodes")
+                    ? failing(NodeTable.class)
+                    : method.invoke(database, args);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            }));
+  }
+
+  private CompletableFuture<CallResult<List<String>>> add(
+      WorkerRef<Message> worker, String word, Duration timeout) {
+    Scripted.Script script =
+        turn -> {
+          turn.words().add(word);
+          Scripted.replyWords(turn);
+        };
+    return worker.callAsync(reply -> words.ask(reply, script), timeout);
+  }
+
+  @Test
+  void calls_wait_and_continue_when_the_database_is_back() {
+    try (var cluster = start()) {
+      var _ = add(cluster.worker(words.perId, "running"), "before", Scripted.TIMEOUT).join();
+
+      isAway = true;
+      var running = add(cluster.worker(words.perId, "running"), "during", Scripted.TIMEOUT);
+      var idle = add(cluster.worker(words.perId, "new"), "during", Scripted.TIMEOUT);
+      cluster.settle();
+      assertThat(running).isNotDone();
+      assertThat(idle).isNotDone();
+      isAway = false;
+
+      assertThat(running.join().orElseThrow()).containsExactly("before", "during");
+      assertThat(idle.join().orElseThrow()).containsExactly("during");
+    }
+  }
+
+  @Test
+  void calls_that_reach_their_deadline_leave_no_trace_and_no_process() {
+    try (var cluster = start()) {
+      var _ = add(cluster.worker(words.perId, "0"), "before", Scripted.TIMEOUT).join();
+      isAway = true;
+      cluster.settle();
+
+      List<CallFailure> failures =
+          IntStream.range(0, 20)
+              .mapToObj(id -> add(cluster.worker(words.perId, "" + id), "during", DEADLINE))
+              .toList()
+              .stream()
+              .map(call -> failureOf(call.join()))
+              .toList();
+      cluster.settle();
+
+      // A stall of the machine can let a timeout overtake the reason.
+      assertThat(failures)
+          .allMatch(
+              failure ->
+                  failure instanceof CallFailure.TimedOut
+                      || (failure.certainlyNotRun()
+                          && failure.toString().contains("connection refused")));
+      assertThat(cluster.nodes().stream().mapToInt(node -> node.fleet().stats().running()).sum())
+          .isEqualTo(1);
+      assertThatThrownBy(cluster.node().fleet()::workers)
+          .hasMessageContaining("connection refused");
+      isAway = false;
+      assertThat(words.read(cluster.worker(words.perId, "0"))).containsExactly("before");
+    }
+  }
+
+  @Test
+  void a_worker_whose_row_has_gone_back_starts_again_from_that_row() {
+    try (var cluster = start()) {
+      WorkerRef<Message> worker = cluster.worker(words.perId, "x");
+      var _ = add(worker, "one", Scripted.TIMEOUT).join();
+      var _ = add(worker, "two", Scripted.TIMEOUT).join();
+      ProcessName name = words.perId.nameOf("x");
+      Header lease =
+          database.headers(List.of(ShardId.of("words", name, TestStore.SHARDS))).getFirst();
+      var _ =
+          database.commit(
+              List.of(new Change(lease, name, Change.Kind.DELETE, 2, ByteString.EMPTY, List.of())));
+
+      assertThat(add(worker, "three", Scripted.TIMEOUT).join().orElseThrow())
+          .containsExactly("three");
+    }
+  }
+}
