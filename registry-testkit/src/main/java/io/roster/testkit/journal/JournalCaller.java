@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 final class JournalCaller {
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration WRITE_PAUSE = Duration.ofMillis(150);
-  private static final Duration READ_PAUSE = Duration.ofMillis(500);
+  private static final Duration WRITE_PAUSE = Duration.ofMillis(200);
+  private static final Duration READ_PAUSE = Duration.ofMillis(750);
 
   /** Calls find such a journal running, passivated, or in between. */
   private static final Duration IDLE_PAUSE_MAX = Duration.ofSeconds(12);

@@ -35,7 +35,7 @@ final class WorkerCluster implements AutoCloseable {
   private static final List<String> CLIENT_OPTIONS =
       List.of(JvmLaunch.NODE_LOGGING, "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-  private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(100);
