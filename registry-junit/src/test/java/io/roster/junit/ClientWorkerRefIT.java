@@ -9,13 +9,17 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // start sets the fields
-final class ClientWorkerRefIT extends WorkerRefContract {
+class ClientWorkerRefIT extends WorkerRefContract {
   private RosterNode node;
   private RosterClient client;
 
+  NodeOptions options() {
+    return NodeOptions.loopback("a");
+  }
+
   @Override
   void start(RosterModule... modules) throws Exception {
-    node = RosterNode.start(NodeOptions.loopback("a"), modules);
+    node = RosterNode.start(options(), modules);
     client = RosterClient.connect("localhost:" + node.linkAddress().getPort(), modules);
   }
 

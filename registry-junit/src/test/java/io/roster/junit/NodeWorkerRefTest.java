@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("NullAway.Init") // start sets the cluster
-final class NodeWorkerRefTest extends WorkerRefContract {
+class NodeWorkerRefTest extends WorkerRefContract {
   private TestCluster cluster;
 
   @Override

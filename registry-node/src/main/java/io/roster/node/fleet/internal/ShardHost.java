@@ -218,9 +218,7 @@ final class ShardHost implements ShardNode.Host {
     Optional<String> problem = store.problem();
     outage =
         problem.isPresent() || node.isStoreAway()
-            ? Optional.of(
-                "the store (%s) cannot be reached: %s"
-                    .formatted(setup.database().location(), problem.orElse("no recent answer")))
+            ? Optional.of("the store cannot be reached: " + problem.orElse("no recent answer"))
             : Optional.empty();
     if (problem.isPresent() != hasLoggedProblem) {
       hasLoggedProblem = problem.isPresent();

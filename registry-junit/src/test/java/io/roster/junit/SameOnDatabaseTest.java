@@ -1,0 +1,49 @@
+package io.roster.junit;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+
+/** The same worker code behaves the same with a database. */
+@SuppressWarnings("ClassCanBeStatic") // JUnit's nested classes
+class SameOnDatabaseTest {
+
+  private static final String STORE = "roster.test.store";
+
+  @BeforeAll
+  static void useDatabase() {
+    System.setProperty(STORE, RosterCluster.DATABASE);
+  }
+
+  @AfterAll
+  static void useMemory() {
+    System.clearProperty(STORE);
+  }
+
+  @Nested
+  class ClusterClock extends ClusterClockTest {}
+
+  @Nested
+  class EverydayTypes extends EverydayTypesTest {}
+
+  @Nested
+  class HandlerFailure extends HandlerFailureTest {}
+
+  @Nested
+  class MutableMessages extends MutableMessagesTest {}
+
+  @Nested
+  class NodeWorkerRef extends NodeWorkerRefTest {}
+
+  @Nested
+  class RebuiltState extends RebuiltStateTest {}
+
+  @Nested
+  class SlowHandler extends SlowHandlerTest {}
+
+  @Nested
+  class WorkerContext extends WorkerContextTest {}
+
+  @Nested
+  class WorkersGuide extends WorkersGuideTest {}
+}

@@ -1,0 +1,88 @@
+package io.roster.node.fleet.internal.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.fuzz.Fuzz;
+import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
+import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.names.internal.WorkerNames;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ShardFuzzTest {
+
+  private static final ProcessName CART = new ProcessName("cart/a/b");
+  private static final ProcessName JOB = new ProcessName("job");
+  private static final ShardId SHARD = ShardId.of("cart", CART, 256);
+  private static final Header LEASE =
+      Header.unopened(SHARD).openedBy(new NodeId(new NodeName("a"), 7), 12);
+  private static final Header DECLARED =
+      new Header(ShardId.declared(JOB), "jobs", 3, 4, Optional.empty());
+  private static final Contents ADD =
+      new Contents("cart", ByteString.copyFromUtf8("add"), true, 5_000, "trace");
+
+  private static final List<ShardTraffic> SAMPLES =
+      List.of(
+          new Letter(SHARD, 12, CART, Parcel.Kind.MESSAGE, "", 9, ADD),
+          new Letter(DECLARED.shard(), 4, JOB, Parcel.Kind.WAKE, "jobs", 9, Contents.NONE),
+          new ShardTraffic.Returned(
+              new Letter(SHARD, 12, CART, Parcel.Kind.STOP, "", 0, Contents.NONE)),
+          new ShardTraffic.Refusal(CART, 9, new CallFailure.NotSent("no")),
+          new ShardTraffic.Refusal(CART, 9, new CallFailure.NotEncodable("no")),
+          new ShardTraffic.Refusal(CART, 0, new CallFailure.Overloaded(null, 3)),
+          new ShardTraffic.Marker(LEASE, false),
+          new ShardTraffic.Marker(LEASE, true),
+          new ShardTraffic.Names(true, false, List.of(new WorkerNames.Update(CART, 5, 12, 99))),
+          new ShardTraffic.FirstStart(JOB, 3, 0, "failed"),
+          new ShardTraffic.NewKept(CART),
+          new ShardMessage.Types(Set.of("cart", "jobs")),
+          new ShardMessage.Owns(List.of(LEASE)),
+          new ShardMessage.Learned(List.of(LEASE, DECLARED)),
+          new ShardMessage.Gone(List.of(DECLARED)),
+          new ShardMessage.SideChanged(),
+          new ShardMessage.Offer(LEASE, List.of(CART)),
+          new ShardMessage.Taken(LEASE, 13, List.of(6L)),
+          new ShardMessage.Declined(LEASE),
+          new ShardMessage.Forwarded(LEASE),
+          new ShardMessage.Settled(LEASE));
+
+  @Test
+  void frames_of_shards() throws Exception {
+    for (ShardTraffic sample : SAMPLES) {
+      assertThat(ShardWire.decode(ShardWire.encode(sample))).contains(sample);
+    }
+    Fuzz.codec(
+        SAMPLES.stream().map(sample -> ShardWire.encode(sample).toByteArray()).toList(),
+        bytes -> ShardWire.decode(ByteString.copyFrom(bytes)),
+        traffic -> traffic.map(ShardWire::encode).orElse(ByteString.EMPTY).toByteArray(),
+        WireException.class);
+  }
+
+  @Test
+  void a_frame_of_the_fleet_is_left_to_its_decoder() throws Exception {
+    ByteString store = FleetWire.encode(new FleetMessage.Store("id"));
+
+    assertThat(ShardWire.decode(store)).isEmpty();
+    assertThat(FleetWire.decode(store)).isEqualTo(new FleetMessage.Store("id"));
+  }
+
+  /** Rows are found through it, so it must never change. */
+  @Test
+  void the_hash_of_a_name_is_fixed() {
+    assertThat(ShardId.of("cart", new ProcessName("cart/zoë"), 256).index()).isEqualTo(226);
+  }
+}
