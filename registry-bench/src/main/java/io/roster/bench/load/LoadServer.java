@@ -32,7 +32,7 @@ public final class LoadServer {
       new BufferedReader(new InputStreamReader(System.in, UTF_8));
 
   private final Map<String, Request> requests = new HashMap<>();
-  private final Counters counters;
+  private final CounterCalls counters;
   private final int callers;
   private final Tally own;
   private Tally latest;
@@ -44,7 +44,7 @@ public final class LoadServer {
     double answer(String argument) throws Exception;
   }
 
-  public LoadServer(Counters counters, int callers) {
+  public LoadServer(CounterCalls counters, int callers) {
     this.counters = counters;
     this.callers = callers;
     this.own = new Tally("own-", callers, false);
@@ -103,7 +103,7 @@ public final class LoadServer {
                 index ->
                     () -> {
                       if (System.nanoTime() - end > 0) {
-                        return Counters.DONE;
+                        return CounterCalls.DONE;
                       }
                       calls.increment();
                       return index;
@@ -122,7 +122,7 @@ public final class LoadServer {
   /** Calls each of these counters once, and returns the calls per second. */
   public double callOnce(Tally tally, int[] indexes) throws Exception {
     long begun = System.nanoTime();
-    counters.increment(tally, Counters.sharing(callers, indexes));
+    counters.increment(tally, CounterCalls.sharing(callers, indexes));
     return indexes.length / LoadCluster.secondsSince(begun);
   }
 }

@@ -2,7 +2,7 @@ package io.roster.bench.pekko;
 
 import com.typesafe.config.ConfigFactory;
 import io.roster.bench.Harness;
-import io.roster.bench.load.Counters;
+import io.roster.bench.load.CounterCalls;
 import io.roster.bench.load.LoadServer;
 import io.roster.bench.load.Polling;
 import io.roster.bench.load.Tally;
@@ -24,7 +24,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** A JVM with a member of a Pekko cluster that has sharded counters. */
-final class DurableNode implements Counters {
+final class DurableNode implements CounterCalls {
 
   private static final EntityTypeKey<DurableCounter.Increment> COUNTER =
       EntityTypeKey.create(DurableCounter.Increment.class, "counter");

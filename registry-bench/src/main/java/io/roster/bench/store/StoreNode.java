@@ -7,7 +7,7 @@ import io.roster.bench.Harness;
 import io.roster.bench.StoredCounter;
 import io.roster.bench.StoredCounter.Increment;
 import io.roster.bench.StoredCounter.Total;
-import io.roster.bench.load.Counters;
+import io.roster.bench.load.CounterCalls;
 import io.roster.bench.load.LoadServer;
 import io.roster.bench.load.Polling;
 import io.roster.bench.load.Tally;
@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /** A JVM with a node that has default options and a store. It uses only the public API. */
-final class StoreNode implements Counters {
+final class StoreNode implements CounterCalls {
 
   static final WorkerType<Total, Increment, String> COUNTER = type("counter");
   static final String IDLE_PREFIX = "idle-";
@@ -270,7 +270,7 @@ final class StoreNode implements Counters {
   private double recover(int[] ids) throws InterruptedException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     run(
-        Counters.sharing(callers, ids),
+        CounterCalls.sharing(callers, ids),
         index -> {
           var result = call(running, index);
           while (result instanceof CallResult.Failed<Long>(CallFailure failure)) {
@@ -332,7 +332,7 @@ final class StoreNode implements Counters {
   /** Calls a sample of the ids that were stored with the count one. */
   private double callIdle(int ids) throws InterruptedException {
     run(
-        Counters.sharing(callers, LoadServer.sample(ids)),
+        CounterCalls.sharing(callers, LoadServer.sample(ids)),
         index -> {
           long count = callIdleId(index);
           if (count != 2) {

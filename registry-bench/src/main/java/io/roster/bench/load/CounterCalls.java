@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
 /** The stored counters of a cluster, as one of its nodes calls them. */
-public interface Counters {
+public interface CounterCalls {
 
   /** What a caller returns when it has no further call to make. */
   int DONE = -1;
