@@ -53,6 +53,11 @@
       <version>${spring-boot.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-sql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>

@@ -7,9 +7,11 @@ import io.roster.node.config.NodeOptions;
 import io.roster.worker.ObjectSource;
 import io.roster.worker.RosterModule;
 import java.util.Optional;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -24,8 +26,23 @@ final class NodeBeans {
 
   @Bean
   @ConditionalOnMissingBean({NodeOptions.class, RosterNode.class})
-  NodeOptions rosterNodeOptions(Environment environment) {
-    return NodeProperties.read(new RosterSettings(environment));
+  NodeOptions rosterNodeOptions(Environment environment, ObjectProvider<DataSource> dataSources) {
+    var settings = new RosterSettings(environment);
+    var options = NodeProperties.read(settings);
+    if (!settings.get(RosterSettings.USE_DATA_SOURCE, Bindable.of(Boolean.class)).orElse(false)) {
+      return options;
+    }
+    if (options.storeUrl().isPresent()) {
+      throw new RosterStartupException(
+          "expected either roster.store or roster.use-data-source=true, got: both");
+    }
+    DataSource dataSource = dataSources.getIfUnique();
+    if (dataSource == null) {
+      throw new RosterStartupException(
+          "expected one DataSource bean, or a primary one, for roster.use-data-source=true, got: "
+              + dataSources.stream().count());
+    }
+    return options.withStore(dataSource);
   }
 
   @Bean

@@ -20,9 +20,11 @@ record RosterSettings(Environment environment) {
   static final String ADDRESSES = "roster.client.addresses";
   static final String PORT = "roster.port";
   static final String READY_WITHIN = "roster.ready-within";
+  static final String USE_DATA_SOURCE = "roster.use-data-source";
 
   /** The keys that {@code reference.conf} does not have. */
-  static final Set<String> STARTER_KEYS = Set.of("roster.enabled", ADDRESSES, PORT, READY_WITHIN);
+  static final Set<String> STARTER_KEYS =
+      Set.of("roster.enabled", ADDRESSES, PORT, READY_WITHIN, USE_DATA_SOURCE);
 
   private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("roster");
 

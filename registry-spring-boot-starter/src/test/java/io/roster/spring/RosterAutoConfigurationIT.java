@@ -11,7 +11,12 @@ import io.roster.spring.TallyApplication.Signature;
 import io.roster.spring.TallyApplication.Tally;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -19,6 +24,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.sqlite.SQLiteDataSource;
 
 class RosterAutoConfigurationIT {
 
@@ -81,6 +87,43 @@ class RosterAutoConfigurationIT {
                 "io.roster.node", "io.micrometer", "org.springframework.boot.health"))
         .withPropertyValues("roster.client.addresses[0]=127.0.0.1:1")
         .run(context -> assertThat(context).hasSingleBean(RosterClient.class));
+  }
+
+  @Test
+  void a_state_in_the_data_source_outlasts_the_application(@TempDir Path folder) {
+    String url = "jdbc:sqlite:" + folder.resolve("app.db");
+    var node =
+        nodeWithDataSource(url)
+            .withBean(Signature.class, () -> new Signature("call "))
+            .withUserConfiguration(Injected.class);
+    var type = new Injected().tally(new Signature(""));
+    var replies = new ArrayList<String>();
+
+    for (String store : List.of("roster.use-data-source=true", "roster.store=" + url)) {
+      node.withPropertyValues(store)
+          .run(
+              context ->
+                  replies.add(context.getBean(Workers.class).worker(type, "x").call(Count::new)));
+    }
+
+    assertThat(replies).containsExactly("call 1", "call 2");
+  }
+
+  @Test
+  void the_data_source_is_used_only_on_request_and_not_together_with_a_url() {
+    var node = nodeWithDataSource("jdbc:sqlite::memory:");
+
+    node.run(context -> assertThat(context.getBean(NodeOptions.class).storeDataSource()).isEmpty());
+    node.withPropertyValues("roster.use-data-source=true", "roster.store=jdbc:sqlite:other.db")
+        .run(context -> assertThat(context).getFailure().hasMessageContaining("got: both"));
+  }
+
+  private ApplicationContextRunner nodeWithDataSource(String url) {
+    var dataSource = new SQLiteDataSource();
+    dataSource.setUrl(url);
+    return runner
+        .withBean(DataSource.class, () -> dataSource)
+        .withPropertyValues("roster.name=a", "roster.port=0");
   }
 
   @Test
