@@ -82,6 +82,15 @@ class ArrowsTest {
           .resideInAPackage("com.hazelcast..");
 
   @ArchTest
+  static final ArchRule among_the_libraries_only_sql_imports_drivers_and_the_pool =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.roster.sql..", "io.roster.testkit..", "io.roster.bench..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("org.postgresql..", "org.sqlite..", "com.zaxxer..");
+
+  @ArchTest
   static final ArchRule generated_frames_stay_in_packages_named_wire =
       noClasses()
           .that(not(resideInAnyPackage("io.roster.proto..", "..wire")))

@@ -35,14 +35,15 @@ interface Backend extends AutoCloseable {
   /** A connection during one call. Each request is atomic. */
   interface Session {
 
-    <T> List<T> query(Request request, Reader<T> reader, Object... parameters) throws SQLException;
+    <T> List<T> query(SqlRequest request, Reader<T> reader, Object... parameters)
+        throws SQLException;
 
     /**
      * Runs a request for each item, in their order.
      *
      * @param items the parameters after the cluster: strings, integers, longs or byte arrays
      */
-    <T> List<T> batch(Request request, Reader<T> reader, long cluster, List<List<Object>> items)
+    <T> List<T> batch(SqlRequest request, Reader<T> reader, long cluster, List<List<Object>> items)
         throws SQLException;
 
     /** Applies all changes, or none if it throws a {@linkplain Backend#isRefusal refusal}. */

@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
 record PostgresSession(Connection connection, LongConsumer allowBytes) implements Backend.Session {
 
   @Override
-  public <T> List<T> query(Request request, Backend.Reader<T> reader, Object... parameters)
+  public <T> List<T> query(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws SQLException {
     return call(request.postgresFunction(), reader, parameters);
   }
@@ -22,7 +22,7 @@ record PostgresSession(Connection connection, LongConsumer allowBytes) implement
   /** Passes each column as an array, which the driver sends in binary. */
   @Override
   public <T> List<T> batch(
-      Request request, Backend.Reader<T> reader, long cluster, List<List<Object>> items)
+      SqlRequest request, Backend.Reader<T> reader, long cluster, List<List<Object>> items)
       throws SQLException {
     if (items.isEmpty()) {
       return List.of();

@@ -22,7 +22,7 @@ final class PostgresSetup {
   private static final List<String> FUNCTIONS =
       Stream.concat(
               Stream.of(PostgresCommit.FUNCTION),
-              Stream.of(Request.values()).map(Request::postgresFunction))
+              Stream.of(SqlRequest.values()).map(SqlRequest::postgresFunction))
           .toList();
   private static final String ADVICE = "; 'roster store sql' prints the SQL for an administrator";
   private static final int TIMEOUT_MILLIS = 15_000;

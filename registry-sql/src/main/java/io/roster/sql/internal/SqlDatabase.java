@@ -58,7 +58,7 @@ final class SqlDatabase implements Database {
     Backend.Reader<SqlDatabase> reader =
         row -> new SqlDatabase(backend, new ClusterKey(row.getLong(1)), row.getInt(2));
     return backend
-        .call(WRITE, session -> session.query(Request.JOIN, reader, name, id, SHARDS_PER_TYPE))
+        .call(WRITE, session -> session.query(SqlRequest.JOIN, reader, name, id, SHARDS_PER_TYPE))
         .getFirst();
   }
 
@@ -84,7 +84,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public List<Header> headers() throws StoreException {
-    return read(Request.ALL_HEADERS, Columns::header, cluster.id());
+    return read(SqlRequest.ALL_HEADERS, Columns::header, cluster.id());
   }
 
   @Override
@@ -95,7 +95,7 @@ final class SqlDatabase implements Database {
   private List<Header> headers(Session session, Stream<ShardId> shards) throws SQLException {
     var keys =
         shards.distinct().map(shard -> List.<Object>of(shard.name(), shard.index())).toList();
-    return session.batch(Request.HEADERS, Columns::header, cluster.id(), keys);
+    return session.batch(SqlRequest.HEADERS, Columns::header, cluster.id(), keys);
   }
 
   @Override
@@ -107,7 +107,7 @@ final class SqlDatabase implements Database {
             session.allow(part.stream().mapToLong(worker -> worker.args().size()).sum());
             write(
                 session,
-                Request.DECLARE,
+                SqlRequest.DECLARE,
                 part,
                 Declaration::header,
                 it -> columns(it.header(), it.args().toByteArray()));
@@ -123,7 +123,7 @@ final class SqlDatabase implements Database {
         session ->
             write(
                 session,
-                Request.REMOVE,
+                SqlRequest.REMOVE,
                 workers,
                 it -> it,
                 it -> List.of(it.shard().name(), it.generation())));
@@ -136,7 +136,7 @@ final class SqlDatabase implements Database {
         session -> {
           write(
               session,
-              Request.OPEN,
+              SqlRequest.OPEN,
               openings,
               Opening::next,
               it -> columns(it.next(), Columns.owner(it.next()), it.over()));
@@ -154,13 +154,13 @@ final class SqlDatabase implements Database {
                 it.generation(),
                 it.epoch(),
                 Columns.owner(it));
-    backend.call(WRITE, session -> write(session, Request.RELEASE, leases, it -> it, columns));
+    backend.call(WRITE, session -> write(session, SqlRequest.RELEASE, leases, it -> it, columns));
   }
 
   /** Sorts the items by shard, which is the lock order. */
   private <T> List<Boolean> write(
       Session session,
-      Request request,
+      SqlRequest request,
       List<T> items,
       Function<T, Header> header,
       Function<T, List<Object>> columns)
@@ -216,7 +216,7 @@ final class SqlDatabase implements Database {
               load.withKept() ? 1 : 0,
               bytesMax));
     }
-    return session.batch(Request.LOAD, Found::read, cluster.id(), keys);
+    return session.batch(SqlRequest.LOAD, Found::read, cluster.id(), keys);
   }
 
   private Row complete(Session session, Load load, Found found) throws SQLException {
@@ -247,7 +247,7 @@ final class SqlDatabase implements Database {
     // PostgreSQL refuses a NUL. No name has one, so the same names follow the text before it.
     String start = after.indexOf(0) < 0 ? after : after.substring(0, after.indexOf(0));
     return read(
-        Request.SCAN,
+        SqlRequest.SCAN,
         row -> new Listed(new ProcessName(row.getString(1)), row.getLong(2)),
         cluster.typeKey(type),
         start,
@@ -256,14 +256,14 @@ final class SqlDatabase implements Database {
 
   @Override
   public boolean exists(String type, ProcessName name) throws StoreException {
-    return read(Request.EXISTS, row -> row.getBoolean(1), cluster.typeKey(type), name.value())
+    return read(SqlRequest.EXISTS, row -> row.getBoolean(1), cluster.typeKey(type), name.value())
         .contains(true);
   }
 
   @Override
   public Map<String, Long> counts() throws StoreException {
     return ImmutableMap.copyOf(
-        read(Request.COUNT, row -> Map.entry(row.getString(1), row.getLong(2)), cluster.id()));
+        read(SqlRequest.COUNT, row -> Map.entry(row.getString(1), row.getLong(2)), cluster.id()));
   }
 
   @Override
@@ -273,7 +273,7 @@ final class SqlDatabase implements Database {
         session -> {
           session.allow(state.state().size());
           return session.query(
-              Request.KEEP,
+              SqlRequest.KEEP,
               Columns::ignore,
               cluster.id(),
               state.type(),
@@ -289,7 +289,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public List<Kept.Summary> kept(int limit) throws StoreException {
-    return read(Request.OLDEST_KEPT, Columns::summary, cluster.id(), limit);
+    return read(SqlRequest.OLDEST_KEPT, Columns::summary, cluster.id(), limit);
   }
 
   @Override
@@ -301,7 +301,7 @@ final class SqlDatabase implements Database {
   private List<Kept> keptOf(Session session, ProcessName name, Predicate<Kept.Summary> isWanted)
       throws SQLException {
     var kept = new ArrayList<Kept>();
-    for (var it : session.query(Request.KEPT_OF, Columns::summary, cluster.id(), name.value())) {
+    for (var it : session.query(SqlRequest.KEPT_OF, Columns::summary, cluster.id(), name.value())) {
       if (isWanted.test(it)) {
         Backend.Reader<Kept> reader =
             row ->
@@ -314,7 +314,8 @@ final class SqlDatabase implements Database {
                     row.getLong(1),
                     Columns.bytes(row, 2).orElseThrow());
         session.allow(it.bytes());
-        kept.addAll(session.query(Request.KEPT_STATE, reader, cluster.id(), name.value(), it.id()));
+        kept.addAll(
+            session.query(SqlRequest.KEPT_STATE, reader, cluster.id(), name.value(), it.id()));
       }
     }
     return kept;
@@ -327,11 +328,12 @@ final class SqlDatabase implements Database {
             .call(
                 WRITE,
                 session ->
-                    session.query(Request.DISCARD, Columns::ignore, cluster.id(), name.value(), id))
+                    session.query(
+                        SqlRequest.DISCARD, Columns::ignore, cluster.id(), name.value(), id))
             .isEmpty();
   }
 
-  private <T> List<T> read(Request request, Backend.Reader<T> reader, Object... parameters)
+  private <T> List<T> read(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws StoreException {
     return backend.call(READ, session -> session.query(request, reader, parameters));
   }

@@ -38,7 +38,7 @@ record SqlNodeTable(Backend backend, long cluster) implements NodeTable {
             HEARTBEAT,
             session ->
                 session.query(
-                    Request.BEAT,
+                    SqlRequest.BEAT,
                     Line::read,
                     cluster,
                     Columns.text(own.node()),
@@ -56,7 +56,7 @@ record SqlNodeTable(Backend backend, long cluster) implements NodeTable {
             WRITE,
             session ->
                 session.query(
-                    Request.CHOOSE,
+                    SqlRequest.CHOOSE,
                     row -> readSide(row, 1),
                     cluster,
                     next.version(),
@@ -67,13 +67,13 @@ record SqlNodeTable(Backend backend, long cluster) implements NodeTable {
   public void leave(NodeId node) throws StoreException {
     backend.call(
         WRITE,
-        session -> session.query(Request.LEAVE, Columns::ignore, cluster, Columns.text(node)));
+        session -> session.query(SqlRequest.LEAVE, Columns::ignore, cluster, Columns.text(node)));
   }
 
   @Override
   public List<InetSocketAddress> seeds() throws StoreException {
     return backend
-        .call(READ, session -> session.query(Request.SEEDS, row -> address(row, 1), cluster))
+        .call(READ, session -> session.query(SqlRequest.SEEDS, row -> address(row, 1), cluster))
         .stream()
         .distinct()
         .toList();

@@ -43,7 +43,7 @@ final class SqliteCommit {
     for (ShardId shard : changes.stream().map(it -> it.lease().shard()).distinct().toList()) {
       held.addAll(
           session.query(
-              Request.HEADERS, Columns::header, cluster.id(), shard.name(), shard.index()));
+              SqlRequest.HEADERS, Columns::header, cluster.id(), shard.name(), shard.index()));
     }
     var results = new ArrayList<Change.Result>(changes.size());
     for (Change change : changes) {
@@ -124,7 +124,11 @@ final class SqliteCommit {
     Header lease = change.lease();
     if (lease.shard().isDeclared()) {
       session.query(
-          Request.REMOVE, Columns::ignore, cluster.id(), lease.shard().name(), lease.generation());
+          SqlRequest.REMOVE,
+          Columns::ignore,
+          cluster.id(),
+          lease.shard().name(),
+          lease.generation());
     }
     return COMMITTED;
   }

@@ -22,7 +22,7 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
   }
 
   @Override
-  public <T> List<T> query(Request request, Backend.Reader<T> reader, Object... parameters)
+  public <T> List<T> query(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws SQLException {
     List<T> rows = List.of();
     for (String sql : request.sqliteStatements()) {
@@ -46,7 +46,7 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
 
   @Override
   public <T> List<T> batch(
-      Request request, Backend.Reader<T> reader, long cluster, List<List<Object>> items)
+      SqlRequest request, Backend.Reader<T> reader, long cluster, List<List<Object>> items)
       throws SQLException {
     var rows = new ArrayList<T>();
     for (List<Object> item : items) {

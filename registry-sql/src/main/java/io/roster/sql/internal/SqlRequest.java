@@ -9,7 +9,7 @@ import java.util.Locale;
  * its name in {@code postgresql.sql}. On SQLite, it runs the statements here; the last one returns
  * the rows. Both take the same parameters.
  */
-enum Request {
+enum SqlRequest {
   JOIN(
       "INSERT INTO roster_clusters (name, id, shards) VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING",
       "SELECT id, shards FROM roster_clusters WHERE name = ?1"),
@@ -102,7 +102,7 @@ enum Request {
   private final ImmutableList<String> sqlite;
   private final String function = "roster_" + name().toLowerCase(Locale.ROOT);
 
-  Request(String... sqlite) {
+  SqlRequest(String... sqlite) {
     this.sqlite = ImmutableList.copyOf(sqlite);
   }
 

@@ -1,0 +1,16 @@
+package io.roster.testkit.store;
+
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.InMemoryDatabase;
+import java.util.HashMap;
+import java.util.Map;
+
+class InMemoryStoreTest extends StoreContract {
+
+  private final Map<String, Database> clusters = new HashMap<>();
+
+  @Override
+  Database connect(String clusterName) {
+    return clusters.computeIfAbsent(clusterName, id -> new InMemoryDatabase(id, 256));
+  }
+}

@@ -1,0 +1,136 @@
+package io.roster.testkit.store;
+
+import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
+import static io.roster.node.fleet.internal.store.Change.Result.REFUSED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import io.roster.node.cli.Main;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.internal.Databases;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
+/** What both SQL stores do. */
+abstract class SqlStoreContract extends StoreContract {
+
+  /** The URL of the database that {@link #store} uses. */
+  abstract String url();
+
+  /** Creates a database without tables, and returns its URL. */
+  abstract String emptyDatabase() throws SQLException;
+
+  /** Makes the database refuse to insert a worker named {@code bad}. */
+  abstract void refuseBad() throws SQLException;
+
+  @Override
+  Database connect(String clusterName) throws StoreException {
+    return Databases.open(options().withCluster(clusterName).withStore(url())).orElseThrow();
+  }
+
+  @Test
+  void nodes_that_start_at_once_create_the_tables_once() throws Exception {
+    var options = options().withStore(emptyDatabase());
+    Callable<String> start = () -> closeLater(Databases.open(options).orElseThrow()).id();
+
+    var ids = new HashSet<String>();
+    try (var threads = Executors.newCachedThreadPool()) {
+      for (var id : threads.invokeAll(Collections.nCopies(3, start))) {
+        ids.add(id.get());
+      }
+    }
+
+    assertThat(ids).hasSize(1);
+  }
+
+  @Test
+  void a_newer_schema_is_refused() throws Exception {
+    String url = emptyDatabase();
+    Databases.open(options().withStore(url)).orElseThrow().close();
+
+    execute(url, "INSERT INTO roster_schema VALUES (99)");
+
+    assertRefused(options().withStore(url), "got: 99; a newer Roster");
+  }
+
+  @Test
+  void a_refused_row_fails_alone() throws Exception {
+    refuseBad();
+
+    var results = commit(put(lease, "x", 0, ""), put(lease, "bad", 0, ""), put(lease, "y", 0, ""));
+
+    assertThat(results).containsExactly(COMMITTED, REFUSED, COMMITTED);
+    assertThat(store.counts()).isEqualTo(Map.of("cart", 2L));
+  }
+
+  @Test
+  void a_state_above_the_limit_fails_alone() throws StoreException {
+    var megabyte = ByteString.copyFrom(new byte[1 << 20]);
+    var huge =
+        new Change(
+            lease,
+            name("y"),
+            Change.Kind.PUT,
+            0,
+            ByteString.copyFrom(Collections.nCopies(257, megabyte)),
+            List.of());
+
+    assertThat(commit(put(lease, "x", 0, ""), huge, put(lease, "z", 0, "")))
+        .containsExactly(COMMITTED, REFUSED, COMMITTED);
+  }
+
+  @Test
+  void a_closed_store_sends_nothing() {
+    store.close();
+
+    assertThat(failureOf(() -> commit(put(lease, "x", 0, ""))).mayHaveApplied()).isFalse();
+  }
+
+  static NodeOptions options() {
+    return NodeOptions.loopback("a");
+  }
+
+  static StoreException failureOf(ThrowingCallable call) {
+    return catchThrowableOfType(StoreException.class, call);
+  }
+
+  static void assertRefused(NodeOptions options, String reason) {
+    StoreException failure = failureOf(() -> Databases.open(options));
+    assertThat(failure).hasMessageContaining(reason).hasMessageNotContaining("\n");
+    assertThat(Throwables.getStackTraceAsString(failure)).doesNotContain("hunter2");
+  }
+
+  static void execute(String url, String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      statement.executeUpdate(sql);
+    }
+  }
+
+  /** The output of {@code roster store sql}. */
+  static String printedSql(String... arguments) {
+    var output = new StringWriter();
+    var command =
+        Stream.concat(Stream.of("store", "sql"), Stream.of(arguments)).toArray(String[]::new);
+    assertThat(Main.run(new PrintWriter(output), new PrintWriter(output), command)).isZero();
+    return output.toString();
+  }
+}

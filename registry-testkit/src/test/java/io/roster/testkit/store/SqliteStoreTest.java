@@ -1,0 +1,83 @@
+package io.roster.testkit.store;
+
+import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.internal.Databases;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.SQLiteDataSource;
+
+@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+class SqliteStoreTest extends SqlStoreContract {
+
+  @TempDir Path folder;
+
+  @Override
+  String url() {
+    return "jdbc:sqlite:" + folder.resolve("roster.db");
+  }
+
+  @Override
+  String emptyDatabase() {
+    return "jdbc:sqlite:" + folder.resolve("other file #1.db");
+  }
+
+  @Override
+  void refuseBad() throws SQLException {
+    execute(
+        url(),
+        "CREATE TRIGGER bad BEFORE INSERT ON roster_workers WHEN new.name = 'bad' BEGIN SELECT raise(ABORT, 'no'); END");
+  }
+
+  @Test
+  void a_wrong_path_is_refused() throws IOException {
+    var text = Files.writeString(folder.resolve("text"), "not a database ".repeat(99));
+
+    assertRefused(
+        options().withStore("jdbc:sqlite:" + folder.resolve("no/x.db")), "does not exist");
+    assertRefused(options().withStore("jdbc:sqlite:" + folder), "got: a folder");
+    assertRefused(options().withStore("jdbc:sqlite:" + text), "not a database");
+  }
+
+  @Test
+  void a_data_source_must_be_a_file() throws StoreException {
+    var source = new SQLiteDataSource();
+    source.setUrl(url());
+    var options = options().withCluster(cluster).withStore(source);
+    assertThat(closeLater(Databases.open(options).orElseThrow()).id()).isEqualTo(store.id());
+
+    source.setUrl("jdbc:sqlite::memory:");
+
+    assertRefused(options, "in memory");
+  }
+
+  @Test
+  void a_paused_writer_fails_other_writes_but_no_reads() throws Exception {
+    try (var turns = FileChannel.open(folder.resolve("roster.db-turns"), StandardOpenOption.WRITE);
+        var _ = turns.lock()) {
+      var failure = failureOf(() -> store.nodes().beat(presence(A, 1)));
+
+      assertThat(failure).hasMessageContaining("may be paused");
+      assertThat(failure.mayHaveApplied()).isFalse();
+      assertThat(store.headers()).containsExactly(lease);
+    }
+    assertThat(commit(put(lease, "x", 0, ""))).containsExactly(COMMITTED);
+  }
+
+  @Test
+  void the_printed_sql_creates_the_tables() throws Exception {
+    execute(emptyDatabase(), printedSql("--store", emptyDatabase()));
+
+    var database = closeLater(Databases.open(options().withStore(emptyDatabase())).orElseThrow());
+
+    assertThat(database.headers()).isEmpty();
+  }
+}

@@ -1,0 +1,325 @@
+package io.roster.testkit.store;
+
+import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
+import static io.roster.node.fleet.internal.store.Change.Result.CONFLICT;
+import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
+import static io.roster.node.fleet.internal.store.Change.Result.REFUSED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.NodeTable.Presence;
+import io.roster.node.fleet.internal.store.NodeTable.Roll;
+import io.roster.node.fleet.internal.store.NodeTable.Side;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore.Listed;
+import io.roster.node.fleet.internal.store.WorkerStore.Load;
+import io.roster.node.fleet.internal.store.WorkerStore.Opening;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * What every store does. Each test has a cluster of its own, in which nodes A and B may open
+ * shards.
+ */
+@SuppressWarnings("NullAway.Init") // set before each test
+abstract class StoreContract {
+
+  static final NodeId A = new NodeId(new NodeName("a"), 1);
+  static final NodeId B = new NodeId(new NodeName("b"), NodeId.INCARNATION_MAX);
+  static final ShardId SHARD = new ShardId("cart", 7);
+
+  final String cluster = UUID.randomUUID().toString();
+  private final List<Database> opened = Collections.synchronizedList(new ArrayList<>());
+  Database store;
+  Header lease;
+
+  /** Opens the store as one more node of a cluster does. */
+  abstract Database connect(String clusterName) throws StoreException;
+
+  Database closeLater(Database database) {
+    opened.add(database);
+    return database;
+  }
+
+  @BeforeEach
+  void openShard() throws StoreException {
+    store = closeLater(connect(cluster));
+    store.nodes().choose(new Side(1, Set.of(A, B)));
+    lease = open(Header.unopened(SHARD), A);
+  }
+
+  @AfterEach
+  void closeStores() {
+    opened.forEach(Database::close);
+  }
+
+  @Test
+  void nodes_of_a_cluster_share_its_id_and_states() throws StoreException {
+    commit(put(lease, "x", 0, "one"));
+
+    Database other = closeLater(connect(cluster));
+
+    assertThat(other.id()).isEqualTo(store.id());
+    assertThat(other.shardsPerType()).isEqualTo(256);
+    assertThat(other.load(List.of(new Load(lease, name("x"), false))))
+        .containsExactly(row(1, "one"));
+  }
+
+  @Test
+  void clusters_do_not_see_each_other() throws StoreException {
+    commit(put(lease, "x", 0, "one"));
+    store.keep(kept("x", "k"));
+    store.nodes().beat(presence(A, 1));
+
+    Database other = closeLater(connect(cluster + "2"));
+
+    assertThat(other.id()).isNotEqualTo(store.id());
+    assertThat(other.headers()).isEmpty();
+    assertThat(other.counts()).isEmpty();
+    assertThat(other.scan("cart", "", 9)).isEmpty();
+    assertThat(other.kept(9)).isEmpty();
+    assertThat(other.commit(List.of(put(lease, "x", 1, "two")))).containsExactly(FENCED);
+    assertThat(other.nodes().beat(presence(B, 1)))
+        .isEqualTo(new Roll(List.of(presence(B, 1)), Side.NONE));
+  }
+
+  @Test
+  void an_opening_fences_the_previous_owner() throws StoreException {
+    commit(put(lease, "x", 0, "one"));
+
+    Header next = open(lease, B);
+
+    assertThat(commit(put(lease, "x", 1, "stale"), put(lease, "y", 0, "stale")))
+        .containsOnly(FENCED);
+    assertThat(commit(change(lease, "x", Change.Kind.CONFIRM, 1))).containsExactly(FENCED);
+    assertThat(commit(change(next, "x", Change.Kind.CONFIRM, 1))).containsExactly(COMMITTED);
+    assertThat(open(lease, A)).isEqualTo(next);
+    assertThat(load("x")).isEqualTo(row(1, "one"));
+  }
+
+  @Test
+  void a_repeated_commit_changes_nothing() throws StoreException {
+    commit(put(lease, "x", 0, "one"));
+
+    assertThat(commit(put(lease, "x", 0, "again"), put(lease, "y", 0, ""))).containsOnly(COMMITTED);
+    assertThat(commit(put(lease, "x", 5, "restored"))).containsExactly(CONFLICT);
+    assertThat(List.of(load("x"), load("y"))).containsExactly(row(1, "one"), row(1, ""));
+    assertThat(store.counts()).isEqualTo(Map.of("cart", 2L));
+  }
+
+  @Test
+  void an_erased_row_stops_a_late_first_write() throws StoreException {
+    commit(change(lease, "x", Change.Kind.ERASE, 0));
+
+    commit(put(lease, "x", 0, "late"));
+
+    assertThat(load("x").state()).isEmpty();
+    assertThat(store.counts()).isEmpty();
+  }
+
+  @Test
+  void a_row_that_is_created_again_has_a_higher_generation() throws StoreException {
+    commit(put(lease, "x", 0, "one"));
+    Listed first = store.scan("cart", "", 1).getFirst();
+    commit(put(lease, "x", 1, "two"));
+    assertThat(store.scan("cart", "", 1)).containsExactly(first);
+
+    commit(change(lease, "x", Change.Kind.ERASE, 2));
+    commit(put(lease, "x", 3, "three"));
+
+    assertThat(store.scan("cart", "", 1).getFirst().generation()).isGreaterThan(first.generation());
+  }
+
+  @Test
+  void names_are_only_text_and_are_listed_in_the_order_of_their_bytes() throws StoreException {
+    var names =
+        List.of(
+            " ",
+            "\"{a,b}\"",
+            "$1 ?",
+            "%_",
+            "'); DROP TABLE roster_workers; --",
+            "007",
+            "7",
+            "NULL",
+            "Z",
+            "\\",
+            "a",
+            "é",
+            "～",
+            "😀");
+
+    store.commit(names.reversed().stream().map(it -> put(lease, it, 0, it)).toList());
+
+    assertThat(store.scan("cart", "", 99)).map(it -> it.name().value()).isEqualTo(names);
+    assertThat(store.scan("cart", "a\0b", 2))
+        .map(it -> it.name().value())
+        .containsExactly("é", "～");
+    assertThat(store.scan("no\0type", "", 2)).isEmpty();
+    assertThat(store.discard(name("a"), "\0")).isFalse();
+    for (String it : names) {
+      assertThat(load(it)).isEqualTo(row(1, it));
+    }
+  }
+
+  @Test
+  void a_batch_can_be_full_and_have_large_states() throws StoreException {
+    var changes = new ArrayList<Change>();
+    for (int i = 0; i < Database.BATCH_MAX; i++) {
+      changes.add(put(lease, "x" + i, 0, "s".repeat(i % 400 == 1 ? 17 << 20 : i * 20)));
+    }
+
+    assertThat(store.commit(changes)).hasSameSizeAs(changes).containsOnly(COMMITTED);
+
+    var rows = store.load(changes.stream().map(it -> new Load(lease, it.name(), true)).toList());
+    assertThat(rows.stream().map(it -> it.state().orElseThrow().hashCode()))
+        .isEqualTo(changes.stream().map(it -> it.state().hashCode()).toList());
+  }
+
+  @Test
+  void seeds_are_the_addresses_of_the_latest_rows() throws StoreException {
+    for (int i = 1; i <= 20; i++) {
+      store.nodes().beat(new Presence(new NodeId(A.name(), i), address("::1", i / 2), Set.of(), 1));
+    }
+    store.nodes().leave(new NodeId(A.name(), 20));
+
+    assertThat(store.nodes().seeds())
+        .map(InetSocketAddress::getPort)
+        .containsExactly(9, 8, 7, 6, 5, 4, 3, 2);
+    assertThat(store.nodes().seeds()).startsWith(address("::1", 9));
+  }
+
+  @Test
+  void nodes_that_compete_for_shards_lose_no_acknowledged_write() throws Exception {
+    var shards = IntStream.range(0, 8).mapToObj(i -> new ShardId("race", i)).toList();
+    var acknowledged = new AtomicInteger();
+    var nodes = new ArrayList<Callable<Boolean>>();
+    for (NodeId node : List.of(A, B)) {
+      Database own = closeLater(connect(cluster));
+      var order = node.equals(A) ? shards : shards.reversed();
+      nodes.add(() -> takeOverAndWrite(own, node, order, acknowledged));
+    }
+
+    try (var threads = Executors.newCachedThreadPool()) {
+      for (var result : threads.invokeAll(nodes)) {
+        result.get();
+      }
+    }
+
+    var rows =
+        store.load(
+            store.headers(shards).stream()
+                .map(it -> new Load(it, it.shard().key(), false))
+                .toList());
+    assertThat(rows.stream().mapToLong(Row::version).sum()).isEqualTo(acknowledged.get());
+    assertThat(store.counts()).isEqualTo(Map.of("race", 8L));
+  }
+
+  private static boolean takeOverAndWrite(
+      Database store, NodeId node, List<ShardId> shards, AtomicInteger acknowledged)
+      throws StoreException {
+    for (int round = 0; round < 50; round++) {
+      var known = new HashMap<ShardId, Header>();
+      store.headers(shards).forEach(header -> known.put(header.shard(), header));
+      var openings =
+          shards.stream()
+              .map(it -> opening(known.getOrDefault(it, Header.unopened(it)), node))
+              .toList();
+      var leases = store.open(openings).stream().filter(it -> it.isOwnedBy(node)).toList();
+      var rows =
+          store.load(leases.stream().map(it -> new Load(it, it.shard().key(), false)).toList());
+      var changes =
+          IntStream.range(0, leases.size())
+              .mapToObj(
+                  i ->
+                      put(
+                          leases.get(i),
+                          leases.get(i).shard().toString(),
+                          rows.get(i).version(),
+                          ""))
+              .toList();
+      var results = store.commit(changes);
+      assertThat(results).doesNotContain(CONFLICT, REFUSED);
+      acknowledged.addAndGet(Collections.frequency(results, COMMITTED));
+    }
+    return true;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void random_requests_have_the_results_of_the_model(int seed) throws StoreException {
+    new RandomRequests(seed, closeLater(connect(cluster + "2"))).compare(600);
+  }
+
+  Header open(Header over, NodeId node) throws StoreException {
+    return store.open(List.of(opening(over, node))).getFirst();
+  }
+
+  List<Change.Result> commit(Change... changes) throws StoreException {
+    return store.commit(List.of(changes));
+  }
+
+  Row load(String name) throws StoreException {
+    return store.load(List.of(new Load(lease, name(name), true))).getFirst();
+  }
+
+  static Opening opening(Header over, NodeId node) {
+    return new Opening(over.epoch(), over.openedBy(node, over.epoch() + 1));
+  }
+
+  static Change put(Header lease, String name, long base, String state) {
+    return new Change(
+        lease, name(name), Change.Kind.PUT, base, ByteString.copyFromUtf8(state), List.of());
+  }
+
+  static Change change(Header lease, String name, Change.Kind kind, long base) {
+    return new Change(lease, name(name), kind, base, ByteString.EMPTY, List.of());
+  }
+
+  static Row row(long version, String state) {
+    return new Row(
+        version, Optional.of(ByteString.copyFromUtf8(state)), ByteString.EMPTY, List.of());
+  }
+
+  static Kept kept(String name, String id) {
+    return new Kept("cart", name(name), id, A.name(), 5, -6, ByteString.EMPTY);
+  }
+
+  static Presence presence(NodeId node, long beats) {
+    return new Presence(node, address("127.0.0.1", 7001), Set.of(A, B), beats);
+  }
+
+  static InetSocketAddress address(String host, int port) {
+    return new InetSocketAddress(InetAddress.ofLiteral(host), port);
+  }
+
+  static ProcessName name(String name) {
+    return new ProcessName(name);
+  }
+}
