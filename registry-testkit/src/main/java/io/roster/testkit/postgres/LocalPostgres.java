@@ -160,6 +160,8 @@ public final class LocalPostgres implements AutoCloseable {
   /** Sends SIGKILL to the postmaster and its children. Does nothing if it is not running. */
   public synchronized void kill() {
     if (postmaster != null) {
+      // A backend that started after the listing would survive, and could block the restart.
+      signal(postmaster, "STOP");
       List<ProcessHandle> backends = postmaster.descendants().toList();
       postmaster.destroyForcibly();
       backends.forEach(ProcessHandle::destroyForcibly);
@@ -233,6 +235,17 @@ public final class LocalPostgres implements AutoCloseable {
         "cannot start PostgreSQL: %s: %s".formatted(what, String.join(" ", end)));
   }
 
+  private static void signal(Process process, String name) {
+    try {
+      if (process.isAlive()) {
+        var kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid());
+        var _ = exits(kill.start(), WAIT_SECONDS * 1000);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot signal PostgreSQL: " + e.getMessage(), e);
+    }
+  }
+
   private static boolean exits(Process process, int millis) {
     try {
       return process.waitFor(millis, TimeUnit.MILLISECONDS);
@@ -248,7 +261,7 @@ public final class LocalPostgres implements AutoCloseable {
     try (children) {
       if (postmaster != null) {
         // An immediate shutdown. Unlike SIGKILL, it frees the shared memory.
-        children.start(new ProcessBuilder("sh", "-c", "kill -QUIT " + postmaster.pid()));
+        signal(postmaster, "QUIT");
         var _ = exits(postmaster, 10_000);
         kill();
       }
