@@ -33,7 +33,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The nodes of {{ $labels.job }} do not all see each other"
-          description: "Both sides may run the same workers. Compare roster members on each node."
+          description: "Without a database, both sides may run the same workers. Compare roster members on each node."
 
       - alert: RosterLinkRelayed
         expr: roster_links{state="relayed"} > 0
@@ -50,6 +50,30 @@ groups:
         annotations:
           summary: "Gossip and Hazelcast list different members on {{ $labels.node }}"
           description: "Check the Hazelcast port between the nodes."
+
+      - alert: RosterDatabaseUnreachable
+        expr: roster_store_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} cannot reach its database"
+          description: "roster doctor gives the reason. If no node reaches the database, calls to workers fail."
+
+      - alert: RosterNodeNotWorking
+        expr: roster_store_working == 0 and roster_store_up == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} is not on the working side"
+          description: "It runs no workers. Check the network between it and the other nodes."
+
+      - alert: RosterDatabaseUnsafe
+        expr: max by (job) (roster_store_warnings) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The database of {{ $labels.job }} may lose acknowledged writes"
+          description: "roster doctor names the setting."
 
       - alert: RosterNodePauses
         expr: rate(roster_gossip_paused_seconds_total[5m]) > 0.01

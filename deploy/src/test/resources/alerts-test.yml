@@ -14,6 +14,8 @@ tests:
       - {series: 'roster_members_up{job="roster", node="c"}', values: 3 3 2 3 2 3 3 3}
       - {series: 'roster_workers{job="roster", node="c", state="missing"}', values: 0 0 4 0 2 0 0 0}
       - {series: 'roster_workers{job="roster", node="c", state="idle"}', values: 9x7}
+      - {series: 'roster_store_up{job="roster", node="a"}', values: 1 1 stale 1 1 1 1 1}
+      - {series: 'roster_store_working{job="roster", node="a"}', values: 1 1 stale 0 1 1 1 1}
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertstate="firing"}[10m])
         eval_time: 7m
@@ -34,6 +36,36 @@ tests:
         exp_samples:
           - {labels: '{alertname="RosterClusterSplit", job="roster"}', value: 1}
           - {labels: '{alertname="RosterWorkerStateUnreachable", job="roster"}', value: 1}
+
+  - name: a node that has lost the database is not also reported as cut off
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x5}
+      - {series: 'roster_store_up{job="roster", node="a"}', values: 1x5}
+      - {series: 'roster_store_working{job="roster", node="a"}', values: 1x5}
+      - {series: 'roster_store_up{job="roster", node="b"}', values: 1 0x4}
+      - {series: 'roster_store_working{job="roster", node="b"}', values: 1 0x4}
+      - {series: 'roster_store_up{job="roster", node="c"}', values: 1x5}
+      - {series: 'roster_store_working{job="roster", node="c"}', values: 1 0x4}
+    promql_expr_test:
+      - expr: sum by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="RosterDatabaseUnreachable", node="b"}', value: 1}
+          - {labels: '{alertname="RosterNodeNotWorking", node="c"}', value: 1}
+
+  - name: an unsafe database is reported once for its cluster
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x12}
+      - {series: 'roster_store_warnings{job="roster", node="a"}', values: 1x12}
+      - {series: 'roster_store_warnings{job="roster", node="b"}', values: 1x12}
+      - {series: 'roster_store_warnings{job="roster-other", node="a"}', values: 0x12}
+    promql_expr_test:
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="RosterDatabaseUnsafe", job="roster"}', value: 1}
 
   - name: slow calls are reported by worker type
     interval: 1m

@@ -58,9 +58,10 @@ class MonitoringIT {
   }
 
   @Test
-  void a_node_exports_every_metric_and_label_value_that_a_query_selects() throws Exception {
+  void a_node_exports_every_metric_and_label_value_that_a_query_selects(@TempDir Path folder)
+      throws Exception {
     var selectors = queries().stream().flatMap(query -> SELECTOR.matcher(query).results()).toList();
-    var series = scrape();
+    var series = scrape(folder);
 
     assertThat(selectors)
         .hasSizeGreaterThan(30)
@@ -104,9 +105,10 @@ class MonitoringIT {
         && MATCHER.matcher(selector.group()).results().allMatch(it -> series.contains(it.group()));
   }
 
-  private static List<String> scrape() throws Exception {
+  private static List<String> scrape(Path folder) throws Exception {
     var type = WorkerType.perId("pinged", Pinged.class, _ -> new Pinged());
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), type)) {
+    var options = NodeOptions.loopback("a").withStore("jdbc:sqlite:" + folder.resolve("roster.db"));
+    try (var node = RosterNode.start(options, type)) {
       assertThat(node.awaitReady(TIMEOUT)).isTrue();
       node.worker(type, "one").call(Ping::new, TIMEOUT).orElseThrow();
       var metrics = URI.create("http://" + HostPort.of(node.adminAddress()) + "/metrics");

@@ -32,7 +32,7 @@ public final class Admin implements AutoCloseable {
   private final NodeParts parts;
   private final RouteTable routes;
   private final CertificateExpiry expiry;
-  private final NodeView view;
+  private final LiveView view;
   private final NodeMetrics metrics;
   private final NodeScans scans;
   private final ClusterPicture picture;
@@ -48,7 +48,7 @@ public final class Admin implements AutoCloseable {
     expiry =
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
     boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
-    scans = new NodeScans(parts.system(), parts.fleet());
+    scans = new LiveScans(parts);
     part = Part.start(parts.system(), "admin");
     var checks = new NodeReadiness(parts, hasSeeds);
     picture = new ClusterPicture(parts, part, scans, () -> checks.now().failing());
@@ -60,12 +60,16 @@ public final class Admin implements AutoCloseable {
   public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
     var messages = new JsonMessages(messageTypes, parts.services().types());
     var failures = WorkerFailures.of(parts.system());
-    StandardRoutes.install(routes, view, name -> failures.find(new ProcessName(name)));
+    AdminRoutes adapted =
+        parts.fleet().storeStatus().isPresent()
+            ? new DatabaseRoutes(routes, parts.fleet())
+            : routes;
+    StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)));
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
-    new OperatorRoutes(parts, messages).install(routes, view);
+    new OperatorRoutes(parts, messages).install(adapted, view, scans);
     new ToolboxRoutes(parts, messages).install(routes);
     new KeyRoutes(parts.membership().keyRotation()).install(routes);
     startPicture();

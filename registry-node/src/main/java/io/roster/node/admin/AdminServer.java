@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -34,6 +35,9 @@ public final class AdminServer implements AutoCloseable {
   private static final int TOKEN_BYTES = 32;
   private static final int THREADS_MAX = 16;
   private static final int THREADS_MIN = 2;
+
+  /** A page of a list that has more rows. The header {@code Link} gives the {@code next} path. */
+  record Partial(List<?> rows, String next) {}
 
   private final Javalin javalin;
   private final Optional<TokenFile> tokenFile;
@@ -151,6 +155,8 @@ public final class AdminServer implements AutoCloseable {
       var answer = handler.answer(request);
       switch (answer) {
         case AdminRoutes.Answer(int status, Object body) -> respond(context, status, body);
+        case Partial(List<?> rows, String next) ->
+            respond(context.header("Link", "<" + next + ">; rel=\"next\""), 200, rows);
         default -> respond(context, 200, answer);
       }
     } catch (IllegalArgumentException e) {

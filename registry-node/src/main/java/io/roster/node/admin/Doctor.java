@@ -4,9 +4,11 @@ import io.roster.net.membership.ProtocolVersions;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.NameRow;
+import io.roster.node.internal.metrics.StoreHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,7 +36,7 @@ public final class Doctor {
 
     public static Snapshot of(NodeView view) {
       return new Snapshot(
-          view.members(), view.names(), view.workers(), view.certificate(), view.readiness());
+          view.members(), view.names(), view.activeWorkers(), view.certificate(), view.readiness());
     }
   }
 
@@ -66,6 +68,23 @@ public final class Doctor {
     checks.add(node.certificate());
     checks.addAll(node.readiness().checks());
     return List.copyOf(checks);
+  }
+
+  static List<Check> examineStore(StoreHealth store) {
+    long ids = store.ids().values().stream().mapToLong(count -> count).sum();
+    String answers =
+        String.format(Locale.ROOT, "%s answers; ids stored: %,d", store.location(), ids);
+    boolean isUp = store.problem().isEmpty();
+    boolean isDurable = store.warnings().isEmpty();
+    return List.of(
+        new Check("store", isUp, isUp ? answers : store.outage()),
+        new Check(
+            "store settings",
+            isDurable,
+            isDurable
+                ? "no known setting weakens the guarantees"
+                : String.join("; ", store.warnings())),
+        check("all working", store.outsiders(), "members that are up but not on the working side"));
   }
 
   /** Checks that the name replicas of several nodes, keyed by node name, are equal. */

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -99,6 +100,38 @@ record LiveView(
   @Override
   public List<WorkerRow> workers() {
     return parts.fleet().workers().stream().map(LiveView::row).toList();
+  }
+
+  @Override
+  public List<WorkerRow> workers(String after, int limit) {
+    return parts.fleet().workers(after, limit).stream().map(LiveView::row).toList();
+  }
+
+  @Override
+  public List<WorkerRow> activeWorkers() {
+    return sorted(parts.fleet().activeWorkers());
+  }
+
+  /** Leaves out what cannot fail a check: the names of nodes that are up, and a database's ids. */
+  Doctor.Snapshot suspects() {
+    var members = members();
+    var up =
+        parts.membership().members().stream().filter(Member::isUp).map(Member::id).collect(toSet());
+    var names =
+        parts.names().claims().stream()
+            .filter(claim -> !up.contains(claim.owner().node()))
+            .sorted(Comparator.comparing(Claim::name))
+            .map(LiveView::row)
+            .toList();
+    var workers = sorted(parts.fleet().activeWorkers(_ -> false));
+    return new Doctor.Snapshot(members, names, workers, certificate(), readiness());
+  }
+
+  private static List<WorkerRow> sorted(List<WorkerView> workers) {
+    return workers.stream()
+        .sorted(Comparator.comparing(WorkerView::name))
+        .map(LiveView::row)
+        .toList();
   }
 
   @Override

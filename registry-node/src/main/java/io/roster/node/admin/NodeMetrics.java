@@ -12,10 +12,12 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.SystemStats;
-import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerState;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -78,7 +80,6 @@ final class NodeMetrics implements AutoCloseable {
         "roster.gossip.local.health",
         "Local health score of gossip; 0 is healthy",
         () -> view.members().localHealth());
-    gauge("roster.names", "Global names in this node's replica", () -> view.names().size());
     gauge("roster.conflicts.kept", "Recent name conflicts", () -> view.conflicts().size());
     routes.get("/metrics", _ -> new AdminRoutes.Text(CONTENT_TYPE, prometheus.scrape()));
   }
@@ -102,12 +103,16 @@ final class NodeMetrics implements AutoCloseable {
         "Messages in the longest mailbox",
         () -> scans.mailboxes().longest());
     gauge("roster.processes", "Processes of this node", () -> parts.system().stats().processes());
+    gauge("roster.names", "Global names in this node's replica", scans::names);
+    if (parts.fleet().storeStatus().isPresent()) {
+      installStore(parts.fleet());
+    }
     var workers = "Running workers of this node; workers of the cluster in the other states";
     for (var state : WorkerState.values()) {
       gauge(
           "roster.workers",
           workers,
-          () -> count(scans.workers(), state, parts.system().node()),
+          () -> count(scans, state, parts.system().node()),
           "state",
           state.label());
     }
@@ -122,11 +127,34 @@ final class NodeMetrics implements AutoCloseable {
         "direct");
   }
 
-  private static long count(List<WorkerView> workers, WorkerState state, NodeId self) {
-    return workers.stream()
-        .filter(worker -> WorkerState.of(worker) == state)
-        .filter(worker -> worker.pid().map(pid -> pid.node().equals(self)).orElse(true))
-        .count();
+  private void installStore(NodeFleet fleet) {
+    gauge(
+        "roster.store.up",
+        "1 if the database answers this node",
+        () -> fleet.storeStatus().orElseThrow().problem().isEmpty() ? 1 : 0);
+    gauge(
+        "roster.store.working",
+        "1 if this node is among the nodes that run the workers",
+        () -> fleet.storeStatus().orElseThrow().standing() == ShardNode.Standing.WORKING ? 1 : 0);
+    gauge(
+        "roster.store.warnings",
+        "Settings of the database that weaken the guarantees",
+        () -> fleet.readStoreStatus().orElseThrow().warnings().size());
+  }
+
+  private static long count(NodeScans scans, WorkerState state, NodeId self) {
+    WorkerCensus census = scans.workers();
+    long ids =
+        switch (state) {
+          case RUNNING -> census.runningIds().getOrDefault(self, 0);
+          case IDLE -> scans.store().map(store -> census.idleIds(store.ids())).orElse(0L);
+          case MISSING, UNREACHABLE -> 0;
+        };
+    return ids
+        + census.listed().stream()
+            .filter(worker -> WorkerState.of(worker) == state)
+            .filter(worker -> worker.pid().map(pid -> pid.node().equals(self)).orElse(true))
+            .count();
   }
 
   private void counter(String name, String description, LongSupplier value) {

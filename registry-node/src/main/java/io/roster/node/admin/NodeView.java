@@ -1,7 +1,11 @@
 package io.roster.node.admin;
 
 import io.roster.node.admin.picture.Verdict;
+import io.roster.node.fleet.Fleet;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -9,7 +13,9 @@ import java.util.stream.Collectors;
 
 /**
  * The state of a node, for operators. Record components are JSON keys, and absent text values are
- * empty. Thread-safe. Only {@link #keptStates} waits for other nodes.
+ * empty. Thread-safe. Only {@link #keptStates} waits for other nodes. With a database, it and
+ * {@link #workers} read the database, and throw {@link IllegalStateException} if that does not
+ * answer.
  */
 public interface NodeView {
 
@@ -29,8 +35,25 @@ public interface NodeView {
 
   Optional<NameRow> name(String name);
 
-  /** The workers that should run, sorted by name. */
+  /** The workers that should run, sorted by name. With a database, it reads every id. */
   List<WorkerRow> workers();
+
+  /** One page of the workers. See {@link Fleet#workers(String, int)}. */
+  default List<WorkerRow> workers(String after, int limit) {
+    Comparator<String> byBytes =
+        Comparator.comparing(
+            name -> name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+    return workers().stream()
+        .filter(row -> byBytes.compare(row.name(), after) > 0)
+        .sorted(Comparator.comparing(WorkerRow::name, byBytes))
+        .limit(limit)
+        .toList();
+  }
+
+  /** Like {@link #workers()}, but without the idle ids of a database, which it does not read. */
+  default List<WorkerRow> activeWorkers() {
+    return workers();
+  }
 
   /** Recent worker moves to or from this node, newest first. */
   List<MoveRow> moves();

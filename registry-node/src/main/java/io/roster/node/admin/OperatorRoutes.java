@@ -11,10 +11,12 @@ import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.claim.Claim;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,11 +30,12 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
 
   private static final Duration DRAIN_MAX = Duration.ofMinutes(2);
   private static final Duration WAIT_MAX = Duration.ofSeconds(15);
+  private static final Duration POLL_DELAY = Duration.ofMillis(20);
   private static final long CALL_TIMEOUT_MS = 5_000;
   private static final long CALL_TIMEOUT_MS_MAX = 60_000;
 
-  void install(AdminRoutes routes, NodeView view) {
-    routes.get("/doctor", _ -> Doctor.examine(Doctor.Snapshot.of(view)));
+  void install(AdminRoutes routes, LiveView view, NodeScans scans) {
+    routes.get("/doctor", _ -> examine(view, scans));
     routes.get("/types", _ -> messages.names());
     routes.post("/names/{name}/call", this::call);
     routes.post("/names/{name}/send", this::send);
@@ -43,6 +46,12 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     routes.delete("/workers/{name}", this::stopWorker);
     routes.get("/kept-states/{worker}/{id}", this::readState);
     routes.delete("/kept-states/{worker}/{id}", this::discardState);
+  }
+
+  private static Object examine(LiveView view, NodeScans scans) {
+    var checks = new ArrayList<>(Doctor.examine(view.suspects()));
+    scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
+    return checks;
   }
 
   private Object call(Request request) {
@@ -177,17 +186,38 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   }
 
   /** Replies when the worker's process has exited. */
-  private Object stopWorker(Request request) {
+  private Object stopWorker(Request request) throws InterruptedException {
     var name = new ProcessName(request.segment("name"));
     var owner = parts.names().claim(name).filter(Claim::isFenced).map(Claim::owner);
     if (!parts.fleet().stop(name)) {
       return Answer.notFound("no such worker: " + name);
     }
-    return owner.isEmpty() || parts.system().awaitExit(owner.get(), WAIT_MAX).isPresent()
+    boolean hasExited =
+        owner.isEmpty() || parts.system().awaitExit(owner.get(), WAIT_MAX).isPresent();
+    if (hasExited && parts.fleet().storeStatus().isPresent() && !awaitDeletion(name, owner)) {
+      return Answer.conflict(
+          "worker %s was told to stop, but is still stored after %d s"
+              .formatted(name, WAIT_MAX.toSeconds()));
+    }
+    return hasExited
         ? Map.of("stopped", name.value())
         : Answer.conflict(
             "worker %s was told to stop, but is still running after %d s"
                 .formatted(name, WAIT_MAX.toSeconds()));
+  }
+
+  /** An idle id has no process to wait for. A new process means that it has started again. */
+  private boolean awaitDeletion(ProcessName name, Optional<Pid> stopped)
+      throws InterruptedException {
+    long begun = System.nanoTime();
+    while (parts.fleet().isDesired(name)
+        && parts.names().whereis(name).filter(pid -> !stopped.equals(Optional.of(pid))).isEmpty()) {
+      if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
+        return false;
+      }
+      Thread.sleep(POLL_DELAY);
+    }
+    return true;
   }
 
   private Object drain() throws Exception {

@@ -1,6 +1,10 @@
 package io.roster.node.admin;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.node.fleet.internal.WorkerFailures.Failures;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -9,6 +13,8 @@ import java.util.function.Function;
 final class StandardRoutes {
 
   private static final int PROCESSES_DEFAULT = 1_000;
+  static final int WORKERS_DEFAULT = 1_000;
+  private static final int WORKERS_MAX = 10_000;
 
   /** A worker with its recent failures. The components are JSON keys. */
   record ListedWorker(
@@ -29,15 +35,42 @@ final class StandardRoutes {
     routes.get("/health/ready", _ -> ready(view));
     routes.get("/members", _ -> view.members());
     routes.get("/verdict", _ -> view.verdict());
-    routes.get("/names", _ -> view.names());
+    routes.get("/names", request -> names(view, request.number("limit", Long.MAX_VALUE)));
     routes.get("/names/{name}", request -> name(view, request.segment("name")));
     routes.get("/names/{name}/process", request -> process(view, request.segment("name")));
-    routes.get("/workers", _ -> view.workers().stream().map(row -> listed(row, failures)).toList());
+    routes.get("/workers", request -> workers(view, request, failures));
     routes.get("/moves", _ -> view.moves());
     routes.get("/conflicts", _ -> view.conflicts());
     routes.get("/kept-states", _ -> view.keptStates());
     routes.get(
         "/processes", request -> view.processes((int) request.number("limit", PROCESSES_DEFAULT)));
+  }
+
+  private static Object names(NodeView view, long limit) {
+    checkArgument(limit >= 1, "expected a limit of at least 1, got: %s", limit);
+    return view.names().stream().limit(limit).toList();
+  }
+
+  private static Object workers(
+      NodeView view, AdminRoutes.Request request, Function<String, Optional<Failures>> failures) {
+    if (!request.query().containsKey("after") && !request.query().containsKey("limit")) {
+      return view.workers().stream().map(row -> listed(row, failures)).toList();
+    }
+    String after = request.optional("after", "");
+    long limit = request.number("limit", WORKERS_DEFAULT);
+    checkArgument(
+        limit >= 1 && limit <= WORKERS_MAX,
+        "expected a limit of 1 to %s, got: %s",
+        WORKERS_MAX,
+        limit);
+    // PostgreSQL refuses it, which would look like an outage.
+    checkArgument(after.indexOf(0) < 0, "expected a name in after, got: a NUL character");
+    var rows = view.workers(after, (int) limit).stream().map(row -> listed(row, failures)).toList();
+    if (rows.size() < limit || view.workers(rows.getLast().name(), 1).isEmpty()) {
+      return rows;
+    }
+    String last = URLEncoder.encode(rows.getLast().name(), StandardCharsets.UTF_8);
+    return new AdminServer.Partial(rows, "/workers?after=" + last + "&limit=" + limit);
   }
 
   private static ListedWorker listed(

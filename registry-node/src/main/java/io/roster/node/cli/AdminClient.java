@@ -32,8 +32,15 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
   private static final String TOKEN_HINT =
       " (run the command as the node's user on its machine, or see --token-file)";
 
+  /** {@code hasMore} if the body is a page of a list, and not its last one. */
+  record Response(JsonElement body, boolean hasMore) {}
+
   JsonElement get(String path) {
-    return request("GET", path, "", Duration.ofSeconds(10));
+    return getPage(path).body();
+  }
+
+  Response getPage(String path) {
+    return exchange("GET", path, "", Duration.ofSeconds(10));
   }
 
   <T> List<T> rows(String path, Class<T> type) {
@@ -45,6 +52,10 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
   }
 
   JsonElement request(String method, String path, String body, Duration timeout) {
+    return exchange(method, path, body, timeout).body();
+  }
+
+  private Response exchange(String method, String path, String body, Duration timeout) {
     try {
       var connection = (HttpURLConnection) URI.create(address + path).toURL().openConnection();
       if (connection instanceof HttpsURLConnection tls) {
@@ -61,7 +72,7 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
         connection.setRequestProperty("Content-Type", "application/json");
         connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
       }
-      return read(connection);
+      return new Response(read(connection), connection.getHeaderField("Link") != null);
     } catch (SSLHandshakeException e) {
       throw CommandFailure.failed(
           "expected a certificate of the cluster's authority from "

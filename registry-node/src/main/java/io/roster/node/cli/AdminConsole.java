@@ -97,7 +97,10 @@ final class AdminConsole {
 
   /** Gets a JSON array and prints it. A column is a JSON key, or {@code key:heading}. */
   int list(String path, String... columns) {
-    var rows = client().get(path);
+    return list(client().get(path), columns);
+  }
+
+  int list(JsonElement rows, String... columns) {
     if (isJson()) {
       return print(rows.toString());
     }
@@ -133,6 +136,13 @@ final class AdminConsole {
     out().println(line);
     out().flush();
     return RosterCommand.OK;
+  }
+
+  /** Prints a line beside the result. With {@code --json}, it goes to standard error. */
+  void hint(String line) {
+    var to = isJson() ? spec.commandLine().getErr() : out();
+    to.println(line);
+    to.flush();
   }
 
   PrintWriter out() {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description = {
-      "Checks names, workers, membership, protocol versions and the certificate.",
+      "Checks names, workers, membership, protocol versions, certificate and store.",
       "Exits with 1 if a check fails. --with also compares the names of several nodes."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -44,7 +44,9 @@ final class DoctorCommand implements RosterCommand {
     for (var client : clients) {
       var node = client.value("/members", NodeView.Members.class).node();
       client.rows("/doctor", Check.class).forEach(check -> findings.add(finding(node, check)));
-      replicas.put(node, client.rows("/names", NameRow.class));
+      if (clients.size() > 1) {
+        replicas.put(node, client.rows("/names", NameRow.class));
+      }
     }
     if (replicas.size() > 1) {
       findings.add(finding("all", Doctor.compare(replicas)));

@@ -107,8 +107,11 @@ final class NodeCommand implements RosterCommand {
               .formatted(node.id().name(), replaced.join(), node.id()));
     }
     if (refused.isDone()) {
+      String reason = refused.join();
       throw CommandFailure.failed(
-          "expected the other nodes to accept this one, got: " + refused.join());
+          reason.startsWith("expected ")
+              ? reason
+              : "expected the other nodes to accept this one, got: " + reason);
     }
     if (failed.isDone()) {
       throw CommandFailure.failed("the supervisor of the node's parts exited: " + failed.join());

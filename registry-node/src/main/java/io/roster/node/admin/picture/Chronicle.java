@@ -62,6 +62,7 @@ final class Chronicle {
   private final Deque<Event> events = new ArrayDeque<>();
   private @Nullable Event failureEvent;
   private int failures;
+  private boolean isStoreAway;
 
   Chronicle(NodeName self, long nowMillis) {
     add(nowMillis, "good", self + " started");
@@ -146,6 +147,15 @@ final class Chronicle {
     gone.lastMillis = nowMillis;
   }
 
+  /** The number of workers that have left a node and have not run since. */
+  synchronized int awaited() {
+    int awaited = 0;
+    for (var gone : departures.values()) {
+      awaited += gone.pending.size();
+    }
+    return awaited;
+  }
+
   synchronized void onRunning(ProcessName worker, long nowMillis) {
     for (var gone : departures.values()) {
       if (gone.pending.remove(worker)) {
@@ -166,6 +176,17 @@ final class Chronicle {
         "warn",
         continues ? Findings.count(failures, "failure") + " of workers; last, " + text : text);
     failureEvent = events.getLast();
+  }
+
+  /** Takes the current state of the database. */
+  synchronized void observeStore(boolean isAway, long nowMillis) {
+    if (isAway != isStoreAway) {
+      isStoreAway = isAway;
+      add(
+          nowMillis,
+          isAway ? "bad" : "good",
+          isAway ? "the store cannot be reached" : "the store answers again");
+    }
   }
 
   /** Whether workers have recently left a node that has not failed. */

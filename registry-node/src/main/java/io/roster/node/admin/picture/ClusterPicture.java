@@ -2,6 +2,7 @@ package io.roster.node.admin.picture;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.Member;
@@ -12,6 +13,9 @@ import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.internal.metrics.StoreHealth;
+import io.roster.node.internal.metrics.WorkerCensus;
+import io.roster.node.internal.metrics.WorkerSample;
 import io.roster.node.internal.metrics.WorkerState;
 import io.roster.node.names.NameEvent;
 import java.time.Duration;
@@ -21,8 +25,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster as this node sees it. The history is recorded all the time; workers are scanned only
@@ -36,24 +42,42 @@ public final class ClusterPicture {
   /** Longer than the delay between two starts. A worker with an id may never be called again. */
   private static final long FAILED_START_MILLIS = 60_000;
 
+  /** With a database, so many workers of failed or leaving nodes are followed to their restart. */
+  private static final int AWAITED_MAX = 50_000;
+
   /**
    * The response to the page. The components are JSON keys.
    *
    * @param incarnation versions are valid only for this incarnation of the node
+   * @param store null without a database
    */
   record Update(
-      String node, long incarnation, long nowMs, Verdict verdict, ChangeLog.Changes changes) {}
+      String node,
+      long incarnation,
+      long nowMs,
+      Verdict verdict,
+      ChangeLog.Changes changes,
+      @Nullable Store store) {}
+
+  /**
+   * The database, and the counts that the page cannot take from a sample of the workers.
+   *
+   * @param stride each running worker of the picture stands for so many
+   */
+  private record Store(StoreHealth health, Map<String, Integer> runningOn, long idle, int stride) {}
 
   /** {@code node} is where the worker runs, else where it belongs, else empty. */
   private record Dot(String type, String node, String state) {}
 
-  private record Reading(Verdict verdict, List<NodeStatus> nodes, List<WorkerView> workers) {}
+  private record Reading(
+      Verdict verdict, List<NodeStatus> nodes, List<WorkerView> workers, @Nullable Store store) {}
 
   private final NodeParts parts;
   private final Part part;
   private final NodeScans scans;
   private final Supplier<String> failingChecks;
   private final NodeId self;
+  private final boolean hasDatabase;
   private final Chronicle chronicle;
   private final DeathProbes probes;
   private final WorkerFailures failures;
@@ -72,6 +96,7 @@ public final class ClusterPicture {
     this.scans = scans;
     this.failingChecks = failingChecks;
     self = parts.system().node();
+    hasDatabase = parts.fleet().storeStatus().isPresent();
     chronicle = new Chronicle(self.name(), System.currentTimeMillis());
     failures = WorkerFailures.of(parts.system());
     probes = new DeathProbes(() -> part.execute(this::observe));
@@ -102,7 +127,8 @@ public final class ClusterPicture {
     log.update("points", history.points(now));
     log.update("events", index(chronicle.events(), it -> it.atMs() + " " + it.text(), it -> it));
     var changes = log.since(incarnation == self.incarnation() ? version : 0);
-    return new Update(self.name().value(), self.incarnation(), now, reading.verdict, changes);
+    return new Update(
+        self.name().value(), self.incarnation(), now, reading.verdict, changes, reading.store);
   }
 
   /** All nodes sample at the end of a slot, so their loads add up. */
@@ -137,6 +163,11 @@ public final class ClusterPicture {
       }
       probes.retain(dead);
       chronicle.observe(states, now);
+      parts
+          .fleet()
+          .storeStatus()
+          .ifPresent(it -> chronicle.observeStore(it.problem().isPresent(), now));
+      scans.observeSide();
     }
   }
 
@@ -154,23 +185,22 @@ public final class ClusterPicture {
     };
   }
 
-  /** Runs on the thread of the names. */
+  /** Runs on the thread of the names, for every start and exit, so the cheap tests come first. */
   private void onName(NameEvent event) {
     var name = event.name();
-    if (!parts.fleet().isWorker(name)) {
-      return;
-    }
     long now = System.currentTimeMillis();
     switch (event) {
       case NameEvent.Registered _ -> chronicle.onRunning(name, now);
       case NameEvent.Moved(var _, var before, var owner) -> {
-        if (!before.node().equals(owner.node())) {
+        if (!before.node().equals(owner.node()) && parts.fleet().isWorker(name)) {
           chronicle.onGone(name, before.node(), hasFailed(before.node()), now);
           chronicle.onRunning(name, now);
         }
       }
       case NameEvent.Unregistered(var _, var before) -> {
-        if (!keepsWorkers(before.node())) {
+        if (!keepsWorkers(before.node())
+            && (!hasDatabase || chronicle.awaited() < AWAITED_MAX)
+            && parts.fleet().isWorker(name)) {
           chronicle.onGone(name, before.node(), hasFailed(before.node()), now);
         }
       }
@@ -193,34 +223,37 @@ public final class ClusterPicture {
   }
 
   private Reading read(long now) {
+    var health = scans.store();
     observe();
-    var workers = scans.workers();
-    var counts = count(workers, now);
+    var census = scans.workers();
+    var sample = scans.sample(census);
+    long idleIds = health.map(it -> census.idleIds(it.ids())).orElse(0L);
+    var counts = count(census, sample, idleIds, now);
     var nodes = chronicle.nodes(missingSince::containsKey, parts.transport().relays(), now);
-    var verdict = Findings.verdict(self.name().value(), failingChecks.get(), nodes, counts);
-    return new Reading(verdict, nodes, workers);
+    var verdict = Findings.verdict(self.name().value(), failingChecks.get(), nodes, counts, health);
+    var store = health.map(it -> new Store(it, counts.runningOn(), counts.idle(), sample.stride()));
+    return new Reading(verdict, nodes, sample.workers(), store.orElse(null));
   }
 
-  private Findings.Workers count(List<WorkerView> workers, long now) {
+  private Findings.Workers count(WorkerCensus census, WorkerSample sample, long idleIds, long now) {
     // Without a recent reading, a worker may have been missing for any length of time.
     long since = now - readMillis <= START_MILLIS ? now : 0;
     var missing = new HashMap<ProcessName, Long>();
     var runningOn = new HashMap<String, Integer>();
-    int idle = 0;
+    census
+        .runningIds()
+        .forEach((node, ids) -> runningOn.merge(node.name().value(), ids, Integer::sum));
+    long idle = idleIds;
     int unreachable = 0;
-    int misplaced = 0;
-    int cannotStart = 0;
-    for (var worker : workers) {
+    int cannotStart = hasDatabase ? idsThatCannotStart(census, now) : 0;
+    for (var worker : census.listed()) {
       if (cannotStart(worker, now)) {
         cannotStart++;
         continue;
       }
       switch (WorkerState.of(worker)) {
-        case RUNNING -> {
-          var node = worker.pid().orElseThrow().nodeName();
-          runningOn.merge(node.value(), 1, Integer::sum);
-          misplaced += worker.belongsOn().orElse(node).equals(node) ? 0 : 1;
-        }
+        case RUNNING ->
+            runningOn.merge(worker.pid().orElseThrow().nodeName().value(), 1, Integer::sum);
         case IDLE -> idle++;
         case MISSING -> missing.put(worker.name(), missingSince.getOrDefault(worker.name(), since));
         case UNREACHABLE -> unreachable++;
@@ -229,8 +262,26 @@ public final class ClusterPicture {
     missingSince = missing;
     readMillis = now;
     int stuck = (int) missing.values().stream().filter(at -> now - at > START_MILLIS).count();
-    int moving = chronicle.hasRecentMoves(now) ? misplaced : 0;
+    int moving = chronicle.hasRecentMoves(now) ? misplaced(sample) : 0;
     return new Findings.Workers(runningOn, idle, stuck, unreachable, moving, cannotStart);
+  }
+
+  private static int misplaced(WorkerSample sample) {
+    int misplaced = 0;
+    for (var worker : sample.workers()) {
+      var node = worker.pid().map(Pid::nodeName);
+      misplaced += node.isEmpty() || worker.belongsOn().or(() -> node).equals(node) ? 0 : 1;
+    }
+    return misplaced * sample.stride();
+  }
+
+  /** Such an id has no name, and may have no row, so only its failure shows it. */
+  private int idsThatCannotStart(WorkerCensus census, long now) {
+    Set<ProcessName> failed = failures.failedToStartSince(now - FAILED_START_MILLIS);
+    census.listed().forEach(declared -> failed.remove(declared.name()));
+    failed.removeIf(
+        name -> parts.names().whereis(name).isPresent() || !parts.fleet().isWorker(name));
+    return failed.size();
   }
 
   private boolean cannotStart(WorkerView worker, long now) {

@@ -1,10 +1,12 @@
 package io.roster.node.admin.picture;
 
 import io.roster.node.admin.picture.NodeStatus.State;
+import io.roster.node.internal.metrics.StoreHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Turns the states of nodes and workers into a {@link Verdict}. Not thread-safe. */
@@ -20,7 +22,7 @@ final class Findings {
    */
   record Workers(
       Map<String, Integer> runningOn,
-      int idle,
+      long idle,
       int stuck,
       int unreachable,
       int moving,
@@ -39,14 +41,45 @@ final class Findings {
 
   /** {@code notReady} lists the failed checks of the node {@code self}, or is empty. */
   static Verdict verdict(String self, String notReady, List<NodeStatus> nodes, Workers workers) {
+    return verdict(self, notReady, nodes, workers, Optional.empty());
+  }
+
+  static Verdict verdict(
+      String self,
+      String notReady,
+      List<NodeStatus> nodes,
+      Workers workers,
+      Optional<StoreHealth> store) {
     var findings = new Findings(nodes, workers);
+    store.ifPresent(it -> findings.addStoreFailures(self, it));
     findings.addFailures();
+    store.ifPresent(findings::addOutsiders);
     findings.addWarnings(self, notReady);
+    store.ifPresent(
+        it ->
+            it.warnings()
+                .forEach(text -> findings.add(true, "warn", "the store may lose writes: " + text)));
     findings.addPlannedChanges();
     findings.add(true, "good", findings.summary());
     var first = findings.found.getFirst();
     return new Verdict(
         first.level, first.text, findings.found.stream().skip(1).map(Finding::text).toList());
+  }
+
+  private void addStoreFailures(String self, StoreHealth store) {
+    add(!store.problem().isEmpty(), "bad", store.outage());
+    add(
+        store.cutOff(),
+        "bad",
+        self + " is cut off from the working side, and refuses calls to workers");
+  }
+
+  private void addOutsiders(StoreHealth store) {
+    var outsiders = where(node -> store.outsiders().contains(node.name()));
+    add(
+        !outsiders.isEmpty(),
+        "warn",
+        are(outsiders) + " not on the working side: check the connection to the store");
   }
 
   private void addFailures() {
@@ -159,7 +192,7 @@ final class Findings {
     return number(number) + " " + noun + (number == 1 ? "" : "s");
   }
 
-  private static String number(int number) {
+  private static String number(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
 }

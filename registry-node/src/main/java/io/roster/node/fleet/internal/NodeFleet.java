@@ -17,8 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
-/** What the other parts of a node need of its fleet. No method waits for a database. */
+/**
+ * What the other parts of a node need of its fleet. Its own methods do not wait for a database,
+ * unless they say so.
+ */
 public interface NodeFleet extends Fleet {
 
   /**
@@ -27,7 +31,7 @@ public interface NodeFleet extends Fleet {
    * @param location without any password
    * @param problem why the database does not answer, if it does not
    * @param side the nodes that run the workers
-   * @param ids the number of stored ids of each type, a few seconds ago
+   * @param ids the number of stored ids of each type, as of the last {@link #readStoreStatus}
    * @param warnings settings of the database that weaken the guarantees
    */
   record StoreStatus(
@@ -56,10 +60,20 @@ public interface NodeFleet extends Fleet {
   /** Like {@link #workers()}, but with a database, it leaves out idle ids, and is not sorted. */
   List<WorkerView> activeWorkers();
 
+  /** Like {@link #activeWorkers()}, but with a database, only those ids that are wanted. */
+  default List<WorkerView> activeWorkers(Predicate<ProcessName> isWantedId) {
+    return activeWorkers();
+  }
+
   KeptStates keptStates();
 
   /** Empty without a database. */
   default Optional<StoreStatus> storeStatus() {
+    return Optional.empty();
+  }
+
+  /** Like {@link #storeStatus}, but waits up to three seconds for current counts and warnings. */
+  default Optional<StoreStatus> readStoreStatus() {
     return Optional.empty();
   }
 

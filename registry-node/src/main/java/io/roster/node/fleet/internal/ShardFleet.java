@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -259,7 +260,12 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public List<WorkerView> activeWorkers() {
-    return stored.active();
+    return stored.active(_ -> true);
+  }
+
+  @Override
+  public List<WorkerView> activeWorkers(Predicate<ProcessName> isWantedId) {
+    return stored.active(isWantedId);
   }
 
   @Override
@@ -275,6 +281,12 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public Optional<StoreStatus> storeStatus() {
     return Optional.of(stored.status());
+  }
+
+  @Override
+  public Optional<StoreStatus> readStoreStatus() {
+    stored.refresh();
+    return storeStatus();
   }
 
   @Override

@@ -26,8 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads workers and kept states from the database, on the caller's thread. Thread-safe. */
@@ -35,7 +36,8 @@ final class StoredWorkers implements KeptStates {
 
   private static final int PAGE_MAX = 10_000;
   private static final int KEPT_MAX = 10_000;
-  private static final long STATUS_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long STATUS_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Duration STATUS_WAIT = Duration.ofSeconds(3);
 
   private static final Comparator<String> BY_BYTES =
       Comparator.comparing(
@@ -49,7 +51,7 @@ final class StoredWorkers implements KeptStates {
   /** Readers leave the other connections to the workers. */
   private final Semaphore readers = new Semaphore(1, true);
 
-  private final AtomicBoolean isReading = new AtomicBoolean();
+  private CompletableFuture<Boolean> refreshed = CompletableFuture.completedFuture(true);
   private volatile Reading reading = new Reading(Map.of(), List.of());
   private volatile long readNanos = System.nanoTime() - STATUS_NANOS;
 
@@ -120,11 +122,12 @@ final class StoredWorkers implements KeptStates {
     return page.values().stream().limit(limit).toList();
   }
 
-  List<WorkerView> active() {
+  List<WorkerView> active(Predicate<ProcessName> isWantedId) {
     var all = new ArrayList<>(declared().toList());
     host.names
         .table
         .names()
+        .filter(isWantedId)
         .filter(name -> host.node.directory.find(ShardId.declared(name)).isEmpty())
         .forEach(
             name ->
@@ -159,19 +162,30 @@ final class StoredWorkers implements KeptStates {
         name, type, generation, pid, placeOf(host.shardOf(type, name)), false, pid.isEmpty());
   }
 
-  /** Does not block. The counts are read again in the background while somebody asks. */
-  NodeFleet.StoreStatus status() {
-    if (System.nanoTime() - readNanos >= STATUS_NANOS && isReading.compareAndSet(false, true)) {
-      var _ =
+  /** Reads the counts and warnings again, unless they are recent or the store is away. */
+  void refresh() {
+    if (host.store.problem().isEmpty()) {
+      var _ = Waits.await(startReading(), STATUS_WAIT, false);
+    }
+  }
+
+  private synchronized CompletableFuture<Boolean> startReading() {
+    if (refreshed.isDone() && System.nanoTime() - readNanos >= STATUS_NANOS) {
+      refreshed =
           host.store
               .ask(store -> new Reading(store.counts(), database.warnings()))
-              .whenComplete(
+              .handle(
                   (result, _) -> {
                     reading = result == null ? reading : result;
                     readNanos = System.nanoTime();
-                    isReading.set(false);
+                    return true;
                   });
     }
+    return refreshed;
+  }
+
+  /** Does not block. */
+  NodeFleet.StoreStatus status() {
     Reading last = reading;
     return new NodeFleet.StoreStatus(
         database.location(),

@@ -3,13 +3,16 @@ package io.roster.node.fleet.internal;
 import com.google.common.base.Ascii;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Maps;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.internal.text.Words;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
@@ -47,6 +50,12 @@ public final class WorkerFailures {
 
   public Optional<Failures> find(ProcessName worker) {
     return Optional.ofNullable(byWorker.getIfPresent(worker));
+  }
+
+  /** A new set of the workers that have not run since a start that failed after this time. */
+  public Set<ProcessName> failedToStartSince(long millis) {
+    return new HashSet<>(
+        Maps.filterValues(byWorker.asMap(), it -> it.cannotStart && it.atMillis > millis).keySet());
   }
 
   /** Calls {@code listener} for each further failure. It must not block. */

@@ -1,30 +1,26 @@
 package io.roster.node.internal.metrics;
 
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SystemStats;
-import io.roster.core.time.Ticker;
-import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.NodeFleet;
-import java.util.List;
-import java.util.function.Supplier;
+import java.util.Optional;
 
-/** The scans that metrics and the status page share. Thread-safe. */
-public final class NodeScans {
+/**
+ * The scans that metrics and the status page share. None reads the idle ids of a database.
+ * Thread-safe.
+ */
+public interface NodeScans {
+  SystemStats.Mailboxes mailboxes();
 
-  private final Supplier<SystemStats.Mailboxes> mailboxes;
-  private final Supplier<List<WorkerView>> workers;
+  WorkerCensus workers();
 
-  public NodeScans(ProcessSystem system, NodeFleet fleet) {
-    // Mailboxes are scanned all the time, workers only for a reader.
-    mailboxes = new CachedScan<>(system::mailboxes, Ticker.SYSTEM, 200);
-    workers = new CachedScan<>(fleet::activeWorkers, Ticker.SYSTEM, 10);
-  }
+  /** Without a database, all of the {@code census}. */
+  WorkerSample sample(WorkerCensus census);
 
-  public SystemStats.Mailboxes mailboxes() {
-    return mailboxes.get();
-  }
+  /** The number of global names. */
+  int names();
 
-  public List<WorkerView> workers() {
-    return workers.get();
-  }
+  /** Empty without a database. Waits for it for at most three seconds. */
+  Optional<StoreHealth> store();
+
+  /** Notes which members are outside the working side. Does not use the database. */
+  void observeSide();
 }

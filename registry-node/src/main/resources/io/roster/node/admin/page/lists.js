@@ -1,11 +1,14 @@
 import { WORKER_STATES, ask, byId, cluster, element, fill, number, time } from './shared.js';
 import { openWorker } from './details.js';
 
-const ROWS_MAX = 100;
+const ROWS_MAX = 100, NAMES_MAX = 10_000;
+/** Only with a database. The node finds its rows by the start of their names. */
+const STORED = 'Stored workers';
 
 /** The path and the columns of each list. A column is `key` or `key:title`. */
 const LISTS = {
   Workers: ['', 'name', 'type', 'node', 'state'],
+  [STORED]: ['workers', 'name', 'type', 'node', 'status', 'lastFailure:last failure'],
   Members: ['members', 'name', 'state', 'linked', 'inArbiter:in Hazelcast', 'weight', 'gossip:address', 'incarnation'],
   Checks: ['doctor', 'name:check', 'ok', 'detail'],
   Names: ['names', 'name', 'node', 'pid:process', 'epoch'],
@@ -24,12 +27,29 @@ const LISTS = {
 /** Workers follow the picture. Any other list is loaded when it is opened or reloaded. */
 let list = { title: 'Workers' };
 
+/** With a database, lists that grow with the ids are limited. */
+function query(title) {
+  if (title === 'Names' && cluster.store) return `?limit=${NAMES_MAX}`;
+  if (title !== STORED) return '';
+  // The list starts after a name, so ask for the last possible one before the filter.
+  const start = [...byId('filter').value.toWellFormed()], last = start.pop()?.codePointAt(0);
+  const after = last > 1 ? start.join('') + String.fromCodePoint(last - 1, 0x10ffff).toWellFormed() : '';
+  return `?limit=${ROWS_MAX + 1}&after=${encodeURIComponent(after)}`;
+}
+
+function describeCount(rows) {
+  if (list.title === STORED && rows > ROWS_MAX) return `first ${ROWS_MAX}; type the start of a name for others`;
+  const total = rows > ROWS_MAX ? `first ${ROWS_MAX} of ${number(rows)}` : `${rows || 'none'}`;
+  if (list.title === 'Workers' && cluster.store?.stride > 1) return `${total} · a sample of 1 in ${number(cluster.store.stride)}`;
+  return list.title === 'Names' && cluster.store && list.rows.length === NAMES_MAX ? `${total} · only the first ${number(NAMES_MAX)} names are loaded` : total;
+}
+
 async function open(title) {
   const opened = list = { title, rows: [], note: 'loading…' }, [path] = LISTS[title];
   drawList();
   if (!path) return;
   try {
-    const body = await ask(path);
+    const body = await ask(path + query(title));
     Object.assign(opened, { rows: body.members ?? body, note: `loaded at ${time(Date.now())}` });
   } catch (problem) {
     opened.note = `cannot be loaded: ${problem.message}`;
@@ -53,12 +73,13 @@ function workers() {
 
 export function drawList() {
   const [path, ...specs] = LISTS[list.title], columns = specs.map(spec => spec.split(':')), wanted = byId('filter').value;
-  const matching = (path ? list.rows : workers()).filter(row => !wanted || columns.some(([key]) => String(row[key]).includes(wanted)));
+  const matches = row => (list.title === STORED ? row.name.startsWith(wanted) : columns.some(([key]) => String(row[key]).includes(wanted)));
+  const matching = (path ? list.rows : workers()).filter(row => !wanted || matches(row));
   const rows = matching.slice(0, ROWS_MAX);
-  const total = matching.length > ROWS_MAX ? `first ${ROWS_MAX} of ${number(matching.length)}` : `${matching.length || 'none'}`;
+  const total = describeCount(matching.length);
   byId('count').textContent = path ? `${total} · ${list.note}` : total;
   byId('reload').hidden = !path;
-  [...byId('tabs').children].forEach(tab => { tab.ariaPressed = tab.textContent === list.title; });
+  [...byId('tabs').children].forEach(tab => Object.assign(tab, { ariaPressed: tab.textContent === list.title, hidden: tab.textContent === STORED && !cluster.store }));
   fill(byId('table'), [list.title, rows], () => [
     element('tr', {}, ...columns.map(column => element('th', {}, column.at(-1)))),
     ...rows.map(row => element('tr', {}, ...columns.map(([key]) => cell(key, row[key])))),
@@ -67,4 +88,4 @@ export function drawList() {
 
 byId('tabs').append(...Object.keys(LISTS).map(title => element('button', { onclick: () => open(title) }, title)));
 byId('reload').onclick = () => open(list.title);
-byId('filter').oninput = drawList;
+byId('filter').oninput = () => (list.title === STORED ? open(STORED) : drawList());

@@ -1,4 +1,4 @@
-import { ask, byId, cluster, element, fill, nodeColour, time } from './shared.js';
+import { ask, byId, cluster, element, fill, nodeColour, number, time } from './shared.js';
 import { drawRing } from './ring.js';
 import { drawHistory } from './history.js';
 import { drawDetails } from './details.js';
@@ -20,8 +20,9 @@ function apply(update) {
   const { complete, changed, removed } = update.changes;
   ({ incarnation } = update);
   ({ version } = update.changes);
-  Object.assign(cluster, { node: update.node, nowMs: update.nowMs });
-  if (changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
+  const isRecounted = JSON.stringify(update.store?.runningOn) !== JSON.stringify(cluster.store?.runningOn);
+  Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store });
+  if (isRecounted || changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
   // The history stays, because a node that has restarted has none.
   if (complete) [cluster.nodes, cluster.workers].forEach(table => table.clear());
   for (const [table, keys] of Object.entries(removed)) keys.forEach(key => cluster[table].delete(key));
@@ -40,6 +41,21 @@ function drawVerdict({ level, headline, details }) {
   document.title = `${sentence(headline)} – Roster`;
 }
 
+function drawStore() {
+  byId('store').hidden = !cluster.store;
+  byId('idle').hidden = !!cluster.store;
+  if (!cluster.store) return;
+  const { health: { location, problem, ids, side, warnings }, idle } = cluster.store;
+  const state = problem ? ['cannot be reached', 'bad'] : warnings.length ? ['up, with unsafe settings', 'warn'] : ['up', 'good'];
+  const stored = Object.values(ids).reduce((sum, count) => sum + count, 0), age = problem ? ' (last known)' : '';
+  const facts = [
+    ['Store', location], ['State', ...state], ['Stored ids' + age, number(stored)], ['Idle ids', number(idle)],
+    ['Working side' + age, side.length > 8 ? `${side.length} nodes` : side.join(', ') || 'none'],
+  ];
+  fill(byId('store'), facts, () => facts.map(([name, value, className = '']) =>
+    element('div', {}, element('dt', { className: 'soft' }, name), element('dd', { className }, value))));
+}
+
 function drawEvents() {
   const events = [...cluster.events.values()].sort((a, b) => b.atMs - a.atMs);
   fill(byId('events'), events, () => events.map(event => {
@@ -53,6 +69,7 @@ function draw() {
   if (main.hidden) return;
   byId('viewpoint').textContent = `as seen from ${cluster.node}`;
   byId('clock').textContent = time(cluster.nowMs);
+  drawStore();
   drawRing();
   drawHistory();
   drawEvents();

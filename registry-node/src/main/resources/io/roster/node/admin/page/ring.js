@@ -91,16 +91,19 @@ function distribute(sectors, stride) {
     if (worker.state === 'running' || worker.state === 'idle') sector[worker.state]++;
     if (trace.hash % stride === 0) sector.dots.push({ name, worker, trace });
   }
+  if (!cluster.store) return;
+  const runningOn = new Map(Object.entries(cluster.store.runningOn));
+  sectors.forEach((sector, name) => { sector.running = runningOn.get(name) ?? 0; });
 }
 
 function addToFlow(from, to) {
   const key = `${from} ${to}`;
-  flows.set(key, { from, to, workers: (flows.get(key)?.workers ?? 0) + 1, atMs: cluster.nowMs });
+  flows.set(key, { from, to, workers: (flows.get(key)?.workers ?? 0) + (cluster.store?.stride ?? 1), atMs: cluster.nowMs });
 }
 
 function dotSeries(sectors, stride) {
-  // A node that is cut off may still run the workers that it had.
-  const ghosts = ({ node }) => (node.state === 'CUT_OFF' ? Math.round((node.resumed + node.pending) / stride) : 0);
+  // Without a database, a node that is cut off may still run the workers that it had.
+  const ghosts = ({ node }) => (node.state === 'CUT_OFF' && !cluster.store ? Math.round((node.resumed + node.pending) / stride) : 0);
   const fits = spacing => sectors.every(sector => seats(sector, spacing).length >= sector.dots.length + ghosts(sector));
   const spacing = SPACINGS.find(fits) ?? SPACINGS.at(-1);
   const hollow = name => ({ color: 'transparent', borderColor: colour(name), borderWidth: spacing > 8 ? 1.5 : 1, opacity: 1 });
@@ -219,7 +222,8 @@ export function drawRing() {
   const byName = new Map(sectors.map(sector => [sector.node.name, sector]));
   const stride = 2 ** Math.max(0, Math.ceil(Math.log2(cluster.workers.size / (width < 600 ? 500 : 1400))));
   distribute(byName, stride);
-  byId('scale').textContent = stride === 1 ? '1 dot = 1 worker' : `1 dot ≈ ${stride} workers`;
+  const perDot = stride * (cluster.store?.stride ?? 1);
+  byId('scale').textContent = perDot === 1 ? '1 dot = 1 worker' : `1 dot ≈ ${number(perDot)} workers`;
   drawLabels(islands, sectors, width);
   chart.setOption({
     animation: !calm.matches, animationDuration: 300, animationDurationUpdate: 900, animationEasingUpdate: 'cubicInOut',

@@ -1,5 +1,6 @@
-/** The picture as of the last update. Each table maps a key to a row. `revision` grows when nodes or workers change. */
-export const cluster = { node: '', nowMs: 0, revision: 0, nodes: new Map(), workers: new Map(), points: new Map(), events: new Map() };
+/** The picture as of the last update. Each table maps a key to a row. `revision` grows when nodes or workers change.
+ * `store` is null without a database. With one, `workers` has no idle ids, and only one in `store.stride` running workers. */
+export const cluster = { node: '', nowMs: 0, revision: 0, store: null, nodes: new Map(), workers: new Map(), points: new Map(), events: new Map() };
 
 export const NODE_STATES = {
   UP: 'up', STARTING: 'starting', DRAINING: 'draining', SUSPECT: 'not responding', DEAD: 'dead', CUT_OFF: 'cut off', LEFT: 'left',

@@ -1,12 +1,16 @@
 package io.roster.node.admin.picture;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.NodeStatus.State;
+import io.roster.node.internal.metrics.StoreHealth;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FindingsTest {
@@ -55,6 +59,36 @@ class FindingsTest {
                 + "a is not ready (linked: no link to e); 1 worker is not running; "
                 + "a reaches c only through d; c is draining, 3 workers moved elsewhere, 2 to go; "
                 + "2 of 3 nodes are up, 2 workers running, 7 idle");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ''      | false | '' | ''    | good | 2 nodes are up, 1,200 workers running
+          refused | true  | '' | fsync | bad  | the store at db:1 cannot be reached: refused
+          ''      | true  | '' | fsync | bad  | a is cut off from the working side, and refuses calls to workers
+          ''      | false | c  | fsync | warn | c is not on the working side: check the connection to the store
+          ''      | false | '' | fsync | warn | the store may lose writes: fsync
+          """)
+  void the_verdict_names_the_most_serious_problem_of_the_store(ArgumentsAccessor row) {
+    var store =
+        new StoreHealth(
+            "db:1",
+            text(row, 0),
+            Boolean.parseBoolean(text(row, 1)),
+            List.of("a"),
+            List.of(text(row, 2)),
+            Map.of(),
+            text(row, 3).lines().toList());
+    var verdict = Findings.verdict("a", "", List.of(up("a"), up("c")), RUNNING, Optional.of(store));
+    assertThat(verdict.level()).isEqualTo(text(row, 4));
+    assertThat(verdict.headline()).isEqualTo(text(row, 5));
+  }
+
+  private static String text(ArgumentsAccessor row, int column) {
+    return String.valueOf(row.getString(column));
   }
 
   private static NodeStatus up(String name) {

@@ -1,0 +1,86 @@
+package io.roster.node.admin;
+
+import io.roster.core.internal.process.Request;
+import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.internal.metrics.StoreHealth;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Adapts the routes that need the database: they answer 503 while it is away, and the list of
+ * workers comes in pages. Other routes pass unchanged.
+ */
+record DatabaseRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
+  /** Shorter than the timeout of the commands and the page. */
+  private static final Duration READ_MAX = Duration.ofSeconds(5);
+
+  @Override
+  public void get(String path, Handler handler) {
+    Handler adapted =
+        switch (path) {
+          case "/workers" -> reading(request -> handler.answer(withLimit(request)));
+          case "/kept-states", "/kept-states/{worker}/{id}" -> reading(handler);
+          default -> handler;
+        };
+    routes.get(path, adapted);
+  }
+
+  @Override
+  public void post(String path, Handler handler) {
+    boolean needsStore = path.equals("/workers/{name}") || path.equals("/drain");
+    routes.post(path, needsStore ? whileUp(handler) : handler);
+  }
+
+  @Override
+  public void delete(String path, Handler handler) {
+    boolean needsStore = path.startsWith("/workers/") || path.startsWith("/kept-states/");
+    routes.delete(path, needsStore ? whileUp(handler) : handler);
+  }
+
+  private static Request withLimit(Request request) {
+    var query = new HashMap<>(request.query());
+    query.putIfAbsent("limit", Integer.toString(StandardRoutes.WORKERS_DEFAULT));
+    return new Request(request.segments(), query, request.body());
+  }
+
+  private Handler whileUp(Handler handler) {
+    return request -> {
+      NodeFleet.StoreStatus store = fleet.storeStatus().orElseThrow();
+      if (store.problem().isPresent()) {
+        return unavailable(StoreHealth.outage(store.location(), store.problem().get()));
+      }
+      try {
+        return handler.answer(request);
+      } catch (IllegalStateException e) {
+        return unavailable(String.valueOf(e.getMessage()));
+      }
+    };
+  }
+
+  /** A database that has just stopped answering blocks a read until the driver's timeout. */
+  private Handler reading(Handler handler) {
+    return whileUp(
+        request -> {
+          var read = new FutureTask<>(() -> handler.answer(request));
+          Thread.startVirtualThread(read);
+          try {
+            return read.get(READ_MAX.toNanos(), TimeUnit.NANOSECONDS);
+          } catch (TimeoutException e) {
+            String reason = "no answer within " + READ_MAX.toSeconds() + " s";
+            return unavailable(
+                StoreHealth.outage(fleet.storeStatus().orElseThrow().location(), reason));
+          } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+          }
+        });
+  }
+
+  private static Answer unavailable(String reason) {
+    return new Answer(503, Map.of("error", reason));
+  }
+}

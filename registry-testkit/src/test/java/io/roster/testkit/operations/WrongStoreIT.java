@@ -1,0 +1,114 @@
+package io.roster.testkit.operations;
+
+import static io.roster.testkit.operations.OperatedNodes.BUSY;
+import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
+import static io.roster.testkit.operations.OperatedNodes.eventually;
+import static io.roster.testkit.operations.OperatedNodes.sqlite;
+import static io.roster.testkit.operations.OperatedNodes.use;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.node.cli.Main;
+import io.roster.node.config.HostPort;
+import io.roster.testkit.cluster.ChildProcesses;
+import io.roster.testkit.postgres.LocalPostgres;
+import io.roster.testkit.requirement.Requirement;
+import io.roster.testkit.requirement.Requires;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Nodes whose store is wrong, or is not the store of their cluster. */
+@Tag("slow")
+@Timeout(180)
+class WrongStoreIT {
+  @AutoClose private final OperatedNodes nodes = new OperatedNodes();
+
+  @ParameterizedTest
+  @CsvSource({"one.db, two.db", "one.db, ''", "'', two.db"})
+  void the_younger_node_is_refused_and_the_older_one_keeps_its_states(
+      String older, String younger, @TempDir Path folder) throws Exception {
+    var a = nodes.start("a", older.isEmpty() ? "" : sqlite(folder.resolve(older)));
+    use(a, BUSY, 20);
+
+    var arguments = new ArrayList<>(List.of("--seeds", HostPort.of(a.gossipAddress()).toString()));
+    if (!younger.isEmpty()) {
+      arguments.addAll(List.of("--store", sqlite(folder.resolve(younger))));
+    }
+    var lines = failingNode(folder, arguments);
+
+    assertThat(lines.getLast())
+        .startsWith("roster: expected the same store (roster.store) on all nodes, got: ")
+        .contains(younger.isEmpty() ? "memory on node b" : younger + " on node b", "on node a");
+    assertThat(a.refused()).isNotDone();
+    for (int id = 0; id < 20; id++) {
+      var call = a.worker(BUSY, Integer.toString(id)).call(OperatedNodes.Add::new, TIMEOUT);
+      assertThat(call.orElseThrow()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void an_embedded_node_reports_the_refusal(@TempDir Path folder) throws Exception {
+    var a = nodes.start("a", sqlite(folder.resolve("one.db")));
+    var b = nodes.launch("b", sqlite(folder.resolve("two.db")), HostPort.of(a.gossipAddress()));
+
+    assertThat(b.refused()).succeedsWithin(TIMEOUT).asString().contains("the same store");
+    eventually().until(() -> a.view().readiness().ready());
+  }
+
+  @Test
+  void a_wrong_url_ends_the_command_with_one_line(@TempDir Path folder) throws Exception {
+    assertThat(failingNode(folder, List.of("--store", "jdbc:mysql://127.0.0.1/x?password=hunter2")))
+        .singleElement()
+        .asString()
+        .contains("jdbc:postgresql")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  @Requires(Requirement.POSTGRES)
+  void a_wrong_password_ends_the_command_with_one_line(@TempDir Path folder) throws Exception {
+    try (var postgres = LocalPostgres.start()) {
+      String store = postgres.url().replace(postgres.password(), "hunter2");
+      assertThat(failingNode(folder, List.of("--store", store)))
+          .singleElement()
+          .asString()
+          .contains("password authentication failed")
+          .doesNotContain("hunter2");
+    }
+  }
+
+  /** Runs {@code roster node}, and returns its output without the notice about the secret. */
+  private static List<String> failingNode(Path folder, List<String> arguments) throws Exception {
+    var command = new ArrayList<String>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(argument -> argument.startsWith("--"))
+        .forEach(command::add);
+    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
+    command.addAll(List.of(System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(List.of("node", "--name", "b", "--port", "0"));
+    command.addAll(arguments);
+    Path output = folder.resolve("output");
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.redirectOutput(output.toFile());
+    builder.environment().keySet().removeIf(name -> name.matches("ROSTER_.*|.*JAVA.*_OPTIONS"));
+    try (var children = ChildProcesses.open()) {
+      Process node = children.start(builder);
+      assertThat(node.waitFor(TIMEOUT.multipliedBy(2))).as(Files.readString(output)).isTrue();
+      assertThat(node.exitValue()).as(Files.readString(output)).isPositive();
+    }
+    assertThat(Files.readString(output)).doesNotContain("\tat ");
+    return Files.readAllLines(output).stream()
+        .filter(it -> !it.contains("no secret is set"))
+        .toList();
+  }
+}
