@@ -21,6 +21,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
+import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.names.NameEvent;
 import io.roster.worker.Durability;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -135,6 +137,40 @@ class DatabaseTest {
       assertThat(cluster.node().fleet().isDesired("words/0")).isFalse();
       assertThat(words.read(cluster.worker(words.perId, "0"))).isEmpty();
       assertThat(words.read(cluster.worker(words.perId, "1"))).containsExactly("new");
+    }
+  }
+
+  @Test
+  void an_id_can_be_started_again_as_soon_as_its_stop_returns() {
+    try (var cluster = start(3, words.perId)) {
+      Fleet fleet = cluster.node().fleet();
+      write(cluster.worker(words.perId, "x"), "old");
+
+      fleet.stop("words/x");
+      cluster.settle();
+
+      assertThat(fleet.start("words/x", words.perId, "")).isInstanceOf(WorkerStart.Started.class);
+      assertThat(fleet.start("words/x", words.perId, ""))
+          .isInstanceOf(WorkerStart.AlreadyDesired.class);
+      assertThat(words.read(cluster.worker(words.perId, "x"))).isEmpty();
+    }
+  }
+
+  @Test
+  void an_id_that_is_killed_in_each_start_fails_its_senders_and_keeps_no_name() {
+    var starts = new AtomicInteger();
+    words.onStart =
+        (worker, _) -> {
+          starts.incrementAndGet();
+          worker.self().system().exit(worker.self().pid(), ExitReason.killed());
+        };
+    try (var cluster = start(2, words.perId)) {
+      CallResult<?> cast = cluster.worker(words.perId, "x").cast(words.add("one"), TIMEOUT);
+      cluster.settle();
+
+      assertThat(failureOf(cast).toString()).contains("NotSent", "cannot start");
+      assertThat(starts).hasValue(1);
+      assertThat(cluster.node().names().names()).isEmpty();
     }
   }
 

@@ -137,8 +137,11 @@ class StoreOutageTest {
           database.commit(
               List.of(new Change(lease, name, Change.Kind.DELETE, 2, ByteString.EMPTY, List.of())));
 
-      assertThat(add(worker, "three", Scripted.TIMEOUT).join().orElseThrow())
-          .containsExactly("three");
+      CallFailure unstored = failureOf(add(worker, "three", Scripted.TIMEOUT).join());
+
+      assertThat(unstored.certainlyNotRun()).isFalse();
+      assertThat(add(worker, "four", Scripted.TIMEOUT).join().orElseThrow())
+          .containsExactly("four");
     }
   }
 }

@@ -61,6 +61,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     // names, groups and workers
     var arbiter = stops.push("arbiter", arbiter(gossip));
     arbiter.relayed(peer -> transport.relays().containsKey(peer));
+    arbiter.looking(database::isPresent);
     var store = ForwardingNameStore.start(arbiter.store(), transport);
     var ports =
         new NodePorts(
@@ -83,6 +84,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             services.types(),
             new WorkerResolver(services.names(), services.fleet()));
     if (services.fleet() instanceof ShardFleet shards) {
+      arbiter.looking(shards::isLooking);
       shards.whileOutside(side -> clients.sendAway(links.addressesOf(side)));
     }
     links.open(clients::members);

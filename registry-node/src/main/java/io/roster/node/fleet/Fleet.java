@@ -57,9 +57,11 @@ public interface Fleet extends Workers, AutoCloseable {
 
   /**
    * Stops a worker and deletes its state, without waiting. This node can start it again at once;
-   * other nodes can after the stop has reached them.
+   * other nodes can after the stop has reached them. With a database, it waits up to two seconds
+   * for the deletion of an id.
    *
    * @return whether the worker was desired
+   * @throws IllegalStateException for an id, if the database is away or this node is cut off
    */
   boolean stop(ProcessName name);
 

@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long FOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LOOKING_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
   private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(5);
 
   private final HazelcastOptions options;
@@ -80,6 +82,8 @@ public final class HazelcastArbiter implements AutoCloseable {
   private @Nullable Thread search;
 
   private long checks;
+
+  private volatile BooleanSupplier isLooking = () -> false;
 
   /** When this node last offered to found. Confined to the thread. */
   private long offeredNanos;
@@ -133,6 +137,11 @@ public final class HazelcastArbiter implements AutoCloseable {
    */
   public void relayed(Predicate<NodeName> isRelayed) {
     this.isRelayed = isRelayed;
+  }
+
+  /** Delays the founding of a Hazelcast cluster while this node may have others to meet. */
+  public void looking(BooleanSupplier isLooking) {
+    this.isLooking = isLooking;
   }
 
   /** The nodes missing from Hazelcast, if there is no other difference and names still work. */
@@ -344,7 +353,8 @@ public final class HazelcastArbiter implements AutoCloseable {
       }
       case FOUND -> {
         // Wait for other offers, because two founders would have to merge.
-        if (ticker.nowNanos() - offeredNanos >= FOUND_AFTER_NANOS) {
+        long waited = ticker.nowNanos() - offeredNanos;
+        if (waited >= (isLooking.getAsBoolean() ? LOOKING_NANOS_MAX : FOUND_AFTER_NANOS)) {
           startMember("founding");
         }
       }

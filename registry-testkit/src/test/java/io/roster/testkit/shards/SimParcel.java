@@ -81,7 +81,7 @@ final class SimParcel implements Parcel {
 
   @Override
   public void deliver(Pid process) {
-    if (kind == Kind.WAKE) {
+    if (kind != Kind.MESSAGE) {
       isAnswered = true;
     } else {
       at.deliver(process, this);

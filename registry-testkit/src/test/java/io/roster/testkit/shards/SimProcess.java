@@ -142,7 +142,9 @@ final class SimProcess implements Slot.Body {
   private List<Parcel> unhandled(Cue.Exit end) {
     boolean keepsCasts = end.isReplaced() || end.reason().equals(Slot.PASSIVATED);
     return Stream.concat(
-            output.stream().filter(it -> it.number > end.uncertain()).map(Output::parcel),
+            output.stream()
+                .filter(it -> it.number > end.uncertain() && !it.parcel.isCall)
+                .map(Output::parcel),
             mailbox.stream())
         .filter(parcel -> parcel.isCall || keepsCasts)
         .map(Parcel.class::cast)

@@ -20,6 +20,7 @@ import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -57,6 +58,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
 
   int side;
   int storeCuts;
+  Duration answerDelay = Duration.ZERO;
   boolean isAlive = true;
   boolean isLeaving;
 

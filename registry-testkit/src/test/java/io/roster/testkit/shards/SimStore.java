@@ -73,7 +73,8 @@ final class SimStore implements StoreClient {
           } else {
             T result = run(query);
             int millis = world.flakiness > 0 && world.random.nextInt(8) == 0 ? 1_200 : 2;
-            world.later(millis, () -> answer.accept(() -> reply.onResult(result)));
+            Runnable arrival = () -> answer.accept(() -> reply.onResult(result));
+            world.simulation.after(node.answerDelay, () -> world.later(millis, arrival));
           }
         });
   }

@@ -113,6 +113,7 @@ class WorkingSideTest {
 
     world.awaitCalm(world.nodes().subList(1, 3));
     assertThat(world.readAll(List.of(cut))).allMatch(read -> read.isAnswered);
+    world.simulation.runFor(Duration.ofMillis(100)); // the last announcement
     assertThat(cut.node.shards()).isEmpty();
     cut.storeCuts--;
     world.awaitCalm();

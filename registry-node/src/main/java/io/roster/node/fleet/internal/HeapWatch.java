@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import io.roster.node.fleet.internal.shard.Slot;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -7,9 +8,15 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Tells when the heap is tight, from what garbage collections have left. Not thread-safe. */
+/** Passivates workers when garbage collections leave the heap tight. Not thread-safe. */
 final class HeapWatch {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
 
   /** Of the heap: what is certainly alive, what may include garbage, and the goal. */
   private static final double LIVE_MAX = 0.70;
@@ -32,8 +39,32 @@ final class HeapWatch {
   private long lastLive;
   private long reliefNanos = System.nanoTime() - PAUSE_NANOS;
 
+  /** Passivates the least recently used workers with an id, if that is due. */
+  void relieve(WorkerRuntime runtime, Supplier<Stream<Slot>> slots) {
+    double share = excess();
+    if (share == 0) {
+      return;
+    }
+    long now = runtime.system.ticker().nowNanos();
+    long[] ages = withIds(slots.get()).mapToLong(it -> now - it.usedNanos()).sorted().toArray();
+    if (ages.length > 0) {
+      int kept = (int) (ages.length * (1 - share));
+      LOG.info(
+          "{}: the heap is tight; passivating {} workers early", runtime.self, ages.length - kept);
+      withIds(slots.get())
+          .filter(it -> now - it.usedNanos() >= ages[kept])
+          .forEach(ShardWorker::evict);
+    }
+  }
+
+  private static Stream<ShardWorker<?, ?, ?>> withIds(Stream<Slot> slots) {
+    return slots
+        .filter(slot -> !slot.lease().shard().isDeclared())
+        .map(slot -> (ShardWorker<?, ?, ?>) slot.body());
+  }
+
   /** The share of the running workers that should be passivated now; usually zero. */
-  double excess() {
+  private double excess() {
     long count = collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
     if (count == collections || System.nanoTime() - reliefNanos < PAUSE_NANOS) {
       return 0;
@@ -58,7 +89,7 @@ final class HeapWatch {
   }
 
   /** {@code live} is zero unless the old objects have just been collected. */
-  static double share(double live, double used) {
+  private static double share(double live, double used) {
     if (live > LIVE_MAX) {
       return (live - GOAL) / live;
     }

@@ -151,6 +151,6 @@ final class NameReports {
   }
 
   private boolean send(NodeId peer, ShardTraffic.Names names) {
-    return host.offer(peer, Lane.control(), names) instanceof Sent.Queued;
+    return host.links.offer(peer, Lane.control(), names) instanceof Sent.Queued;
   }
 }

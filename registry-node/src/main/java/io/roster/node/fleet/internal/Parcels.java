@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
@@ -46,7 +48,7 @@ final class Parcels implements Router.Host {
 
   private static final Logger LOG = LoggerFactory.getLogger(Parcels.class);
 
-  /** How long a cast or a stop waits for an owner. */
+  /** How long a cast waits for an owner. */
   private static final long CAST_NANOS = Duration.ofSeconds(30).toNanos();
 
   /** How long casts are refused here after another node has found a mailbox full. */
@@ -86,17 +88,17 @@ final class Parcels implements Router.Host {
 
   /** The request has its deadline. An {@link Encoded} body is a client's. */
   void call(Address to, Parcel.Kind kind, Request request, Object body) {
-    var _ = request.prepare(body, () -> host.processOf(to.worker));
+    var _ = request.prepare(body, () -> host.addresses.processOf(to.worker));
     host.router.send(to.shard, new Outgoing(to, kind, request, request.message()));
   }
 
   /** Returns the failure, if there is one at once. An {@link Encoded} body is a client's. */
-  Optional<CallFailure> cast(Address to, Parcel.Kind kind, Signal.Message message) {
+  Optional<CallFailure> cast(Address to, Signal.Message message) {
     CallFailure refusal = full.isEmpty() ? null : full.get(to.worker);
-    if (refusal != null && kind == Parcel.Kind.MESSAGE) {
+    if (refusal != null) {
       return Optional.of(refusal);
     }
-    var parcel = new Outgoing(to, kind, null, message);
+    var parcel = new Outgoing(to, Parcel.Kind.MESSAGE, null, message);
     parcel.sender = Thread.currentThread();
     host.router.send(to.shard, parcel);
     parcel.sender = null;
@@ -209,7 +211,8 @@ final class Parcels implements Router.Host {
   /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
   private void refuse(NodeId to, Letter letter, CallFailure failure) {
     var refusal = new ShardTraffic.Refusal(letter.worker(), letter.call(), failure);
-    var _ = letter.call() == 0 ? host.offer(to, Lane.data(0), refusal) : host.send(to, refusal);
+    var _ =
+        letter.call() == 0 ? host.links.offer(to, Lane.data(0), refusal) : host.send(to, refusal);
   }
 
   void onReturned(Letter letter) {
@@ -226,10 +229,11 @@ final class Parcels implements Router.Host {
   private Optional<Parcel> reread(Address to, Letter cast) {
     Contents contents = cast.contents();
     try {
-      Object body =
-          cast.kind() == Parcel.Kind.MESSAGE ? decode(contents, Optional.empty()) : NO_BODY;
-      var message = new Signal.Message(body).withTrace(contents.traceparent());
-      return Optional.of(new Outgoing(to, cast.kind(), null, message));
+      Object body = decode(contents, Optional.empty());
+      var message =
+          Signal.Message.withBudget(body, contents.budgetMillis())
+              .withTrace(contents.traceparent());
+      return Optional.of(new Outgoing(to, Parcel.Kind.MESSAGE, null, message));
     } catch (CodecException e) {
       warn(to.worker, new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
       return Optional.empty();
@@ -339,7 +343,10 @@ final class Parcels implements Router.Host {
           request == null
               ? send(owner, letter)
               : request.transmit(owner, laneKey(to.shard), () -> send(owner, letter));
-      if (result instanceof SendResult.ConnectionLost) {
+      // Nobody would learn that a cast which has waited is refused, so it waits longer.
+      boolean isUnwatched = request == null && !Thread.currentThread().equals(sender);
+      if (result instanceof SendResult.ConnectionLost
+          || (isUnwatched && result instanceof SendResult.Overloaded)) {
         return false;
       }
       if (!(result instanceof SendResult.Delivered)) {
@@ -349,7 +356,7 @@ final class Parcels implements Router.Host {
     }
 
     private Contents contents() throws CodecException {
-      long budget = request == null ? 0 : message.budgetMillis();
+      long budget = message.budgetMillis();
       if (kind != Kind.MESSAGE) {
         return new Contents("", ByteString.EMPTY, false, budget, "");
       }
@@ -360,7 +367,7 @@ final class Parcels implements Router.Host {
     }
 
     private SendResult send(NodeId owner, Letter letter) {
-      return switch (host.offer(owner, laneOf(to.shard), letter)) {
+      return switch (host.links.offer(owner, laneOf(to.shard), letter)) {
         case Sent.Queued() -> SendResult.delivered();
         case Sent.NotConnected() -> new SendResult.ConnectionLost(owner.name());
         case Sent.Overloaded(long buffered) ->
@@ -371,8 +378,8 @@ final class Parcels implements Router.Host {
 
     @Override
     public void deliver(Pid process) {
-      if (request != null && kind == Kind.WAKE) {
-        var _ = request.reply(process);
+      if (kind != Kind.MESSAGE) {
+        var _ = requireNonNull(request).reply(process);
         return;
       }
       Object body;
@@ -452,7 +459,7 @@ final class Parcels implements Router.Host {
 
     @Override
     public void deliver(Pid process) {
-      if (letter.kind() == Kind.WAKE) {
+      if (letter.kind() != Kind.MESSAGE) {
         var _ = gateway.offer(new Alias(from, letter.call()), new Signal.Message(process));
         return;
       }

@@ -15,6 +15,7 @@ import io.roster.net.codec.Encoded;
 import io.roster.net.internal.call.CallerFuture;
 import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.internal.shard.Parcel.Kind;
+import io.roster.node.internal.text.Words;
 import io.roster.worker.WorkerRef;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,6 +36,9 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
   /** Longer timeouts would overflow. */
   private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
+  private static final Duration STOP_WAIT = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
   private ProcessSystem system() {
     return host.runtime.system;
   }
@@ -50,7 +54,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
     for (Duration rest = timeout; ; ) {
       Request request = Request.of(system()).within(rest);
       Pid caller = request.from();
-      if (caller.serial() != 0 && caller.equals(host.processOf(to.worker()))) {
+      if (caller.serial() != 0 && caller.equals(host.addresses.processOf(to.worker()))) {
         return CallResult.failed(new CallFailure.CallingSelf(caller));
       }
       host.parcels.call(to, Kind.MESSAGE, request, build.apply(ReplyTo.of(system(), request)));
@@ -154,7 +158,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
     } else {
       // The sender does not learn the result of a delayed send, so this predicts it.
       failure =
-          host.processOf(to.worker()).node().equals(system().node())
+          host.addresses.processOf(to.worker()).node().equals(system().node())
               ? Optional.empty()
               : codec
                   .refusalOf(message, host.runtime.messageBytesMax, _ -> true)
@@ -226,6 +230,33 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
     host.parcels.call(to, Kind.WAKE, request, Parcels.NO_BODY);
   }
 
+  /**
+   * Deletes the id. Waits briefly for its owner to confirm that, and follows an owner that fails
+   * meanwhile. A later repeat could delete what the caller has written since.
+   *
+   * @throws IllegalStateException if the stop is refused
+   */
+  void stop() {
+    long startNanos = System.nanoTime();
+    while (true) {
+      Request request = Request.of(system()).expiringAfter(STOP_TIMEOUT);
+      boolean isOwn =
+          request.from().serial() != 0
+              && request.from().equals(host.addresses.processOf(to.worker()));
+      var done = new CompletableFuture<Outcome>();
+      request.whenDone(done::complete);
+      host.parcels.call(to, Kind.STOP, request, Parcels.NO_BODY);
+      Duration rest = isOwn ? Duration.ZERO : STOP_WAIT.minusNanos(System.nanoTime() - startNanos);
+      Outcome outcome = Waits.await(done, rest, new Outcome.Replied(null));
+      if (!(outcome instanceof Outcome.Refused(SendResult.ConnectionLost _))) {
+        if (CallResult.of(outcome) instanceof CallResult.Failed<?>(CallFailure failure)) {
+          throw new IllegalStateException("cannot stop " + this + ": " + Words.of(failure));
+        }
+        return;
+      }
+    }
+  }
+
   @Override
   public void call(Request request, Encoded message) {
     host.parcels.call(to, Kind.MESSAGE, request, message);
@@ -233,7 +264,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
 
   @Override
   public Optional<CallFailure> send(Signal.Message message) {
-    return host.parcels.cast(to, Kind.MESSAGE, message);
+    return host.parcels.cast(to, message);
   }
 
   @Override

@@ -102,7 +102,8 @@ final class RunningWorkers {
       return;
     }
     String text = WorkerFailures.describe(reason);
-    if (slot.lease().shard().isDeclared() && !reason.equals(Slot.REPLACED)) {
+    boolean mayLoop = slot.lease().shard().isDeclared() || !hasServed;
+    if (mayLoop && !reason.equals(Slot.REPLACED)) {
       var _ = delayRestart(slot.name(), text);
     }
     if (!reason.isExpected()) {

@@ -12,8 +12,8 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
-import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
+import io.roster.net.internal.call.CallerFuture;
 import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.FleetStats;
@@ -21,7 +21,6 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.internal.text.Words;
@@ -68,6 +67,11 @@ public final class ShardFleet implements NodeFleet {
     return fleet;
   }
 
+  /** Whether the database lists nodes that this one may yet meet, or has not been read. */
+  public boolean isLooking() {
+    return host.node.hasStrangers();
+  }
+
   /** {@code listener} gets the working side often, while this node is cut off from it. */
   public void whileOutside(Consumer<Set<NodeId>> listener) {
     host.whileOutside(listener);
@@ -95,7 +99,7 @@ public final class ShardFleet implements NodeFleet {
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
     ProcessName name = runtime.nameOf(type, id);
     return type.isPerId()
-        ? routed(host.shardOf(type.alias(), name), name, "")
+        ? routed(host.addresses.shardOf(type.alias(), name), name, "")
         : routed(ShardId.declared(name), name, type.alias());
   }
 
@@ -105,8 +109,9 @@ public final class ShardFleet implements NodeFleet {
 
   /** Empty if the name is not a worker's, or another process has it. */
   private <M> Optional<RoutedRef<M>> routed(ProcessName name) {
-    return host.shardOf(name)
-        .filter(_ -> host.otherOwner(name).isEmpty())
+    return host.addresses
+        .shardOf(name)
+        .filter(_ -> host.addresses.otherOwner(name).isEmpty())
         .map(shard -> routed(shard, name, ""));
   }
 
@@ -148,7 +153,7 @@ public final class ShardFleet implements NodeFleet {
       ProcessName name, Optional<Pid> gone, Duration timeout) {
     Optional<RoutedRef<Object>> worker = routed(name);
     if (worker.isPresent()) {
-      return worker.get().locate(gone, timeout);
+      return outsideLocks(worker.get().locate(gone, timeout));
     }
     Optional<Pid> owner = runtime.ports.names().whereis(name);
     return CompletableFuture.completedFuture(
@@ -160,7 +165,17 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public CompletableFuture<CallResult<Pid>> locateDeclared(
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
-    return routed(ShardId.declared(name), name, workerType).locate(gone, timeout);
+    return outsideLocks(routed(ShardId.declared(name), name, workerType).locate(gone, timeout));
+  }
+
+  /** A wake is answered under the lock of its shard, where no code of a program may run. */
+  private static <T> CompletableFuture<T> outsideLocks(CompletableFuture<T> woken) {
+    if (woken.isDone()) {
+      return woken;
+    }
+    var result = new CallerFuture<T>();
+    var _ = woken.thenAccept(value -> result.complete(() -> value));
+    return result.cancelling(() -> woken.cancel(false));
   }
 
   // Starts and stops
@@ -195,7 +210,7 @@ public final class ShardFleet implements NodeFleet {
 
   private void startId(
       WorkerType<?, ?, ?> type, ProcessName name, CompletableFuture<WorkerStart> result) {
-    var worker = routed(host.shardOf(type.alias(), name), name, "");
+    var worker = routed(host.addresses.shardOf(type.alias(), name), name, "");
     var _ =
         host.store
             .ask(store -> store.exists(type.alias(), name))
@@ -205,7 +220,7 @@ public final class ShardFleet implements NodeFleet {
                         ? CompletableFuture.completedFuture(
                             new WorkerStart.AlreadyDesired(
                                 type.alias(), host.names.table.whereis(name)))
-                        : worker.wake(startTimeout).thenApply(ShardFleet::startOf))
+                        : outsideLocks(worker.wake(startTimeout)).thenApply(ShardFleet::startOf))
             .exceptionally(e -> new WorkerStart.Failed(String.valueOf(e.getCause())))
             .thenAccept(result::complete);
   }
@@ -219,19 +234,13 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public boolean stop(ProcessName name) {
-    ShardId shard = host.shardOf(name).orElseGet(() -> ShardId.declared(name));
+    ShardId shard = host.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     boolean wasDesired = isDesired(name);
     if (shard.isDeclared()) {
       host.router.suspend(shard);
       host.execute(() -> host.node.undeclare(name));
     } else {
-      var to = new Parcels.Address(shard, name, "");
-      host.parcels
-          .cast(to, Parcel.Kind.STOP, new Signal.Message(Parcels.NO_BODY))
-          .ifPresent(
-              failure -> {
-                throw new IllegalStateException("cannot stop " + name + ": " + Words.of(failure));
-              });
+      routed(shard, name, "").stop();
     }
     return wasDesired;
   }
@@ -245,7 +254,7 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public boolean isWorker(ProcessName name) {
-    return host.shardOf(name).isPresent();
+    return host.addresses.shardOf(name).isPresent();
   }
 
   @Override
@@ -270,7 +279,7 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public Optional<NodeName> placeOf(ProcessName name) {
-    return host.shardOf(name).flatMap(stored::placeOf);
+    return host.addresses.shardOf(name).flatMap(stored::placeOf);
   }
 
   @Override
@@ -301,7 +310,7 @@ public final class ShardFleet implements NodeFleet {
             host.running.stats(
                 host.node.shards().stream().mapToInt(Shard::size).sum(),
                 host.node.moves(),
-                host.framesRefused.get()),
+                host.links.framesRefused.get()),
         new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0));
   }
 

@@ -17,18 +17,11 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
-import io.roster.net.transport.Feature;
-import io.roster.net.transport.Frame;
-import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
-import io.roster.net.transport.Transport;
-import io.roster.net.wire.WireException;
-import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.Ring;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
-import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
@@ -37,10 +30,7 @@ import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.fleet.internal.wire.FleetWire;
-import io.roster.node.fleet.internal.wire.ShardWire;
 import io.roster.node.names.NameEvent;
-import io.roster.node.names.claim.Claim;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,8 +38,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -92,23 +81,18 @@ final class ShardHost implements ShardNode.Host {
   final Parcels parcels;
   final Router router;
   final ShardNode node;
+  final ShardAddresses addresses;
+  final ShardLinks links;
   final Declarations starts;
   final ShardDrain drain;
   final PendingCalls pending = new PendingCalls();
-  final AtomicLong framesRefused = new AtomicLong();
 
   /** The arguments of a worker with an id. */
   final ByteString emptyArgs;
 
-  private final Transport transport;
   private final Membership membership;
   private final HeapWatch heap = new HeapWatch();
   private final long startNanos;
-
-  /** The linked nodes that have the same store, and all that have named theirs. */
-  private final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
-
-  private final Set<NodeId> heard = ConcurrentHashMap.newKeySet();
 
   private volatile Optional<String> outage = Optional.empty();
   private volatile Consumer<Set<NodeId>> whileOutside = _ -> {};
@@ -117,17 +101,18 @@ final class ShardHost implements ShardNode.Host {
   private boolean isAdmitted;
   private boolean isTickDue;
   private long sentAwayNanos;
+  private long sweptNanos;
   private boolean hasLoggedProblem;
   private Timers.Scheduled timer = () -> false;
-  private ShardNode.Standing standing = ShardNode.Standing.JOINING;
+  private boolean isWorking;
 
   ShardHost(WorkerRuntime runtime, ShardSetup setup, FleetOptions options) {
     this.runtime = runtime;
     this.setup = setup;
-    transport = runtime.ports.transport();
     membership = runtime.ports.membership();
     startNanos = runtime.now();
     sentAwayNanos = startNanos;
+    sweptNanos = startNanos;
     try {
       emptyArgs = runtime.ports.messages().encodeValue(String.class, "");
     } catch (CodecException e) {
@@ -140,6 +125,8 @@ final class ShardHost implements ShardNode.Host {
     parcels = new Parcels(this);
     router = new Router(runtime.system.node(), parcels);
     node = new ShardNode(runtime.system.node(), setup.database().shardsPerType(), router, this);
+    addresses = new ShardAddresses(runtime, node, names.table, setup.database().shardsPerType());
+    links = new ShardLinks(this);
     starts = new Declarations(this, options.startTimeout());
     drain = new ShardDrain(this);
   }
@@ -151,8 +138,7 @@ final class ShardHost implements ShardNode.Host {
           tickSoon();
           node.reviewAll();
         });
-    transport.onFrames(Feature.FLEET, this::onFrame);
-    transport.onLinks(Transport.LinkListener.of(this::onLinkUp, this::onLinkDown));
+    links.listen();
     membership.subscribe(event -> execute(() -> onMember(event.member())));
     setup.beforeMonitors().subscribe(this::releaseNames);
     var _ = runtime.ports.names().watchAll(this::onName);
@@ -191,7 +177,7 @@ final class ShardHost implements ShardNode.Host {
     drain.tick();
     watchStore();
     watchStanding();
-    relieveHeap();
+    heap.relieve(runtime, this::slots);
   }
 
   private void admitIfDue() {
@@ -206,7 +192,8 @@ final class ShardHost implements ShardNode.Host {
             .filter(id -> !id.equals(runtime.system.node()))
             .toList();
     boolean looks = others.isEmpty() && setup.hasSeeds() && age < ADMIT_ALONE_NANOS;
-    if (age >= ADMIT_NANOS_MAX || (age >= ADMIT_NANOS && !looks && heard.containsAll(others))) {
+    if (age >= ADMIT_NANOS_MAX
+        || (age >= ADMIT_NANOS && !looks && links.heard.containsAll(others))) {
       isAdmitted = true;
       node.admit();
     }
@@ -228,7 +215,8 @@ final class ShardHost implements ShardNode.Host {
         LOG.info("{}: the store answers again", runtime.self);
       }
     }
-    if (outage.isPresent() || before.isPresent()) {
+    if (outage.isPresent() ? runtime.now() - sweptNanos >= TICK.toNanos() : before.isPresent()) {
+      sweptNanos = runtime.now();
       Optional<CallFailure> failure = outage.map(CallFailure.NotSent::new);
       slots().forEach(slot -> slot.expire(failure));
     }
@@ -240,15 +228,14 @@ final class ShardHost implements ShardNode.Host {
       sentAwayNanos = runtime.now();
       whileOutside.accept(node.side());
     }
-    if (now != standing && standing != ShardNode.Standing.JOINING) {
+    if (isWorking != (now == ShardNode.Standing.WORKING)) {
+      isWorking = !isWorking;
       LOG.info(
-          "{}: {}",
+          "{}: runs {}; the working side is {}",
           runtime.self,
-          now == ShardNode.Standing.WORKING
-              ? "runs workers again"
-              : "runs no workers now; the working side is " + node.side());
+          isWorking ? "workers" : "no workers",
+          new TreeSet<>(node.side()));
     }
-    standing = now;
   }
 
   /** {@code listener} gets the working side again and again, while this node is cut off from it. */
@@ -256,30 +243,8 @@ final class ShardHost implements ShardNode.Host {
     whileOutside = listener;
   }
 
-  /** Passivates the least recently used workers. */
-  private void relieveHeap() {
-    double share = heap.excess();
-    if (share == 0) {
-      return;
-    }
-    long now = runtime.system.ticker().nowNanos();
-    long[] ages = workers().mapToLong(worker -> now - worker.usedNanos()).sorted().toArray();
-    if (ages.length > 0) {
-      int kept = (int) (ages.length * (1 - share));
-      LOG.info(
-          "{}: the heap is tight; passivating {} workers early", runtime.self, ages.length - kept);
-      workers().filter(it -> now - it.usedNanos() >= ages[kept]).forEach(ShardWorker::evict);
-    }
-  }
-
   Stream<Slot> slots() {
     return node.shards().stream().flatMap(shard -> shard.slots().stream());
-  }
-
-  private Stream<ShardWorker<?, ?, ?>> workers() {
-    return slots()
-        .filter(slot -> !slot.lease().shard().isDeclared())
-        .map(slot -> (ShardWorker<?, ?, ?>) slot.body());
   }
 
   /** Why the store does not answer, if it does not. */
@@ -290,56 +255,6 @@ final class ShardHost implements ShardNode.Host {
   static boolean isDue(long deadlineNanos) {
     return deadlineNanos != Signal.Message.NO_DEADLINE
         && deadlineNanos - System.nanoTime() < DUE_NANOS;
-  }
-
-  // Addresses
-
-  /** The type with ids that a name belongs to. A declared worker of that name goes first. */
-  Optional<WorkerType<?, ?, ?>> perIdType(ProcessName name) {
-    String text = name.value();
-    int slash = text.indexOf('/');
-    WorkerType<?, ?, ?> type = slash < 1 ? null : runtime.types.get(text.substring(0, slash));
-    return type != null && type.isPerId() && slash + 1 < text.length()
-        ? Optional.of(type)
-        : Optional.empty();
-  }
-
-  ShardId shardOf(String type, ProcessName worker) {
-    return ShardId.of(type, worker, setup.database().shardsPerType());
-  }
-
-  /** Empty unless this node knows the name as a worker's. */
-  Optional<ShardId> shardOf(ProcessName name) {
-    ShardId declared = ShardId.declared(name);
-    if (node.directory.find(declared).isPresent()) {
-      return Optional.of(declared);
-    }
-    int slash = name.value().indexOf('/');
-    if (slash < 1 || slash + 1 == name.value().length()) {
-      return Optional.empty();
-    }
-    // A node without the type's module forwards the messages of clients too.
-    ShardId shard = shardOf(name.value().substring(0, slash), name);
-    return perIdType(name).isPresent() || node.directory.find(shard).isPresent()
-        ? Optional.of(shard)
-        : Optional.empty();
-  }
-
-  /** The pid of no process if this node knows none. */
-  Pid processOf(ProcessName worker) {
-    return names.table.whereis(worker).orElseGet(() -> Pid.outside(runtime.system.node()));
-  }
-
-  private Optional<Slot> slotOf(ProcessName worker) {
-    return shardOf(worker).flatMap(node::find).flatMap(shard -> shard.find(worker));
-  }
-
-  /** The owner of a name, if that is no worker. */
-  Optional<Pid> otherOwner(ProcessName name) {
-    Optional<Pid> owner = runtime.ports.names().whereis(name);
-    return owner.isEmpty() || owner.equals(names.table.whereis(name))
-        ? Optional.empty()
-        : runtime.ports.names().claim(name).filter(it -> it.id().number() >= 0).map(Claim::owner);
   }
 
   // Events
@@ -364,7 +279,7 @@ final class ShardHost implements ShardNode.Host {
     }
   }
 
-  private void releaseNames(NodeId failed) {
+  void releaseNames(NodeId failed) {
     names.table.hide(failed);
     execute(
         () -> {
@@ -380,103 +295,9 @@ final class ShardHost implements ShardNode.Host {
       return;
     }
     runtime.failures.onRunning(name);
-    if (otherOwner(name).isPresent()) {
-      slotOf(name).ifPresent(slot -> slot.body().requestStop(NAME_TAKEN));
+    if (addresses.otherOwner(name).isPresent()) {
+      addresses.slotOf(name).ifPresent(slot -> slot.body().requestStop(NAME_TAKEN));
     }
-  }
-
-  private void onLinkUp(NodeId peer) {
-    runtime.send(peer.name(), new FleetMessage.Store(setup.database().id()));
-  }
-
-  private void onLinkDown(NodeId peer) {
-    peers.remove(peer);
-    heard.remove(peer);
-    if (!runtime.isUp(peer)) {
-      releaseNames(peer);
-    }
-    execute(() -> node.onLinkDown(peer));
-  }
-
-  private void onStore(NodeId peer, String id) {
-    if (id.equals(setup.database().id())) {
-      peers.add(peer);
-      execute(
-          () -> {
-            node.onLinkUp(peer);
-            names.onLinkUp(peer);
-          });
-    } else if (!heard.contains(peer)) {
-      runtime.onOtherStore(
-          peer, setup.database().location(), id.isEmpty() ? "memory" : "another database");
-    }
-    heard.add(peer);
-  }
-
-  private void onFrame(NodeId from, Frame frame) {
-    try {
-      ShardTraffic traffic = ShardWire.decode(frame.payload()).orElse(null);
-      if (traffic != null) {
-        onTraffic(from, traffic);
-        return;
-      }
-      switch (FleetWire.decode(frame.payload())) {
-        case FleetMessage.Store(String id) -> onStore(from, id);
-        case FleetMessage.Digest _ -> onStore(from, "");
-        case FleetMessage.Probe probe -> runtime.probes.deliver(probe);
-        case FleetMessage.CallFailed failed -> runtime.probes.deliver(failed);
-        case FleetMessage.Failed(var name, String reason, var kind) ->
-            runtime.failures.add(name, reason, kind == FleetMessage.Failed.Kind.CANNOT_START);
-        default -> {} // from a node without a database
-      }
-    } catch (WireException e) {
-      framesRefused.incrementAndGet();
-      LOG.warn("fleet: dropped an invalid frame from {}: {}", from, e.getMessage());
-    }
-  }
-
-  private void onTraffic(NodeId from, ShardTraffic traffic) {
-    switch (traffic) {
-      case ShardTraffic.Letter letter -> parcels.onLetter(from, letter);
-      case ShardTraffic.Returned(var letter) -> parcels.onReturned(letter);
-      case ShardTraffic.Refusal refusal -> parcels.onRefusal(refusal);
-      case ShardTraffic.Marker(Header lease, boolean isBack) when isBack ->
-          router.onMarker(lease.shard(), lease.epoch());
-      case ShardTraffic.Marker marker -> send(from, new ShardTraffic.Marker(marker.lease(), true));
-      case ShardTraffic.Names(boolean isFirst, boolean isLast, var updates) -> {
-        // Not on the part: a reply may follow, and its receiver may look the name up.
-        names.table.onReport(from, isFirst, isLast, updates);
-        names.table.announceEvents();
-      }
-      case ShardTraffic.FirstStart start -> execute(() -> starts.onFirstStart(from, start));
-      case ShardTraffic.NewKept(var worker) -> slotOf(worker).ifPresent(Slot::load);
-      case ShardMessage message -> execute(() -> node.onMessage(from, message));
-    }
-  }
-
-  // Sending
-
-  /** Sends a frame that may be refused. */
-  Sent offer(NodeId to, Lane lane, ShardTraffic traffic) {
-    return transport.isLinked(to)
-        ? transport.send(to.name(), lane, new Frame(Feature.FLEET, ShardWire.encode(traffic)))
-        : new Sent.NotConnected();
-  }
-
-  /** Sends a frame that is lost only with the link. */
-  @Override
-  public Sent send(NodeId to, ShardTraffic traffic) {
-    Lane lane =
-        switch (traffic) {
-          case ShardTraffic.Returned(var letter) -> Parcels.laneOf(letter.shard());
-          case ShardTraffic.Marker marker -> Parcels.laneOf(marker.lease().shard());
-          case ShardMessage.Forwarded(Header lease) -> Parcels.laneOf(lease.shard());
-          default -> Lane.control();
-        };
-    return transport.isLinked(to)
-        ? transport.sendOrBreak(
-            to.name(), lane, new Frame(Feature.FLEET, ShardWire.encode(traffic)))
-        : new Sent.NotConnected();
   }
 
   // The surroundings of the node and its shards
@@ -526,7 +347,12 @@ final class ShardHost implements ShardNode.Host {
 
   @Override
   public Set<NodeId> peers() {
-    return peers;
+    return links.peers;
+  }
+
+  @Override
+  public Sent send(NodeId to, ShardTraffic traffic) {
+    return links.send(to, traffic);
   }
 
   @Override
@@ -579,7 +405,7 @@ final class ShardHost implements ShardNode.Host {
 
   @Override
   public Optional<String> refusal(ProcessName worker) {
-    Optional<Pid> other = otherOwner(worker);
+    Optional<Pid> other = addresses.otherOwner(worker);
     return other.isPresent()
         ? Optional.of(
             "the name %s belongs to process %s, which is not a worker"
@@ -597,8 +423,8 @@ final class ShardHost implements ShardNode.Host {
     var notice = new ShardTraffic.NewKept(state.name());
     Runnable announce =
         () -> {
-          peers.forEach(peer -> send(peer, notice));
-          onTraffic(runtime.system.node(), notice);
+          links.peers.forEach(peer -> send(peer, notice));
+          links.onTraffic(runtime.system.node(), notice);
         };
     execute(() -> node.keep(lease, state, announce));
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Pid;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +49,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   private static final ByteString NO_STATE_BYTES = ByteString.copyFromUtf8("\0never");
 
   private static final Snapshot NO_STATE = StateSnapshot.of(NO_STATE_BYTES).encoded;
+
+  private static final ExitReason NOT_STORED =
+      new ExitReason.Shutdown("replaced after its handler had run, before its state was stored");
 
   private enum Control {
     NUDGE,
@@ -74,6 +79,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   /** Whether the slot knows that it runs. That waits for the continuation of {@code init}. */
   private boolean isStarted;
 
+  private Set<String> mergedIds = Set.of();
   private @Nullable ExitReason stopRequest;
 
   /** After a failed start: what the callers hear whose messages it holds. */
@@ -87,6 +93,8 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   private volatile List<Parcel> unhandled = List.of();
   private volatile Timers.@Nullable Scheduled idleTimer;
+  private volatile boolean isNameReleased;
+  private volatile boolean isExited;
   private volatile boolean isNudged;
   private volatile boolean isFlushSet;
   private volatile boolean hasIdSlot;
@@ -217,7 +225,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   /** Takes steps until the slot says wait. Returns whether that is why it has returned. */
   private boolean work(Object item) {
-    while (!hasCrashed()) {
+    while (!hasCrashed() && !isExited) {
       boolean needsRestart = isStarted && !server.isStarted();
       if (stopRequest != null && held.size() == 0 && !needsRestart) {
         stopOnRequest(stopRequest);
@@ -330,6 +338,10 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     }
     var stored = row.state().filter(it -> type.isMovable() && !it.equals(NO_STATE_BYTES));
     Init<S> init = startServer(args, stored);
+    if (!system.isAlive(pid())) {
+      isExited = true; // killed meanwhile
+      return;
+    }
     if (init instanceof Init.Ok<S>) {
       publish();
       host.running.onStarted(slot, !isNew);
@@ -371,7 +383,12 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   private void publish() {
     isPublished = true;
-    host.names.add(new WorkerNames.Update(name, pid().serial(), slot.lease().epoch(), startMicros));
+    Pid process = pid();
+    host.names.add(
+        new WorkerNames.Update(name, process.serial(), slot.lease().epoch(), startMicros));
+    if (!system.isAlive(process)) {
+      host.names.remove(name, process, false); // it was killed before it had the name
+    }
   }
 
   @Override
@@ -390,6 +407,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   private void merge(List<Kept> states) {
     var merged = new ArrayList<String>();
     for (Kept other : states) {
+      if (mergedIds.contains(other.id())) {
+        continue; // read before the write that deletes it
+      }
       try {
         if (merged.isEmpty() && server.isStarted() && other.baseHash() == slot.stateHash()) {
           server.adopt(other.state());
@@ -401,6 +421,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
         LOG.warn("worker {}: cannot merge the unsaved state of node {}", name, other.node(), e);
       }
     }
+    mergedIds = Set.copyOf(Sets.union(mergedIds, Set.copyOf(merged)));
     slot.merged(merged, state());
   }
 
@@ -421,7 +442,12 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   }
 
   private boolean passivate() {
-    return !isDeclared() && slot.passivate(() -> held.size() == 0 && hosted.isMailboxEmpty());
+    if (isDeclared() || !slot.passivate(() -> held.size() == 0 && hosted.isMailboxEmpty())) {
+      return false;
+    }
+    host.names.remove(name, pid(), false); // early, because a message to its pid could be lost
+    isNameReleased = true;
+    return true;
   }
 
   /** While the store is away, callers learn that just before their timeouts. */
@@ -455,6 +481,8 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     } else if (end instanceof Cue.Exit exit) {
       output.forget(exit.uncertain()).forEach(call -> self.refuse(call, WRITE_UNCERTAIN));
       var messages = new ArrayList<>(output.drop(0));
+      messages.forEach(call -> self.refuse(call, NOT_STORED));
+      messages.removeIf(message -> message.monitor() != null || message.hasDeadline());
       var _ = held.keepOnlyOthers();
       messages.addAll(held.drain(0));
       unhandled = messages.stream().flatMap(it -> passOn(it, exit).stream()).toList();
@@ -464,16 +492,15 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   /** As in OTP, a process that has stopped itself loses its casts. */
   private Optional<Parcel> passOn(Signal.Message message, Cue.Exit exit) {
-    Ref call = message.monitor();
-    if (call == null) {
-      boolean isKept = exit.isReplaced() || exit.reason().equals(Slot.PASSIVATED);
-      return isKept ? host.parcels.takeBack(slot, message) : Optional.empty();
-    }
-    if (refusal != null) {
-      fleet.probes.refuse(OpenCalls.addressOf(call), refusal);
+    String why = refusal;
+    if (why != null && (message.monitor() != null || message.hasDeadline())) {
+      calls.callerOf(message).ifPresent(call -> fleet.probes.refuse(call, why));
       return Optional.empty();
     }
-    return host.parcels.takeBack(slot, message);
+    boolean keepsCasts = exit.isReplaced() || exit.reason().equals(Slot.PASSIVATED);
+    return message.monitor() != null || keepsCasts
+        ? host.parcels.takeBack(slot, message)
+        : Optional.empty();
   }
 
   /** Another process may run already, and this one may have a state that was not stored. */
@@ -487,11 +514,14 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     if (!process.equals(pid())) {
       return;
     }
+    isExited = true;
     Timers.Scheduled timer = idleTimer;
     if (timer != null) {
       var _ = timer.cancel();
     }
-    host.names.remove(name, process, reason instanceof ExitReason.Moved);
+    if (!isNameReleased) {
+      host.names.remove(name, process, reason instanceof ExitReason.Moved);
+    }
     if (!hasFailedToStart) {
       host.running.onExited(slot, reason, hasServed);
     }

@@ -11,6 +11,7 @@ import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -224,14 +226,20 @@ final class StoreLanes implements StoreClient {
         fail(batch, e);
         return;
       }
-      for (int i = 0; i < batch.size(); i++) {
+      Iterator<R> result = results.iterator();
+      answer(batch, reply -> reply.onResult(result.next()));
+      resume();
+    }
+
+    /** Survives an error too: a lane that stops would leave this node's shards without writes. */
+    private void answer(List<Item<I, R>> items, Consumer<Reply<R>> how) {
+      for (Item<I, R> item : items) {
         try {
-          batch.get(i).reply.onResult(results.get(i));
-        } catch (RuntimeException e) {
-          LOG.error("cannot pass on a result of the store", e);
+          how.accept(item.reply);
+        } catch (Throwable thrown) {
+          LOG.error("cannot pass on a result of the store", thrown);
         }
       }
-      resume();
     }
 
     private List<Item<I, R>> take(Predicate<I> fits, int countMax) {
@@ -251,7 +259,7 @@ final class StoreLanes implements StoreClient {
         List<R> results = call.run(batch.stream().map(Item::request).toList());
         failure = null;
         return results;
-      } catch (RuntimeException | OutOfMemoryError e) {
+      } catch (RuntimeException | Error e) {
         LOG.error("a call to the store has failed", e);
         throw new StoreException(e.getClass().getName(), true, e);
       } finally {
@@ -267,8 +275,8 @@ final class StoreLanes implements StoreClient {
       var _ = part.timers().after(RETRY_DELAY, this::resume);
       if (!isClosed) {
         var unsent = new StoreException(reason, false, cause);
-        batch.forEach(item -> item.reply.onFailure(cause));
-        waiting.forEach(item -> item.reply.onFailure(unsent));
+        answer(batch, reply -> reply.onFailure(cause));
+        answer(waiting, reply -> reply.onFailure(unsent));
       }
     }
   }

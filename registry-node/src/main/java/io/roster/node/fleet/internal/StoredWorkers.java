@@ -80,7 +80,7 @@ final class StoredWorkers implements KeptStates {
   }
 
   boolean isDesired(ProcessName name) {
-    ShardId shard = host.shardOf(name).orElse(null);
+    ShardId shard = host.addresses.shardOf(name).orElse(null);
     return shard != null
         && (shard.isDeclared()
             || host.names.table.whereis(name).isPresent()
@@ -131,7 +131,8 @@ final class StoredWorkers implements KeptStates {
         .filter(name -> host.node.directory.find(ShardId.declared(name)).isEmpty())
         .forEach(
             name ->
-                host.shardOf(name)
+                host.addresses
+                    .shardOf(name)
                     .map(shard -> viewOfId(shard.name(), name, 0))
                     .filter(view -> !view.isIdle())
                     .ifPresent(all::add));
@@ -159,7 +160,13 @@ final class StoredWorkers implements KeptStates {
   private WorkerView viewOfId(String type, ProcessName name, long generation) {
     Optional<Pid> pid = host.names.table.whereis(name);
     return new WorkerView(
-        name, type, generation, pid, placeOf(host.shardOf(type, name)), false, pid.isEmpty());
+        name,
+        type,
+        generation,
+        pid,
+        placeOf(host.addresses.shardOf(type, name)),
+        false,
+        pid.isEmpty());
   }
 
   /** Reads the counts and warnings again, unless they are recent or the store is away. */

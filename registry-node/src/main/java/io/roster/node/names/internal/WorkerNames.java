@@ -49,6 +49,10 @@ public final class WorkerNames {
     Pid pid() {
       return new Pid(source.node, serial);
     }
+
+    boolean isLaterThan(Entry other) {
+      return epoch == other.epoch ? serial > other.serial : epoch > other.epoch;
+    }
   }
 
   private final Source own;
@@ -78,6 +82,11 @@ public final class WorkerNames {
 
   public Stream<ProcessName> names() {
     return entries.keySet().stream();
+  }
+
+  /** Whether a claim is from such a table, and not from a registration. */
+  public static boolean isWorker(Claim claim) {
+    return claim.id().number() < 0;
   }
 
   private static Claim claimOf(ProcessName name, Entry entry) {
@@ -156,7 +165,7 @@ public final class WorkerNames {
     entries.compute(
         update.name,
         (name, before) -> {
-          if (before != null && before.source.isUp && before.epoch > next.epoch) {
+          if (before != null && before.source.isUp && before.isLaterThan(next)) {
             return before;
           }
           events.add(new Event(name, before == null ? null : before.pid(), next.pid()));

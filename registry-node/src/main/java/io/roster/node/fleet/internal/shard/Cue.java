@@ -29,7 +29,8 @@ public sealed interface Cue {
 
   /**
    * Exits, and passes the messages that it has not handled to {@link Slot#exited}. So it does with
-   * those whose output was not released, which have left no trace in the store.
+   * the casts whose output was not released, which have left no trace in the store. Such calls fail
+   * as "may have run", because their handlers have.
    *
    * @param uncertain the messages up to this number may have been stored, and must not run again
    * @param isReplaced whether another process may run already, so that this one must send nothing

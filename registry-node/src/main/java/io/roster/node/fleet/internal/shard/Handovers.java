@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.shard;
 
+import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A handler may wait for a paused worker. So a shard that does not come to rest continues, and
- * gets more time at the next attempt. If the target does not take it, the source opens it again.
+ * is tried again later. If the target does not take it, the source opens it again.
  */
 final class Handovers {
 
@@ -118,7 +119,10 @@ final class Handovers {
       return false;
     }
     var move = new Move(shard.lease(), target, Stage.PAUSING, host.nowNanos());
-    move.deadlineNanos = host.nowNanos() + (PAUSE_NANOS << retry.attempts);
+    // All callers of the shard wait meanwhile. Only a leaving node has to be that patient.
+    int doublings =
+        node.placement.isLeaving(node.self) ? retry.attempts : Math.min(1, retry.attempts);
+    move.deadlineNanos = host.nowNanos() + (PAUSE_NANOS << doublings);
     move.weight += shard.size();
     moving += move.weight;
     leaving.put(id, move);
@@ -239,9 +243,17 @@ final class Handovers {
     }
     Shard shard = opened.get();
     enter(move, Stage.ARRIVING, FORWARD_NANOS);
-    List<Long> serials = shard.receive(move.workers).stream().map(Pid::serial).toList();
-    var taken = new ShardMessage.Taken(move.lease, shard.lease().epoch(), serials);
-    if (!(host.send(move.peer, taken) instanceof Sent.Queued)) {
+    long epoch = shard.lease().epoch();
+    Optional<ShardMessage> taken =
+        shard
+            .receive(move.workers)
+            .map(
+                pids ->
+                    new ShardMessage.Taken(move.lease, epoch, Lists.transform(pids, Pid::serial)));
+    // Told otherwise, the source finds that it has lost the shard, and gives its messages back.
+    if (!(host.send(move.peer, taken.orElse(new ShardMessage.Declined(move.lease)))
+            instanceof Sent.Queued)
+        || taken.isEmpty()) {
       arrive(move);
     }
     return true;

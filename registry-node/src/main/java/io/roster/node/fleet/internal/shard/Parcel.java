@@ -33,7 +33,7 @@ public interface Parcel {
   /** Sends it to the owner of {@code lease}, another node. Returns false if there is no link. */
   boolean transmit(Header lease);
 
-  /** Puts a message into the mailbox of a local process, or answers a wake. */
+  /** Puts a message into the mailbox of a local process, or answers a wake or a stop. */
   void deliver(Pid process);
 
   /** Returns it to the router of its sender, because {@code lease} takes no more messages. */

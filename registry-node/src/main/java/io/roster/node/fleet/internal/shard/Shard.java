@@ -110,7 +110,7 @@ public final class Shard {
     return true;
   }
 
-  private boolean takesParcels() {
+  boolean takesParcels() {
     return phase == Phase.OPEN || phase == Phase.PAUSED;
   }
 
@@ -161,9 +161,13 @@ public final class Shard {
     return !slots.isEmpty();
   }
 
-  /** Creates the successors of workers that move here. */
-  synchronized List<Pid> receive(List<ProcessName> workers) {
-    return workers.stream().map(worker -> add(worker, true).pid()).toList();
+  /** Creates the successors of workers that move here. Empty if the node is full. */
+  synchronized Optional<List<Pid>> receive(List<ProcessName> workers) {
+    try {
+      return Optional.of(workers.stream().map(worker -> add(worker, true).pid()).toList());
+    } catch (IllegalStateException _) {
+      return Optional.empty();
+    }
   }
 
   /** Whether all workers that have moved here run. */

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.shard;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -21,11 +23,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,6 +117,10 @@ public final class ShardNode {
   private final Witness witness;
   private final Handovers handovers;
   private final Errands errands;
+
+  /** Many of these must not delay an opening. */
+  private final Errands unsaved;
+
   private final Map<ShardId, Shard> shards = new ConcurrentHashMap<>();
 
   /** Shards that may have to be opened, started or moved. */
@@ -127,8 +135,8 @@ public final class ShardNode {
   /** Lost shards whose workers have not all exited, and since when. */
   private final Map<Shard, Long> lingering = new LinkedHashMap<>();
 
-  /** Shards whose header is being read. */
-  private final Set<ShardId> sought = new HashSet<>();
+  /** Shards whose header is being read, with the generation that was known before. */
+  private final Map<ShardId, Long> sought = new HashMap<>();
 
   /** The other nodes that are up. */
   private final Set<NodeId> reached = new HashSet<>();
@@ -139,6 +147,7 @@ public final class ShardNode {
 
   private volatile Standing standing = Standing.JOINING;
   private volatile boolean isStoreAway;
+  private volatile boolean hasStrangers = true;
   private volatile Set<NodeId> side = Set.of();
   private boolean isAdmitted;
   private boolean hasRead;
@@ -151,6 +160,8 @@ public final class ShardNode {
 
   /** An opening was refused because this node is not on the side. */
   private boolean awaitsRoll;
+
+  private record Keeping(Header lease, Kept state, Runnable done) {}
 
   private record Declaring(WorkerStore.Declaration worker, Consumer<Header> done) {}
 
@@ -168,9 +179,11 @@ public final class ShardNode {
   private final Errands.Kind<Header, List<Header>> burials =
       new Errands.Kind<>(
           all -> store -> removeExactly(store, all), (_, gone) -> toBury.addAll(gone));
-  private final Errands.Kind<ShardId, List<Header>> lookups =
+  private final Errands.Kind<Keeping, List<Keeping>> keepings =
       new Errands.Kind<>(
-          all -> store -> store.headers(all), (all, found) -> onFound(all, found, sought));
+          all -> store -> keep(store, all), (_, kept) -> kept.forEach(it -> it.done.run()));
+  private final Errands.Kind<ShardId, List<Header>> lookups =
+      new Errands.Kind<>(all -> store -> store.headers(all), this::onFound);
   private final Errands.Kind<Boolean, List<Header>> readings =
       new Errands.Kind<>(_ -> WorkerStore::headers, (_, all) -> onRead(all));
 
@@ -183,6 +196,7 @@ public final class ShardNode {
     witness = new Witness(self, host.nowNanos());
     handovers = new Handovers(this, host);
     errands = new Errands(host.store());
+    unsaved = new Errands(host.store());
     beatNanos = host.nowNanos();
     changedNanos = host.nowNanos();
   }
@@ -204,6 +218,11 @@ public final class ShardNode {
     return side;
   }
 
+  /** Whether the store may have nodes that are alive and no members. */
+  public boolean hasStrangers() {
+    return hasStrangers;
+  }
+
   public boolean isStoreAway() {
     return isStoreAway;
   }
@@ -214,7 +233,11 @@ public final class ShardNode {
 
   /** Whether no shard is here or on its way. */
   public boolean isEmpty() {
-    return shards.isEmpty() && busy.isEmpty() && errands.isIdle();
+    return shards.isEmpty()
+        && busy.isEmpty()
+        && errands.isIdle()
+        && unsaved.isIdle()
+        && lingering.isEmpty();
   }
 
   // Inputs. The host calls tick soon after any of them.
@@ -249,10 +272,7 @@ public final class ShardNode {
   public void onLinkUp(NodeId peer) {
     var _ = host.send(peer, new ShardMessage.Types(placement.typesOf(self)));
     List<Header> open =
-        shards.values().stream()
-            .filter(shard -> shard.phase() == Phase.OPEN || shard.phase() == Phase.PAUSED)
-            .map(Shard::lease)
-            .toList();
+        shards.values().stream().filter(Shard::takesParcels).map(Shard::lease).toList();
     inParts(open).forEach(part -> host.send(peer, new ShardMessage.Owns(part)));
     isReadDue = true;
   }
@@ -269,7 +289,10 @@ public final class ShardNode {
         leases.forEach(this::learn);
         leases.stream().filter(it -> !directory.isBuried(it)).forEach(router::onOwner);
       }
-      case ShardMessage.Learned(var headers) -> headers.forEach(this::learn);
+      case ShardMessage.Learned(var headers) -> {
+        headers.forEach(this::learn);
+        headers.forEach(this::announceIfOpen);
+      }
       case ShardMessage.Gone(var headers) -> headers.forEach(this::onGone);
       case ShardMessage.SideChanged() -> beatNanos = host.nowNanos();
       case ShardMessage.Handover step -> handovers.onMessage(from, step);
@@ -290,7 +313,14 @@ public final class ShardNode {
 
   /** Parcels wait for a shard. A declared worker may not exist. */
   public void onHolding(ShardId shard) {
-    if (shard.isDeclared() && directory.find(shard).isEmpty() && sought.add(shard)) {
+    if (shard.isDeclared() && directory.find(shard).isEmpty()) {
+      seek(shard);
+    }
+  }
+
+  private void seek(ShardId shard) {
+    long known = directory.find(shard).map(Header::generation).orElse(0L);
+    if (sought.putIfAbsent(shard, known) == null) {
       errands.add(lookups, shard, shard);
     }
   }
@@ -329,17 +359,23 @@ public final class ShardNode {
 
   /** Stores a state for the next owner of its shard. */
   public void keep(Header lease, Kept state, Runnable done) {
-    StoreClient.Query<Boolean> query =
-        store -> {
-          boolean exists =
-              store.headers(List.of(lease.shard())).stream()
-                  .anyMatch(header -> header.generation() == lease.generation());
-          if (exists) {
-            store.keep(state);
-          }
-          return exists;
-        };
-    errands.add(new Errands.Kind<>(_ -> query, (_, _) -> done.run()), lease.shard(), state);
+    unsaved.add(keepings, state.name(), new Keeping(lease, state, done));
+  }
+
+  /** Leaves out declared workers that have ended. */
+  private static List<Keeping> keep(WorkerStore store, List<Keeping> all) throws StoreException {
+    var generations = new HashMap<ShardId, Long>();
+    store
+        .headers(all.stream().map(it -> it.lease.shard()).distinct().toList())
+        .forEach(header -> generations.put(header.shard(), header.generation()));
+    var kept = new ArrayList<Keeping>();
+    for (Keeping next : all) {
+      if (Objects.equals(generations.get(next.lease.shard()), next.lease.generation())) {
+        store.keep(next.state);
+        kept.add(next);
+      }
+    }
+    return kept;
   }
 
   /** Gives up all shards now, without waiting for their workers. */
@@ -370,6 +406,9 @@ public final class ShardNode {
     long readAfter = waiting.isEmpty() ? READ_NANOS : READ_SOON_NANOS;
     if (!directory.isReading() && (isReadDue || now - readNanos >= readAfter)) {
       isReadDue = false;
+      // Their owners answer with an announcement, which the router may have missed.
+      waiting.forEach(shard -> directory.find(shard).ifPresent(toShare::add));
+      toShare.forEach(this::announceIfOpen);
       directory.beginReading();
       errands.add(readings, true, true);
     }
@@ -381,6 +420,7 @@ public final class ShardNode {
     }
     flush();
     errands.run();
+    unsaved.run();
     return !waiting.isEmpty() || !handovers.isIdle();
   }
 
@@ -395,7 +435,9 @@ public final class ShardNode {
         roll -> {
           awaitsRoll = false;
           witness.onRoll(roll, reached, host.nowNanos()).ifPresent(this::propose);
-          witness.strangers(host.nowNanos()).forEach(host::meet);
+          List<NodeTable.Presence> strangers = witness.strangers(host.nowNanos());
+          hasStrangers = !strangers.isEmpty();
+          strangers.forEach(host::meet);
         });
   }
 
@@ -478,7 +520,7 @@ public final class ShardNode {
 
   /** Returns false if the shard needs another look later. */
   private boolean reconcile(ShardId id) {
-    if (busy.contains(id) || sought.contains(id) || handovers.isMoving(id)) {
+    if (busy.contains(id) || sought.containsKey(id) || handovers.isMoving(id)) {
       return true;
     }
     Shard shard = shards.get(id);
@@ -553,7 +595,7 @@ public final class ShardNode {
       awaitsRoll |= opening.over() == (header == null ? 0 : header.epoch());
       find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());
-      onStored(id, header);
+      onStored(id, header, opening.next().generation());
     }
   }
 
@@ -578,9 +620,17 @@ public final class ShardNode {
 
   void serve(Shard shard, Header lease) {
     shard.open(lease);
-    toAnnounce.add(lease);
-    router.onOwner(lease);
+    announceIfOpen(lease);
     review(lease.shard());
+  }
+
+  private void announceIfOpen(Header lease) {
+    if (find(lease.shard())
+        .filter(it -> it.lease().equals(lease) && it.takesParcels())
+        .isPresent()) {
+      toAnnounce.add(lease);
+      router.onOwner(lease);
+    }
   }
 
   /** Stops the workers of a shard that cannot move, and then releases it. */
@@ -607,9 +657,7 @@ public final class ShardNode {
       stopping.remove(shard);
       lingering.put(shard, host.nowNanos());
       handovers.onLost(id);
-      if (sought.add(id)) {
-        errands.add(lookups, id, id);
-      }
+      seek(id);
     }
   }
 
@@ -620,21 +668,36 @@ public final class ShardNode {
   }
 
   private void onReleased(List<Header> leases, List<Header> stored) {
-    onFound(Lists.transform(leases, Header::shard), stored, busy);
+    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
+    for (Header lease : leases) {
+      busy.remove(lease.shard());
+      onStored(lease.shard(), current.get(lease.shard()), lease.generation());
+    }
   }
 
   // Headers
 
-  private void onFound(List<ShardId> asked, List<Header> stored, Set<ShardId> pending) {
+  private void onFound(List<ShardId> asked, List<Header> stored) {
     Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
     for (ShardId id : asked) {
-      pending.remove(id);
-      onStored(id, current.get(id));
+      onStored(id, current.get(id), requireNonNull(sought.remove(id)));
     }
   }
 
-  /** Takes what the store has just said about a shard, and tells the other nodes. */
-  private void onStored(ShardId id, @Nullable Header header) {
+  /**
+   * Takes what the store has just said about a shard, and tells the other nodes.
+   *
+   * @param generation the one that this node knew when it asked
+   */
+  private void onStored(ShardId id, @Nullable Header header, long generation) {
+    long answered = header == null ? generation : header.generation();
+    if (directory
+        .find(id)
+        .filter(it -> it.generation() != generation && it.generation() != answered)
+        .isPresent()) {
+      seek(id); // it was declared again while the answer was on its way
+      return;
+    }
     if (header != null && directory.isBuried(header)) {
       errands.add(burials, id, header); // the node that has stopped it may have failed
     } else if (header != null) {

@@ -34,7 +34,7 @@ public sealed interface ShardTraffic
       Contents contents)
       implements ShardTraffic {}
 
-  /** The message of a letter. {@code budgetMillis} is zero for a cast. */
+  /** The message of a letter. {@code budgetMillis} is zero without a deadline. */
   record Contents(
       String type, ByteString value, boolean isFromClient, long budgetMillis, String traceparent) {
     public static final Contents NONE = new Contents("", ByteString.EMPTY, false, 0, "");

@@ -159,7 +159,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
   void take(Parcel parcel) {
     boolean isOver = ending != null || stop != null || !body.isAlive();
-    if (isOver || (parcel.kind() == Parcel.Kind.WAKE && !isUp())) {
+    if (isOver || (isWake(parcel) && !isUp())) {
       addWaiting(parcel);
     } else if (parcel.kind() == Parcel.Kind.STOP) {
       stop = parcel;
@@ -168,6 +168,10 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     } else {
       parcel.deliver(body.pid());
     }
+  }
+
+  private static boolean isWake(Parcel parcel) {
+    return parcel.kind() == Parcel.Kind.WAKE;
   }
 
   private boolean isUp() {
@@ -540,7 +544,10 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
             } else {
               body.onRejected(result);
               // Its messages would meet the same refusal again.
-              isUncertain |= result == Change.Result.REFUSED;
+              if (result == Change.Result.REFUSED) {
+                isUncertain = true;
+                latest = stored;
+              }
               lose(new ExitReason.Crashed("the store has not taken its state: " + result));
             }
           });
@@ -566,18 +573,24 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
         }
       } else if (write.kind() != Change.Kind.CONFIRM) {
         isDeleted = true;
-        stop = null;
+        if (stop != null) {
+          stop.deliver(body.pid());
+          stop = null;
+        }
       }
       writing = null;
     }
-    body.release(count);
-    endWrite(
-        () -> {
-          released = count;
-          if (isDeleted && shard.lease().shard().isDeclared()) {
-            shard.lose(STOPPED);
-          }
-        });
+    try {
+      body.release(count);
+    } finally {
+      endWrite(
+          () -> {
+            released = count;
+            if (isDeleted && shard.lease().shard().isDeclared()) {
+              shard.lose(STOPPED);
+            }
+          });
+    }
   }
 
   @Override
@@ -629,7 +642,13 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     }
     body.onRemoved(isDeleted);
     var parcels = new ArrayList<>(takeWaiting());
-    if (stop != null && !isUncertain) {
+    if (!isUp() && shard.takesParcels() && !isStopped() && !PASSIVATED.equals(ending)) {
+      // Each wake would start another process that ends in the same way.
+      var failure = Shard.cannotStart(name, "its process has exited: " + ending);
+      parcels.stream().filter(Slot::isWake).forEach(wake -> wake.fail(failure));
+      parcels.removeIf(Slot::isWake);
+    }
+    if (stop != null && !(isUncertain && deletes)) {
       parcels.addFirst(stop);
     }
     return shard.remove(this, parcels);

@@ -1,0 +1,145 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.wire.FleetWire;
+import io.roster.node.fleet.internal.wire.ShardWire;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends and receives the frames of shards, and knows which nodes share the store. Thread-safe. */
+final class ShardLinks {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardLinks.class);
+
+  /** The linked nodes that have the same store. */
+  final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
+
+  /** The linked nodes that have named their store. */
+  final Set<NodeId> heard = ConcurrentHashMap.newKeySet();
+
+  final AtomicLong framesRefused = new AtomicLong();
+
+  private final ShardHost host;
+  private final WorkerRuntime runtime;
+  private final Transport transport;
+
+  ShardLinks(ShardHost host) {
+    this.host = host;
+    runtime = host.runtime;
+    transport = runtime.ports.transport();
+  }
+
+  void listen() {
+    transport.onFrames(Feature.FLEET, this::onFrame);
+    transport.onLinks(Transport.LinkListener.of(this::onLinkUp, this::onLinkDown));
+  }
+
+  private void onLinkUp(NodeId peer) {
+    runtime.send(peer.name(), new FleetMessage.Store(host.setup.database().id()));
+  }
+
+  private void onLinkDown(NodeId peer) {
+    peers.remove(peer);
+    heard.remove(peer);
+    if (!runtime.isUp(peer)) {
+      host.releaseNames(peer);
+    }
+    host.execute(() -> host.node.onLinkDown(peer));
+  }
+
+  private void onStore(NodeId peer, String id) {
+    if (id.equals(host.setup.database().id())) {
+      peers.add(peer);
+      host.execute(
+          () -> {
+            host.node.onLinkUp(peer);
+            host.names.onLinkUp(peer);
+          });
+    } else if (!heard.contains(peer)) {
+      runtime.onOtherStore(
+          peer, host.setup.database().location(), id.isEmpty() ? "memory" : "another database");
+    }
+    heard.add(peer);
+  }
+
+  private void onFrame(NodeId from, Frame frame) {
+    try {
+      ShardTraffic traffic = ShardWire.decode(frame.payload()).orElse(null);
+      if (traffic != null) {
+        onTraffic(from, traffic);
+        return;
+      }
+      switch (FleetWire.decode(frame.payload())) {
+        case FleetMessage.Store(String id) -> onStore(from, id);
+        case FleetMessage.Digest _ -> onStore(from, "");
+        case FleetMessage.Probe probe -> runtime.probes.deliver(probe);
+        case FleetMessage.CallFailed failed -> runtime.probes.deliver(failed);
+        case FleetMessage.Failed(var name, String reason, var kind) ->
+            runtime.failures.add(name, reason, kind == FleetMessage.Failed.Kind.CANNOT_START);
+        default -> {} // from a node without a database
+      }
+    } catch (WireException e) {
+      framesRefused.incrementAndGet();
+      LOG.warn("fleet: dropped an invalid frame from {}: {}", from, e.getMessage());
+    }
+  }
+
+  /** Takes a message of any node, including this one. */
+  void onTraffic(NodeId from, ShardTraffic traffic) {
+    switch (traffic) {
+      case ShardTraffic.Letter letter -> host.parcels.onLetter(from, letter);
+      case ShardTraffic.Returned(var letter) -> host.parcels.onReturned(letter);
+      case ShardTraffic.Refusal refusal -> host.parcels.onRefusal(refusal);
+      case ShardTraffic.Marker(Header lease, boolean isBack) when isBack ->
+          host.router.onMarker(lease.shard(), lease.epoch());
+      case ShardTraffic.Marker marker -> send(from, new ShardTraffic.Marker(marker.lease(), true));
+      case ShardTraffic.Names(boolean isFirst, boolean isLast, var updates) -> {
+        // Not on the part: a reply may follow, and its receiver may look the name up.
+        host.names.table.onReport(from, isFirst, isLast, updates);
+        host.names.table.announceEvents();
+      }
+      case ShardTraffic.FirstStart start ->
+          host.execute(() -> host.starts.onFirstStart(from, start));
+      case ShardTraffic.NewKept(var worker) -> host.addresses.slotOf(worker).ifPresent(Slot::load);
+      case ShardMessage message -> host.execute(() -> host.node.onMessage(from, message));
+    }
+  }
+
+  // Sending
+
+  /** Sends a frame that may be refused. */
+  Sent offer(NodeId to, Lane lane, ShardTraffic traffic) {
+    return transport.isLinked(to)
+        ? transport.send(to.name(), lane, new Frame(Feature.FLEET, ShardWire.encode(traffic)))
+        : new Sent.NotConnected();
+  }
+
+  /** Sends a frame that is lost only with the link. */
+  Sent send(NodeId to, ShardTraffic traffic) {
+    Lane lane =
+        switch (traffic) {
+          case ShardTraffic.Returned(var letter) -> Parcels.laneOf(letter.shard());
+          case ShardTraffic.Marker marker -> Parcels.laneOf(marker.lease().shard());
+          case ShardMessage.Forwarded(Header lease) -> Parcels.laneOf(lease.shard());
+          default -> Lane.control();
+        };
+    return transport.isLinked(to)
+        ? transport.sendOrBreak(
+            to.name(), lane, new Frame(Feature.FLEET, ShardWire.encode(traffic)))
+        : new Sent.NotConnected();
+  }
+}
