@@ -3,6 +3,8 @@ package io.roster.testkit.drill.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Range;
+import io.roster.testkit.requirement.Requirement;
+import io.roster.testkit.requirement.Requires;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,5 +36,26 @@ class WorkerDrillIT {
         .allMatch(complaint -> complaint.contains("took too long"), "only late replies");
     assertThat(verdict.faults()).isEqualTo(3);
     assertThat(verdict.acknowledged()).isGreaterThan(1_000);
+  }
+
+  @Test
+  @Timeout(600)
+  @Requires({Requirement.NETNS, Requirement.POSTGRES})
+  void workers_in_postgresql_have_one_history_through_all_faults() throws Exception {
+    var options =
+        new WorkerDrillOptions(
+            3,
+            List.of(WorkerFault.values()),
+            Duration.ZERO,
+            Range.singleton(Duration.ofMillis(4_500)),
+            1,
+            StoreChoice.POSTGRES);
+
+    var verdict = WorkerDrill.run(options, logs, System.err::println);
+
+    assertThat(verdict.isSafe()).as("%s", verdict.toJson()).isTrue();
+    assertThat(verdict.faults()).isEqualTo(WorkerFault.values().length);
+    assertThat(verdict.reads().answered()).isPositive();
+    assertThat(verdict.passivations()).isPositive();
   }
 }
