@@ -1,5 +1,6 @@
 package io.roster.demo;
 
+import com.google.common.collect.Maps;
 import io.roster.demo.cluster.DemoCluster;
 import io.roster.demo.input.ChatInput;
 import io.roster.demo.load.Rooms;
@@ -20,7 +21,10 @@ import java.util.stream.Collectors;
  */
 final class Demo {
 
-  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
+  private static final List<String> SURVIVORS = List.of("a", "c", "d");
+
+  /** Only ends a demo that is stuck. No check depends on how fast the cluster recovers. */
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
   /** The time to look at each state on the page. The load continues meanwhile. */
   private static final Duration SHOW = Duration.ofSeconds(3);
@@ -38,7 +42,7 @@ final class Demo {
   /** All nodes must be running. */
   static DemoResult run(ChatInput input, DemoCluster cluster, Progress progress)
       throws InterruptedException {
-    int faults = cluster.canSplit() ? 3 : 1;
+    int faults = cluster.canSplit() ? 4 : 2;
     try (var left = cluster.client("a");
         var right = cluster.client("c");
         var traffic = new Traffic(List.of(Rooms.of(left), Rooms.of(right)), input, faults)) {
@@ -52,10 +56,12 @@ final class Demo {
     Optional<String> failure = Optional.empty();
     try {
       load();
-      kill();
+      killOne();
       if (cluster.canSplit()) {
         split();
+        heal();
       }
+      killAll();
     } catch (IllegalStateException e) {
       // The posts so far are still accounted for.
       failure = Optional.of(String.valueOf(e.getMessage()));
@@ -76,13 +82,14 @@ final class Demo {
         "%d senders post to %d rooms as fast as they can, through nodes a and c"
             .formatted(traffic.load().size(), Traffic.LOAD_ROOMS));
     await("a reply from every room", () -> roomsOn("") == 0);
+    await("rooms on every node", () -> DemoCluster.NODES.stream().allMatch(it -> roomsOn(it) > 0));
     Thread.sleep(SHOW);
     progress.detail("rooms on each node: " + placement());
   }
 
-  private void kill() throws InterruptedException {
+  private void killOne() throws InterruptedException {
     long rooms = roomsOn("b");
-    progress.step("kill -9 %d: node b dies with %d rooms".formatted(cluster.kill("b"), rooms));
+    progress.step("%s: node b dies with %d rooms".formatted(kill(List.of("b")), rooms));
     traffic.releaseInput();
     var took = await("the rooms of b on other nodes", () -> roomsOn("b") == 0);
     progress.detail("after %s they answer from other nodes: %s".formatted(took, placement()));
@@ -93,33 +100,67 @@ final class Demo {
     progress.step("the network splits: a and d on one side, c on the other");
     cluster.isolate("c");
     traffic.releaseInput();
-    List<Sender> left = traffic.load(0).stream().filter(it -> it.node().equals("c")).toList();
-    List<Sender> right = traffic.load(1).stream().filter(it -> !it.node().equals("c")).toList();
+    List<Sender> working = traffic.load(0);
+    List<Sender> cutOff = traffic.load(1);
     try {
+      var hasPosted = postsAgain(working);
       var took =
           await(
-              "each side to take over rooms of the other",
+              "all rooms on a and d",
               () ->
-                  left.stream().anyMatch(it -> !it.node().equals("c"))
-                      && right.stream().anyMatch(it -> it.node().equals("c")));
-      progress.detail("after %s each side runs its own copy of the rooms".formatted(took));
-      long leftBefore = Traffic.sum(traffic.load(0));
-      long rightBefore = Traffic.sum(traffic.load(1));
+                  hasPosted.getAsBoolean()
+                      && working.stream().noneMatch(it -> it.node().equals("c")));
+      progress.detail("after %s the larger side, a and d, runs all rooms".formatted(took));
+      await("c to refuse posts", () -> cutOff.stream().anyMatch(it -> it.refusal().isPresent()));
+      progress.detail("c refuses posts as certainly not run, so a room never has two histories");
+      long workingBefore = Traffic.sum(working);
+      long cutOffBefore = Traffic.sum(cutOff);
       Thread.sleep(SHOW);
       progress.detail(
           String.format(
               Locale.ROOT,
-              "both sides keep working: %,d posts on a and d, %,d on c",
-              Traffic.sum(traffic.load(0)) - leftBefore,
-              Traffic.sum(traffic.load(1)) - rightBefore));
+              "in %d s, %,d posts are accepted through a and %,d through c, whose senders retry",
+              SHOW.toSeconds(),
+              Traffic.sum(working) - workingBefore,
+              Traffic.sum(cutOff) - cutOffBefore));
     } finally {
       cluster.heal();
     }
+  }
+
+  private void heal() throws InterruptedException {
     progress.step("the network heals");
     traffic.releaseInput();
-    var took = await("one process for each room", () -> roomsByNode().size() == Traffic.LOAD_ROOMS);
-    progress.detail("after %s each room has one process again".formatted(took));
+    var hasPosted = postsAgain(traffic.load());
+    var took = await("posts and rooms on c", () -> hasPosted.getAsBoolean() && roomsOn("c") > 0);
+    progress.detail("after %s c accepts posts and runs rooms again".formatted(took));
     Thread.sleep(SHOW);
+  }
+
+  private void killAll() throws InterruptedException {
+    progress.step("%s: all nodes die at once".formatted(kill(SURVIVORS)));
+    traffic.releaseInput();
+    var hasPosted = postsAgain(traffic.load());
+    progress.detail("only the SQLite file is left; a, c and d start again");
+    cluster.start(SURVIVORS);
+    progress.step("the nodes are ready");
+    var took = await("a reply from every room", hasPosted);
+    progress.detail("after %s every room continues from its stored state".formatted(took));
+    Thread.sleep(SHOW);
+  }
+
+  /** Returns the equivalent shell command. */
+  private String kill(List<String> nodes) throws InterruptedException {
+    return cluster.kill(nodes).stream()
+        .map(String::valueOf)
+        .collect(Collectors.joining(" ", "kill -9 ", ""));
+  }
+
+  /** Holds when each sender has posted after this call. A reply may be under way now. */
+  private static BooleanSupplier postsAgain(List<Sender> senders) {
+    var before = Maps.toMap(senders, Sender::acknowledged);
+    return () ->
+        before.entrySet().stream().allMatch(it -> it.getKey().acknowledged() > it.getValue() + 1);
   }
 
   /** Returns how long it took. */

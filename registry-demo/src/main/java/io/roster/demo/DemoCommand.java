@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,11 +18,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code roster demo}: chat rooms that survive the loss of a node and a network split. */
+/**
+ * {@code roster demo}: chat rooms that survive a killed node, a network split, and all nodes
+ * killed.
+ */
 @Command(
     name = "demo",
     description =
-        "Puts load on a chat while a node is killed and the network splits."
+        "Puts load on a chat while a node is killed, the network splits, and all nodes are killed."
             + " Exits with 0 if no post was lost, duplicated or reordered.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class DemoCommand implements RosterCommand {
@@ -82,6 +86,7 @@ public final class DemoCommand implements RosterCommand {
     var steps = json ? spec.commandLine().getErr() : out;
     steps.printf(
         "A chat with one worker for each room. Each node is a JVM on this machine.%n"
+            + "The nodes store the rooms in one SQLite file.%n"
             + "The input has %d posts in %d rooms; a part of it is sent during each fault.%n%n",
         chat.posts(), chat.rooms().size());
     try (var cluster = new DemoCluster(network(steps), folder, heapMegabytes)) {
@@ -89,11 +94,11 @@ public final class DemoCommand implements RosterCommand {
       String admin;
       try (var progress = new Progress(steps, !json && isTerminal())) {
         progress.step("nodes a, b, c and d start");
-        cluster.start("a");
+        cluster.start(List.of("a"));
         admin = cluster.admin("a");
         progress.detail("watch the cluster in a browser:");
         progress.detail(page(admin, cluster));
-        cluster.start("b", "c", "d");
+        cluster.start(List.of("b", "c", "d"));
         result = Demo.run(chat, cluster, progress);
       }
       if (json) {

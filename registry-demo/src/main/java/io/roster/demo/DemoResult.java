@@ -9,6 +9,7 @@ import io.roster.node.cli.Table;
 import io.roster.testkit.report.JsonLine;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -47,7 +48,7 @@ record DemoResult(ChatInput chat, Run run, Account input, Account load) {
 
   void print(PrintWriter out) {
     var table = new Table("posts", "input", "load", "total", "");
-    for (var count : Count.values()) {
+    for (var count : EnumSet.complementOf(EnumSet.of(Count.MERGED))) {
       table.row(
           count.name().toLowerCase(Locale.ROOT).replace('_', ' '),
           number(input.get(count)),
@@ -60,8 +61,10 @@ record DemoResult(ChatInput chat, Run run, Account input, Account load) {
     out.println();
     if (problems().isEmpty()) {
       out.printf(
-          "Every post is stored once and in order, after a kill -9%s.%n",
-          run.split() ? " and a network split" : " (the split was skipped)");
+          "Every post is stored once and in order, after %s.%n",
+          run.split()
+              ? "a killed node, a network split, and all nodes killed at once"
+              : "a killed node and all nodes killed at once (the split was skipped)");
       out.printf("%s posts a second on average, including the faults.%n", number(postsPerSecond()));
     } else {
       out.println("The demo has FAILED.");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the whole demo. */
 @Tag("slow")
-@Timeout(600)
+@Timeout(900)
 class DemoIT {
 
   private static final Pattern PAGE = Pattern.compile("(http://127.0.0.1:\\d+/)#token=(\\w+)\\s");
@@ -35,7 +35,7 @@ class DemoIT {
 
   @Test
   @Requires(Requirement.NETNS)
-  void nothing_is_lost_in_a_kill_and_a_split_and_the_host_reaches_the_page() throws IOException {
+  void nothing_is_lost_in_kills_and_a_split_and_the_host_reaches_the_page() throws IOException {
     var exit = start("demo", "--json");
     await()
         .atMost(Duration.ofMinutes(5))
@@ -47,7 +47,8 @@ class DemoIT {
     assertThat(members).contains("\"node\":\"a\"");
     assertThat(result.get("split").getAsBoolean()).isTrue();
     assertThat(result.get("stored").getAsInt()).isEqualTo(304);
-    assertThat(result.getAsJsonObject("load").get("merged").getAsLong()).isPositive();
+    assertThat(result.getAsJsonObject("load").get("merged").getAsLong()).isZero();
+    assertThat(err.toString()).contains("c refuses posts");
   }
 
   @Test
@@ -76,7 +77,8 @@ class DemoIT {
 
   private JsonObject passed(CompletableFuture<Integer> exit) {
     assertThat(exit.join()).as("%s%s", err, out).isZero();
-    assertThat(err.toString()).contains("kill -9", "answer from other nodes");
+    assertThat(err.toString())
+        .contains("kill -9", "answer from other nodes", "all nodes die at once");
     return JsonParser.parseString(out.toString()).getAsJsonObject();
   }
 

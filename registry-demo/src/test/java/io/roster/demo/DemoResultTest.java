@@ -24,8 +24,8 @@ class DemoResultTest {
 
     assertThat(text(result))
         .containsPattern("sent +304 +12,000 +12,304")
-        .contains("Every post is stored", "the split was skipped");
-    assertThat(result.toJson()).contains("\"split\":false", "\"ok\":true");
+        .contains("Every post is stored", "all nodes killed", "the split was skipped");
+    assertThat(result.toJson()).contains("\"split\":false", "\"merged\":0", "\"ok\":true");
   }
 
   @Test

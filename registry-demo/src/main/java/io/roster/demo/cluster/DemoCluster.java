@@ -15,6 +15,7 @@ import io.roster.testkit.network.NetnsNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,11 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Nodes {@code a} to {@code d}, one JVM each: in network namespaces if there is a network, or else
- * on loopback. Either way, this JVM and a browser reach them on loopback. Not thread-safe.
+ * on loopback. They share one SQLite file. This JVM and a browser reach them through ports on
+ * loopback that stay the same when a node restarts. Not thread-safe.
  */
 public final class DemoCluster implements AutoCloseable {
 
@@ -36,7 +40,7 @@ public final class DemoCluster implements AutoCloseable {
 
   private static final String CLUSTER = "roster-demo";
   static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-  private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
   private final Closer resources = Closer.create();
   private final Optional<NetnsNetwork> network;
@@ -47,6 +51,9 @@ public final class DemoCluster implements AutoCloseable {
   private final SecretFile clientSecret;
   private final String token;
   private final Map<String, JvmNode> nodes = new HashMap<>();
+
+  /** The nodes that get connections. The threads of the forwarded ports read it. */
+  private final Map<String, ReadyLine> serving = new ConcurrentHashMap<>();
 
   /** Closing the cluster closes the network too. */
   public DemoCluster(Optional<NetnsNetwork> network, Path logs, int heapMegabytes)
@@ -80,34 +87,37 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Starts nodes and waits until they are ready. Node {@code a} is the seed and comes first. */
-  public void start(String... names) throws InterruptedException {
+  /**
+   * Starts nodes and waits until all are ready. They find each other through the database. They get
+   * connections only then, because the load would take the CPU from those that are still starting.
+   */
+  public void start(List<String> names) throws InterruptedException {
     for (var name : names) {
       nodes.put(name, jvms.start(launch(name)));
     }
+    var ready = new HashMap<String, ReadyLine>();
     for (var name : names) {
-      ready(name);
+      ready.put(name, ReadyLine.parse(node(name).awaitReady(READY_TIMEOUT)));
     }
+    serving.putAll(ready);
   }
 
-  private JvmLaunch launch(String name) throws InterruptedException {
+  private JvmLaunch launch(String name) {
     var arguments = new ArrayList<>(List.of("--cluster=" + CLUSTER, "--unencrypted"));
     arguments.add("--secret-file=" + secret.path());
     arguments.add("--client-secret-file=" + clientSecret.path());
     arguments.add("--token-file=" + temporary.resolve("token"));
     arguments.add("--ready-within=" + READY_TIMEOUT.toSeconds());
-    if (!nodes.isEmpty()) {
-      arguments.add("--seeds=" + ready(NODES.getFirst()).gossip());
-    }
-    // The last -Xmx takes effect.
-    var heap = List.of("-Xmx" + heapMegabytes + "m");
+    arguments.add("--store=jdbc:sqlite:" + temporary.resolve("chat.db"));
+    // The last -Xmx takes effect. A killed node does not delete its copy of SQLite's library.
+    var options = List.of("-Xmx" + heapMegabytes + "m", "-Dorg.sqlite.tmpdir=" + temporary);
     if (network.isEmpty()) {
       arguments.add("--port=0");
-      return JvmLaunch.node(name, arguments).withJvmOptions(heap);
+      return JvmLaunch.node(name, arguments).withJvmOptions(options);
     }
     var address = network.get().address(host(name));
     arguments.addAll(List.of("--bind=" + address, "--port=" + NamespacedNode.GOSSIP_PORT));
-    var node = JvmLaunch.node(name, arguments).withJvmOptions(heap);
+    var node = JvmLaunch.node(name, arguments).withJvmOptions(options);
     return new JvmLaunch(
         name,
         NamespacedNode.class.getName(),
@@ -117,8 +127,8 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   /** The admin port of a node, as {@code HOST:PORT}. */
-  public String admin(String name) throws InterruptedException {
-    return reach(name, ready(name).admin());
+  public String admin(String name) {
+    return reach(name, ReadyLine::admin);
   }
 
   public String token() {
@@ -126,30 +136,44 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   /** Connects a client to one node. */
-  public RosterClient client(String name) throws InterruptedException {
+  public RosterClient client(String name) {
     return RosterClient.builder(CLUSTER, clientSecret.text())
         .label("demo")
-        .addresses(reach(name, ready(name).link()))
+        .addresses(reach(name, ReadyLine::link))
         .withoutDiscovery() // outside the namespaces, the nodes' addresses may belong to other
         // hosts
         .module(ChatRoom.TYPE)
         .connect();
   }
 
-  private String reach(String name, HostPort inside) {
-    if (network.isEmpty()) {
-      return inside.toString();
-    }
-    var socket = NamespacedNode.socket(temporary, network.get().address(host(name)), inside.port());
-    var forward = PortForward.open(new InetSocketAddress(LOOPBACK, 0), socket);
+  private String reach(String name, Function<ReadyLine, HostPort> port) {
+    var forward =
+        PortForward.open(
+            new InetSocketAddress(LOOPBACK, 0),
+            () -> Optional.ofNullable(serving.get(name)).map(port).map(it -> socket(name, it)));
     resources.register(forward::close);
     return LOOPBACK.getHostAddress() + ":" + forward.port();
   }
 
-  /** Sends SIGKILL and returns the process id. */
-  public long kill(String name) throws InterruptedException {
-    node(name).kill();
-    return node(name).pid();
+  private SocketAddress socket(String name, HostPort inside) {
+    return network.isEmpty()
+        ? new InetSocketAddress(LOOPBACK, inside.port())
+        : NamespacedNode.socket(temporary, network.get().address(host(name)), inside.port());
+  }
+
+  /** Sends SIGKILL to all these nodes, waits until they have exited, and returns their pids. */
+  public List<Long> kill(List<String> names) throws InterruptedException {
+    var pids = names.stream().map(name -> node(name).pid()).toList();
+    serving.keySet().removeAll(names);
+    names.stream()
+        .map(this::node)
+        .filter(JvmNode::isAlive)
+        .flatMap(node -> ProcessHandle.of(node.pid()).stream())
+        .forEach(ProcessHandle::destroyForcibly);
+    for (var name : names) {
+      node(name).kill();
+    }
+    return pids;
   }
 
   public boolean canSplit() {
@@ -172,10 +196,6 @@ public final class DemoCluster implements AutoCloseable {
 
   public int running() {
     return (int) nodes.values().stream().filter(JvmNode::isAlive).count();
-  }
-
-  private ReadyLine ready(String name) throws InterruptedException {
-    return ReadyLine.parse(node(name).awaitReady(READY_TIMEOUT));
   }
 
   private JvmNode node(String name) {

@@ -2,7 +2,6 @@ package io.roster.demo.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
@@ -10,16 +9,26 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Forwards connections between TCP and a Unix socket. A Unix socket is a file, so two of these
  * connect network namespaces without root.
+ *
+ * @param target is asked for each connection. If it is empty, the connection is closed
  */
-record PortForward(ServerSocketChannel listener, SocketAddress target) implements AutoCloseable {
+record PortForward(ServerSocketChannel listener, Supplier<Optional<SocketAddress>> target)
+    implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 * 1024;
 
   static PortForward open(SocketAddress from, SocketAddress to) {
+    return open(from, () -> Optional.of(to));
+  }
+
+  static PortForward open(SocketAddress from, Supplier<Optional<SocketAddress>> to) {
     var family =
         from instanceof UnixDomainSocketAddress
             ? StandardProtocolFamily.UNIX
@@ -45,10 +54,18 @@ record PortForward(ServerSocketChannel listener, SocketAddress target) implement
   }
 
   private void serve(SocketChannel accepted) throws IOException {
+    var to = target.get();
+    if (to.isEmpty()) {
+      accepted.close();
+      return;
+    }
     try (accepted;
-        var onward = SocketChannel.open(target)) {
-      var tcp = target instanceof InetSocketAddress ? onward : accepted;
-      tcp.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        var onward = SocketChannel.open(to.get())) {
+      for (var channel : List.of(accepted, onward)) {
+        if (channel.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
+          channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        }
+      }
       background(() -> copy(accepted, onward));
       copy(onward, accepted);
     }

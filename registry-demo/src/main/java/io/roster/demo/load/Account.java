@@ -23,7 +23,8 @@ public record Account(Map<Count, Long> counts, List<String> problems) {
     ACKNOWLEDGED("posts that a room confirmed"),
     STORED("posts that the rooms have at the end"),
     RETRIED("sent again after a failed call"),
-    MERGED("added from the other side of the split"),
+    /** Only in JSON, for programs that read the key. With a database, rooms never merge. */
+    MERGED("added from the other side of a split"),
     LOST("acknowledged, but not stored"),
     DUPLICATED("sent once, but handled twice"),
     OUT_OF_ORDER("stored in another order or changed");
@@ -57,6 +58,7 @@ public record Account(Map<Count, Long> counts, List<String> problems) {
         acknowledged.posts() == sent
             && stored.posts() == sent
             && stored.duplicated() == 0
+            && stored.merged() == 0
             && !differs;
     return new Account(counts, isOk ? List.of() : List.of(problem));
   }

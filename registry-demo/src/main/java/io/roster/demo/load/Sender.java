@@ -1,5 +1,6 @@
 package io.roster.demo.load;
 
+import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.demo.chat.ChatLog;
 import io.roster.demo.chat.ChatLog.Tally;
@@ -8,7 +9,6 @@ import io.roster.demo.chat.ChatRoom.Receipt;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +30,7 @@ public final class Sender {
   private String lastFailure = "";
   private volatile Tally acknowledged = Tally.NONE;
   private volatile String node = "";
+  private volatile Optional<CallFailure> refusal = Optional.empty();
 
   /** The sender gives up if one post is not acknowledged within {@code patience}. */
   Sender(Rooms rooms, String room, String name, Supplier<Duration> patience) {
@@ -46,14 +47,14 @@ public final class Sender {
     }
     long number = ++sent;
     lastFailure = "";
-    // After a split, a room may lack earlier posts until it has merged the other side's state.
     Optional<Receipt> receipt =
         retry(
             () ->
-                rooms.call(room, reply -> new ChatRoom.Post(name, number, ++attempts, line, reply)),
-            it -> it.stored() >= number);
+                rooms.call(
+                    room, reply -> new ChatRoom.Post(name, number, ++attempts, line, reply)));
     retried += lastFailure.isEmpty() ? 0 : 1;
     if (receipt.isEmpty() || receipt.get().stored() < number) {
+      receipt.ifPresent(it -> lastFailure = "the room has only " + it.stored() + " posts");
       return false;
     }
     node = receipt.get().node();
@@ -65,33 +66,37 @@ public final class Sender {
   Account account() {
     var problem = "room %s, post %d of %s: %s".formatted(room, sent, name, lastFailure);
     var stored =
-        this.<ChatLog>retry(
-                () -> rooms.call(room, ChatRoom.Read::new),
-                log -> log.of(name).posts() >= acknowledged.posts())
+        this.<ChatLog>retry(() -> rooms.call(room, ChatRoom.Read::new))
             .map(log -> log.of(name))
             .orElse(Tally.NONE);
     return Account.of(sent, retried, acknowledged, stored, problem);
   }
 
-  /** Returns the first reply that is complete, or else the last one. */
-  private <R> Optional<R> retry(Supplier<CallResult<R>> call, Predicate<R> isComplete) {
+  /** Returns the first reply. No reply is stale, so a room that lacks a post has lost it. */
+  private <R> Optional<R> retry(Supplier<CallResult<R>> call) {
     long began = System.nanoTime();
-    Optional<R> last = Optional.empty();
     while (true) {
-      var result = call.get();
-      if (result instanceof CallResult.Replied<R>(R reply)) {
-        last = Optional.of(reply);
-        if (isComplete.test(reply)) {
-          return last;
+      switch (call.get()) {
+        case CallResult.Replied<R>(R reply) -> {
+          refusal = Optional.empty();
+          return Optional.of(reply);
+        }
+        case CallResult.Failed<R>(CallFailure failure) -> {
+          refusal = Optional.of(failure).filter(CallFailure::certainlyNotRun);
+          lastFailure = failure.toString();
         }
       }
-      lastFailure = result.toString();
       if (System.nanoTime() - began >= patience.get().toNanos()
           || Thread.currentThread().isInterrupted()) {
-        return last;
+        return Optional.empty();
       }
       LockSupport.parkNanos(RETRY_DELAY.toNanos());
     }
+  }
+
+  /** The failure of the latest call, if that call has certainly not run. */
+  public Optional<CallFailure> refusal() {
+    return refusal;
   }
 
   public String room() {

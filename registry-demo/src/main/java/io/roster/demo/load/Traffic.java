@@ -27,8 +27,8 @@ public final class Traffic implements AutoCloseable {
 
   private static final int SENDERS_PER_ROOM_AND_CLIENT = 2;
 
-  /** Longer than a split and its heal, because some posts wait for both. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  /** Longer than the time limits of any one fault, because some posts wait until it is over. */
+  private static final Duration PATIENCE = Duration.ofMinutes(7);
 
   private static final Duration PATIENCE_AFTER_FAILURE = Duration.ofSeconds(5);
 

@@ -23,8 +23,8 @@ class SenderTest {
   private static final Tally BOTH = Tally.NONE.with("one").with("two");
 
   @Test
-  void a_post_is_repeated_until_the_room_has_it() {
-    var account = send(Duration.ofMinutes(1), has(1), TIMEOUT, has(0), has(2), log(BOTH));
+  void a_post_is_repeated_until_the_room_replies() {
+    var account = send(Duration.ofMinutes(1), has(1), TIMEOUT, TIMEOUT, has(2), log(BOTH));
 
     assertThat(account.problems()).isEmpty();
     assertThat(List.of(Count.values()))
@@ -33,13 +33,22 @@ class SenderTest {
   }
 
   @Test
-  void the_account_waits_for_a_merge() {
-    var merged = new Tally(2, BOTH.checksum(), 2, 0, 0);
+  void a_stale_read_is_not_repeated() {
+    var account = send(Duration.ofMinutes(1), has(1), has(2), log(Tally.NONE), log(BOTH));
 
-    var account = send(Duration.ofMinutes(1), has(1), has(2), log(Tally.NONE), log(merged));
+    assertThat(account.get(Count.LOST)).isEqualTo(2);
+  }
 
-    assertThat(account.problems()).isEmpty();
-    assertThat(account.get(Count.MERGED)).isEqualTo(2);
+  @Test
+  void a_room_that_has_forgotten_a_post_ends_its_sender() {
+    var account = send(Duration.ofMinutes(1), has(1), has(0), log(Tally.NONE));
+
+    assertThat(account.problems()).singleElement().asString().contains("has only 0 posts");
+  }
+
+  @Test
+  void a_merge_shows_that_a_room_had_two_histories() {
+    assertFails(Count.MERGED, 2, log(new Tally(2, BOTH.checksum(), 2, 0, 0)));
   }
 
   @Test
