@@ -26,6 +26,13 @@
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
     <dependency>
+      <!-- For the property roster.store, which names a PostgreSQL database or a SQLite file. -->
+      <groupId>io.roster</groupId>
+      <artifactId>registry-sql</artifactId>
+      <version>0.1.0-SNAPSHOT</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>

@@ -32,6 +32,12 @@
       <artifactId>registry-node</artifactId>
     </dependency>
     <dependency>
+      <!-- Stores the workers in PostgreSQL or SQLite. Includes both drivers. -->
+      <groupId>io.roster</groupId>
+      <artifactId>registry-sql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <version>2.0.20</version>

@@ -36,7 +36,7 @@ public class Cart implements Worker<Map<String, Integer>, Cart.Message> {
     return Next.proceed(next);
   }
 
-  /** After a network split, keeps the items of both sides, each with its higher count. */
+  /** Without a database, both sides of a network split continue. This keeps the items of both. */
   static Map<String, Integer> merge(Map<String, Integer> one, Map<String, Integer> other) {
     var merged = new TreeMap<>(one);
     other.forEach((item, count) -> merged.merge(item, count, Math::max));

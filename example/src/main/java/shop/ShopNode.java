@@ -2,14 +2,12 @@ package shop;
 
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
-import java.util.Arrays;
 
 // @start region=node
-/** Runs a node until Ctrl-C. Arguments: NAME PORT [SEED...] */
+/** Runs a node until Ctrl-C. Arguments: NAME PORT JDBC_URL */
 public class ShopNode {
   void main(String[] args) throws Exception {
-    var seeds = Arrays.copyOfRange(args, 2, args.length);
-    var options = NodeOptions.loopback(args[0]).port(Integer.parseInt(args[1])).seeds(seeds);
+    var options = NodeOptions.loopback(args[0]).port(Integer.parseInt(args[1])).withStore(args[2]);
     RosterNode.start(options, new ShopModule());
     Thread.currentThread().join();
   }
