@@ -1,9 +1,10 @@
-# The example shop on three nodes, with shoppers that keep it busy. docs/OPERATIONS.md lists the steps.
+# The example shop on three nodes and PostgreSQL, with shoppers that keep it busy. docs/OPERATIONS.md lists the steps.
 #
 #   docker compose -f deploy/compose.yaml up --build --wait
 #   docker compose -f deploy/compose.yaml run --rm page
 #
-# The first start creates the secret, the admin token and certificates in a volume. `down -v` deletes them and the nodes' data.
+# The first start creates the secret, the admin token, the database password and certificates in volumes.
+# `down` keeps them and the carts. `down -v` deletes everything.
 
 x-shop: &shop
   type: bind
@@ -29,9 +30,14 @@ x-node: &node
     # A browser does not trust the cluster's authority. The admin ports are published on loopback only.
     ROSTER_ADMIN_ALLOW_HTTP: "true"
     ROSTER_MODULES: /modules/shop.jar
+    ROSTER_STORE: jdbc:postgresql://postgres/roster
+    ROSTER_STORE_USER: roster
+    ROSTER_STORE_PASSWORD_FILE: /etc/roster-store/password
   depends_on:
     secret:
       condition: service_completed_successfully
+    postgres:
+      condition: service_healthy
   # The heap of a node is half of this limit.
   mem_limit: 1g
   # Longer than roster.stop.drain and roster.stop.rest together: workers move before the node exits.
@@ -52,7 +58,7 @@ services:
         set -e
         umask 077
         cd /etc/roster
-        for f in secret token; do [ -s $$f ] || head -c 32 /dev/urandom | base64 | tr -d +/= >$$f; done
+        for f in secret token /etc/roster-store/password; do [ -s $$f ] || head -c 32 /dev/urandom | base64 | tr -d +/= >$$f; done
         # The authority's key is deleted: nodes must not have it.
         [ -s certs/client/ca.crt ] || { rm -rf certs; roster certs a b c --client client; rm -rf certs/authority; }
         cp -r token certs/client /etc/roster-client/
@@ -61,12 +67,34 @@ services:
     volumes:
       - secret:/etc/roster
       - client:/etc/roster-client
+      - store-password:/etc/roster-store
+
+  # One server without a replica or backups: see docs/guides/stores.md. Its port is not published.
+  postgres:
+    image: postgres:17
+    environment:
+      POSTGRES_DB: roster
+      POSTGRES_USER: roster
+      POSTGRES_PASSWORD_FILE: /etc/roster-store/password
+    volumes:
+      - store-password:/etc/roster-store:ro
+      - postgres:/var/lib/postgresql/data
+    healthcheck:
+      # Over TCP, because the temporary server of the first start listens only on a Unix socket.
+      test: [CMD, pg_isready, --host=127.0.0.1, --username=roster]
+      interval: 2s
+      retries: 30
+    depends_on:
+      secret:
+        condition: service_completed_successfully
+    restart: unless-stopped
 
   a:
     <<: *node
     hostname: a
     volumes:
       - secret:/etc/roster
+      - store-password:/etc/roster-store:ro
       - data-a:/var/lib/roster
       - *shop
     environment:
@@ -82,6 +110,7 @@ services:
     hostname: b
     volumes:
       - secret:/etc/roster
+      - store-password:/etc/roster-store:ro
       - data-b:/var/lib/roster
       - *shop
     environment:
@@ -96,6 +125,7 @@ services:
     hostname: c
     volumes:
       - secret:/etc/roster
+      - store-password:/etc/roster-store:ro
       - data-c:/var/lib/roster
       - *shop
     environment:
@@ -164,6 +194,8 @@ services:
 volumes:
   secret:
   client:
+  store-password:
+  postgres:
   data-a:
   data-b:
   data-c:

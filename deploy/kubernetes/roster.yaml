@@ -1,4 +1,4 @@
-# Three Roster nodes. They need the secrets roster and roster-tls: see docs/guides/kubernetes.md.
+# Three Roster nodes. They need PostgreSQL and the secrets roster, roster-store and roster-tls: see docs/guides/kubernetes.md.
 
 # The name of this service resolves to all pods, which makes it the list of seeds.
 apiVersion: v1
@@ -46,7 +46,7 @@ spec:
   podManagementPolicy: OrderedReady
   updateStrategy:
     type: RollingUpdate
-  # Time for a new node to receive its share of the state before the next one leaves.
+  # Time for a new node to receive its share of the workers before the next one leaves.
   minReadySeconds: 15
   selector:
     matchLabels:
@@ -68,7 +68,7 @@ spec:
         fsGroup: 10001
         seccompProfile:
           type: RuntimeDefault
-      # A worker's state has two synchronous copies. They should not share a machine.
+      # On separate machines, one failure interrupts only the workers of one node.
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -98,6 +98,10 @@ spec:
             - {name: ROSTER_ADMIN_TOKEN_FILE, value: /etc/roster/secrets/token}
             - {name: ROSTER_CLUSTER_CERTS, value: /etc/roster/tls}
             - {name: ROSTER_DATA_DIR, value: /var/lib/roster}
+            # Set these two to your database and its user.
+            - {name: ROSTER_STORE, value: "jdbc:postgresql://postgres:5432/roster"}
+            - {name: ROSTER_STORE_USER, value: roster}
+            - {name: ROSTER_STORE_PASSWORD_FILE, value: /etc/roster/store/password}
           ports:
             - {name: gossip, containerPort: 7001, protocol: UDP}
             - {name: gossip-tcp, containerPort: 7001}
@@ -115,7 +119,7 @@ spec:
             periodSeconds: 3
             timeoutSeconds: 2
             failureThreshold: 3
-          # Not /health/ready: a network fault would then restart all nodes, and the state would be lost.
+          # Not /health/ready: a network fault would then restart nodes that recover by themselves.
           livenessProbe:
             httpGet: {path: /health/live, port: admin, scheme: HTTPS}
             periodSeconds: 10
@@ -132,6 +136,7 @@ spec:
               drop: [ALL]
           volumeMounts:
             - {name: secrets, mountPath: /etc/roster/secrets, readOnly: true}
+            - {name: store, mountPath: /etc/roster/store, readOnly: true}
             - {name: tls, mountPath: /etc/roster/tls, readOnly: true}
             - {name: data, mountPath: /var/lib/roster}
             - {name: tmp, mountPath: /tmp}
@@ -144,6 +149,12 @@ spec:
             items:
               - {key: secret, path: secret}
               - {key: token, path: token}
+        - name: store
+          secret:
+            secretName: roster-store
+            defaultMode: 288
+            items:
+              - {key: password, path: password}
         - name: tls
           secret:
             secretName: roster-tls
@@ -155,7 +166,7 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 128Mi
-  # The list of workers, known addresses and rotated gossip keys. Worker state is not on disk.
+  # Known addresses and rotated gossip keys. The workers are in the database.
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -165,7 +176,7 @@ spec:
           requests:
             storage: 1Gi
 ---
-# Evictions take one node at a time, so that the others can take over its workers and their state.
+# Evictions take one node at a time, so that the others can take over its workers.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -18,6 +18,7 @@ COPY jvm.args node.args /opt/roster/
 COPY --chown=10001:10001 empty /var/lib/roster
 COPY --chown=10001:10001 empty /etc/roster
 COPY --chown=10001:10001 empty /etc/roster-client
+COPY --chown=10001:10001 empty /etc/roster-store
 USER 10001:10001
 VOLUME /var/lib/roster
 WORKDIR /var/lib/roster

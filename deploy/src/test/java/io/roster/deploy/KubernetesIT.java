@@ -122,6 +122,15 @@ class KubernetesIT {
   }
 
   @Test
+  void the_store_is_postgresql_with_a_password_from_a_mounted_secret() {
+    var options = options(Map.of());
+
+    assertThat(options.storeUrl().orElseThrow()).startsWith("jdbc:postgresql://");
+    assertThat(options.storeUser()).isNotEmpty();
+    assertThat(options.storePassword()).endsWith("/etc/roster/store/password");
+  }
+
+  @Test
   void the_seed_is_a_headless_service_that_lists_pods_before_they_are_ready() {
     var options = options(Map.of());
     var name = set.getSpec().getServiceName();
@@ -150,8 +159,9 @@ class KubernetesIT {
                 "127.0.0.1",
                 "roster.admin.port",
                 0));
+    var local = options.withPorts(0, 0, 0).withStore("jdbc:sqlite:" + root.resolve("roster.db"));
 
-    try (var node = RosterNode.builder(options.withPorts(0, 0, 0)).start()) {
+    try (var node = RosterNode.builder(local).start()) {
       assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
       for (var probe :
           List.of(
