@@ -16,10 +16,13 @@ import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of the embedding guide. */
 class EmbeddingDocsIT {
@@ -46,6 +49,27 @@ class EmbeddingDocsIT {
   }
 
   // @end
+
+  @Test
+  void a_state_in_a_database_outlives_its_node(@TempDir Path folder) throws Exception {
+    var url = "jdbc:sqlite:" + folder.resolve("shop.db");
+    var passwordFile = Files.writeString(folder.resolve("password"), "unused by SQLite\n");
+    // @start region=store
+    var options =
+        NodeOptions.loopback("a")
+            .withStore(url)
+            .withStoreUser("shop")
+            .withStorePassword(Files.readString(passwordFile).strip());
+    // @end
+
+    for (int expected = 1; expected <= 2; expected++) {
+      try (var node = RosterNode.start(options, Counter.TYPE)) {
+        var counter = node.worker(Counter.TYPE, "ada");
+        assertThat(counter.<Integer>call(reply -> new Counter.Add(1, reply), TIMEOUT))
+            .isEqualTo(new CallResult.Replied<>(expected));
+      }
+    }
+  }
 
   @Test
   void a_node_and_a_client_call_the_same_worker() throws Exception {
