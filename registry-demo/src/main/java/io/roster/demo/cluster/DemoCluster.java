@@ -94,6 +94,10 @@ public final class DemoCluster implements AutoCloseable {
   public void start(List<String> names) throws InterruptedException {
     for (var name : names) {
       nodes.put(name, jvms.start(launch(name)));
+      if (running() == 1) {
+        // Nodes that start together form separate Hazelcast clusters, which are slow to merge.
+        var _ = node(name).awaitReady(READY_TIMEOUT);
+      }
     }
     var ready = new HashMap<String, ReadyLine>();
     for (var name : names) {

@@ -28,7 +28,7 @@ public final class Traffic implements AutoCloseable {
   private static final int SENDERS_PER_ROOM_AND_CLIENT = 2;
 
   /** Longer than the time limits of any one fault, because some posts wait until it is over. */
-  private static final Duration PATIENCE = Duration.ofMinutes(7);
+  private static final Duration PATIENCE = Duration.ofMinutes(8);
 
   private static final Duration PATIENCE_AFTER_FAILURE = Duration.ofSeconds(5);
 
