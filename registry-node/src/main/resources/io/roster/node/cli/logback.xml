@@ -9,9 +9,9 @@
     </encoder>
   </appender>
   <logger name="io.roster" level="${ROSTER_LOG_LEVEL:-INFO}"/>
-  <!-- Hazelcast warns of every split and merge in detail; Roster logs a summary. -->
-  <!-- It warns for each broken connection. Roster logs an outage once. -->
+  <!-- The pool warns for each broken connection. Roster logs an outage once. -->
   <logger name="com.zaxxer.hikari" level="ERROR"/>
+  <!-- Hazelcast warns of every split and merge in detail; Roster logs a summary. -->
   <logger name="com.hazelcast" level="${ROSTER_LOG_LEVEL_HAZELCAST:-OFF}"/>
   <logger name="io.roster.reports" level="${ROSTER_LOG_LEVEL_REPORTS:-WARN}"/>
   <!-- Roster reports bind failures itself. -->
