@@ -371,12 +371,17 @@ public final class HazelcastArbiter implements AutoCloseable {
       shutDown(started);
       return;
     }
-    started.getLifecycleService().addLifecycleListener(this::lifecycle);
-    started.getPartitionService().addPartitionLostListener(failover::partitionLost);
-    started.getCluster().addMembershipListener(new OnMembershipChange(this::membersChanged));
-    var internals = new HazelcastInternals(started);
-    internals.cancelPolling();
-    internals.onConnections(failover::connectionChanged, failover::connectionLost);
+    try {
+      started.getLifecycleService().addLifecycleListener(this::lifecycle);
+      started.getPartitionService().addPartitionLostListener(failover::partitionLost);
+      started.getCluster().addMembershipListener(new OnMembershipChange(this::membersChanged));
+      var internals = new HazelcastInternals(started);
+      internals.cancelPolling();
+      internals.onConnections(failover::connectionChanged, failover::connectionLost);
+    } catch (RuntimeException e) {
+      shutDown(started); // it would keep the port from the next attempt
+      throw e;
+    }
     search = null;
     instance = started;
     use(started);

@@ -223,7 +223,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   }
 
   public List<Claim> lockClaims() {
-    return part.replica.claims().filter(claim -> Claim.isLock(claim.name())).toList();
+    return part.replica.registered().filter(claim -> Claim.isLock(claim.name())).toList();
   }
 
   /**

@@ -47,9 +47,13 @@ final class Replica {
     return entry != null && entry.alive.get();
   }
 
+  Stream<Claim> registered() {
+    return entries.values().stream().filter(entry -> entry.alive.get()).map(Entry::claim);
+  }
+
   Stream<Claim> claims() {
     return Stream.concat(
-        entries.values().stream().filter(entry -> entry.alive.get()).map(Entry::claim),
+        registered(),
         workers
             .names()
             .filter(name -> !isRegistered(name))

@@ -164,7 +164,7 @@ final class StoreLanes implements StoreClient {
     long now = System.nanoTime();
     for (Lane<?, ?> lane : lanes) {
       Failure last = lane.failure;
-      if (last != null && (lane.isCalling || now - last.nanos < PROBLEM_NANOS)) {
+      if (last != null && (lane.isCalling ? lane.callNanos : now) - last.nanos < PROBLEM_NANOS) {
         return Optional.of(last.reason);
       }
     }
