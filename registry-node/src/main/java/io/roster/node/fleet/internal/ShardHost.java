@@ -296,7 +296,7 @@ final class ShardHost implements ShardNode.Host {
     }
     runtime.failures.onRunning(name);
     if (addresses.otherOwner(name).isPresent()) {
-      addresses.slotOf(name).ifPresent(slot -> slot.body().requestStop(NAME_TAKEN));
+      addresses.slotOf(name).ifPresent(slot -> slot.requestStop(NAME_TAKEN));
     }
   }
 

@@ -196,8 +196,13 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     return parcels;
   }
 
-  void requestStop(ExitReason reason) {
-    body.requestStop(reason);
+  /** Ends the process after its earlier messages, unless it is about to be deleted. */
+  public void requestStop(ExitReason reason) {
+    synchronized (shard) {
+      if (stop == null) {
+        body.requestStop(reason);
+      }
+    }
   }
 
   void moveTo(Pid next) {

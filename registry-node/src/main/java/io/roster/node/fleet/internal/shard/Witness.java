@@ -43,6 +43,9 @@ final class Witness {
   /** After such a gap in this node's own beats, the age of other rows proves nothing. */
   private static final long GAP_NANOS = Duration.ofMillis(1_500).toNanos();
 
+  private static final Comparator<NodeId> OLDEST_FIRST =
+      Comparator.comparingLong(NodeId::incarnation).thenComparing(NodeId::name);
+
   private static final class Seen {
     Presence row;
     long changedNanos;
@@ -166,14 +169,17 @@ final class Witness {
   private boolean beats(Set<NodeId> own, Set<NodeId> other) {
     return Comparator.<Set<NodeId>>comparingInt(Set::size)
             .thenComparingInt(group -> Sets.intersection(group, side.nodes()).size())
-            .thenComparing(this::leaderOf, Comparator.reverseOrder())
+            .thenComparing(this::leaderOf, OLDEST_FIRST.reversed())
             .compare(own, other)
         > 0;
   }
 
-  /** One node of a group stores the side, because its members learn of a change in turn. */
+  /**
+   * One node of a group stores the side, because its members learn of a change in turn. It is the
+   * oldest, because a new one may not know all others yet.
+   */
   private NodeId leaderOf(Set<NodeId> group) {
     Set<NodeId> working = Sets.intersection(group, side.nodes());
-    return Collections.min(working.isEmpty() ? group : working);
+    return Collections.min(working.isEmpty() ? group : working, OLDEST_FIRST);
   }
 }
