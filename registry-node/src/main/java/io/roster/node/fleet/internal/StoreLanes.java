@@ -30,14 +30,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls the store in batches, on a few threads. Thread-safe.
  *
- * <p>A lane takes all that has arrived during its last call, and never waits for more. So a single
- * writer pays for one statement, and a thousand writers share one.
+ * <p>A lane takes all that has arrived during its last call. So a single writer pays for one
+ * statement, and a thousand writers share one. Under such a load, most of the cost is that of each
+ * statement: a second lane for commits lowers the rate, and a short wait for more rows raises it.
  */
 final class StoreLanes implements StoreClient {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreLanes.class);
 
-  private static final int COMMIT_LANES = Integer.getInteger("lanes", 2);
+  /** After a batch of this size, a statement has taken a millisecond anyway. */
+  private static final int BUSY_BATCH = 64;
+
+  private static final Duration LINGER = Duration.ofMillis(1);
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   /** A call that takes longer is a problem, and a failure is one for so long. */
@@ -57,7 +61,7 @@ final class StoreLanes implements StoreClient {
   private final Runnable afterReply;
   private final Function<String, Executor> threads;
   private final List<Lane<?, ?>> lanes = new ArrayList<>();
-  private final List<Lane<Change, Change.Result>> commits = new ArrayList<>();
+  private final Lane<Change, Change.Result> commits;
   private final Lane<WorkerStore.Load, Row> loads;
   private final Lane<Query<Runnable>, Runnable> queries;
   private final Lane<Query<Runnable>, Runnable> urgent;
@@ -70,9 +74,7 @@ final class StoreLanes implements StoreClient {
     this.part = part;
     this.threads = threads;
     this.afterReply = afterReply;
-    for (int i = 0; i < COMMIT_LANES; i++) {
-      commits.add(new Lane<>("commit-" + i, store::commit, StoreLanes::oneLeasePerShard));
-    }
+    commits = new Lane<>("commit", store::commit, StoreLanes::oneLeasePerShard);
     loads = new Lane<>("load", store::load, () -> _ -> true);
     queries = new Lane<>("store", this::query, StoreLanes::onlyOne);
     urgent = new Lane<>("beat", this::query, StoreLanes::onlyOne);
@@ -101,10 +103,9 @@ final class StoreLanes implements StoreClient {
     loads.add(load, reply);
   }
 
-  /** Each shard has one lane, so that the connections of a node never wait for each other. */
   @Override
   public void commit(Change change, Reply<Change.Result> reply) {
-    commits.get(Math.floorMod(change.lease().shard().hashCode(), COMMIT_LANES)).add(change, reply);
+    commits.add(change, reply);
   }
 
   @Override
@@ -228,7 +229,11 @@ final class StoreLanes implements StoreClient {
       }
       Iterator<R> result = results.iterator();
       answer(batch, reply -> reply.onResult(result.next()));
-      resume();
+      if (batch.size() >= BUSY_BATCH && batch.size() < WorkerStore.BATCH_MAX) {
+        var _ = part.timers().after(LINGER, this::resume);
+      } else {
+        resume();
+      }
     }
 
     /** Survives an error too: a lane that stops would leave this node's shards without writes. */
