@@ -30,7 +30,7 @@ public final class StoreBench {
   private static final int IDS_MAX = 1_000_000;
   private static final int IDLE_IDS = 1_000_000;
   private static final int IDLE_IDS_MAX = 100_000_000;
-  private static final int WARM_UP_SECONDS = 45;
+  private static final int WARM_UP_SECONDS = 90;
   private static final int WARM_UP_SECONDS_MAX = 3_600;
   private static final Duration ROUND = Duration.ofSeconds(2);
   private static final Plan QUICK = new Plan(20, 200, 2_000, Duration.ZERO, Duration.ofMillis(50));
@@ -40,7 +40,7 @@ public final class StoreBench {
       paramLabel = "URL",
       description =
           "Measure workers in a database: jdbc:postgresql://HOST/DATABASE, jdbc:sqlite:FILE, or"
-              + " postgres for a temporary server. Takes about six minutes.")
+              + " postgres for a temporary server. Takes about ten minutes.")
   private @Nullable String url;
 
   @Option(

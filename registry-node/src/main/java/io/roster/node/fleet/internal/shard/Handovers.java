@@ -36,6 +36,9 @@ final class Handovers {
   /** Callers wait while their worker moves, so only so many workers move at once. */
   private static final int WORKERS_MAX = 1_000;
 
+  /** A hand-over that takes longer shows that its target needs a slower pace. */
+  private static final long QUICK_NANOS = Duration.ofMillis(250).toNanos();
+
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
   private static final int DOUBLINGS_MAX = 5;
   private static final long OFFER_NANOS = Duration.ofSeconds(5).toNanos();
@@ -78,6 +81,9 @@ final class Handovers {
   private final Map<ShardId, Retry> retries = new HashMap<>();
   private int moving;
 
+  /** How many workers may move at once. It starts low, because a new node's code is still slow. */
+  private int window = 1;
+
   Handovers(ShardNode node, ShardNode.Host host) {
     this.node = node;
     this.host = host;
@@ -88,7 +94,12 @@ final class Handovers {
   }
 
   boolean hasRoom() {
-    return moving < WORKERS_MAX;
+    return moving < window;
+  }
+
+  /** The next targets may be new nodes. */
+  void slowDown() {
+    window = 1;
   }
 
   boolean isMoving(ShardId shard) {
@@ -192,6 +203,12 @@ final class Handovers {
     ShardId id = move.lease.shard();
     if (leaving.remove(id, move)) {
       moving -= move.weight;
+      boolean wasQuick = host.nowNanos() - move.startNanos < QUICK_NANOS;
+      if (move.stage == Stage.SETTLING && !wasQuick) {
+        window = Math.max(1, window / 2);
+      } else {
+        window = Math.min(WORKERS_MAX, window + move.weight);
+      }
     }
     arriving.remove(id, move);
     node.review(id);

@@ -500,6 +500,7 @@ public final class ShardNode {
   private void onRings(boolean haveChanged) {
     if (haveChanged) {
       changedNanos = host.nowNanos();
+      handovers.slowDown();
       reviewAll();
     }
   }
