@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import com.google.common.util.concurrent.RateLimiter;
+import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.shard.Slot;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -8,12 +10,17 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passivates workers when garbage collections leave the heap tight. Not thread-safe. */
+/**
+ * Passivates workers when the heap is tight. An estimate from the sizes of their states reacts at
+ * once. What garbage collections leave shows later if that was too low. Confined to the fleet's
+ * part, except for {@link #add}.
+ */
 final class HeapWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
@@ -23,6 +30,16 @@ final class HeapWatch {
 
   private static final double USED_MAX = 0.85;
   private static final double GOAL = 0.55;
+
+  /** Of the heap: what the estimate may reach, and its goal. */
+  private static final double ESTIMATE_MAX = 0.5;
+
+  private static final double ESTIMATE_GOAL = 0.4;
+
+  private static final int WORKER_BYTES = 2_000;
+
+  /** A state is in memory as bytes, and as objects that are usually larger. */
+  private static final int STATE_FACTOR = 3;
 
   private static final double SHARE_MIN = 0.1;
 
@@ -35,13 +52,25 @@ final class HeapWatch {
       ManagementFactory.getMemoryPoolMXBeans().stream()
           .filter(pool -> pool.getType() == MemoryType.HEAP)
           .toList();
+  private final LongAdder estimate = new LongAdder();
+  private final RateLimiter notices = RateLimiter.create(0.1);
+  private long estimatedNanos = System.nanoTime();
   private long collections;
   private long lastLive;
   private long reliefNanos = System.nanoTime() - PAUSE_NANOS;
 
+  /** The estimated memory of a running worker. */
+  static long bytesOf(Snapshot state) {
+    return WORKER_BYTES + (long) STATE_FACTOR * state.size();
+  }
+
+  void add(long bytes) {
+    estimate.add(bytes);
+  }
+
   /** Passivates the least recently used workers with an id, if that is due. */
   void relieve(WorkerRuntime runtime, Supplier<Stream<Slot>> slots) {
-    double share = excess();
+    double share = Math.max(estimatedExcess(), excess());
     if (share == 0) {
       return;
     }
@@ -49,8 +78,12 @@ final class HeapWatch {
     long[] ages = withIds(slots.get()).mapToLong(it -> now - it.usedNanos()).sorted().toArray();
     if (ages.length > 0) {
       int kept = (int) (ages.length * (1 - share));
-      LOG.info(
-          "{}: the heap is tight; passivating {} workers early", runtime.self, ages.length - kept);
+      if (notices.tryAcquire()) {
+        LOG.info(
+            "{}: the heap is tight; passivating {} workers early",
+            runtime.self,
+            ages.length - kept);
+      }
       withIds(slots.get())
           .filter(it -> now - it.usedNanos() >= ages[kept])
           .forEach(ShardWorker::evict);
@@ -61,6 +94,15 @@ final class HeapWatch {
     return slots
         .filter(slot -> !slot.lease().shard().isDeclared())
         .map(slot -> (ShardWorker<?, ?, ?>) slot.body());
+  }
+
+  private double estimatedExcess() {
+    double used = (double) estimate.sum() / Runtime.getRuntime().maxMemory();
+    if (used <= ESTIMATE_MAX || System.nanoTime() - estimatedNanos < PAUSE_NANOS / 10) {
+      return 0;
+    }
+    estimatedNanos = System.nanoTime();
+    return (used - ESTIMATE_GOAL) / used;
   }
 
   /** The share of the running workers that should be passivated now; usually zero. */

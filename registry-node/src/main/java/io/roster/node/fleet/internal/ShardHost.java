@@ -85,13 +85,13 @@ final class ShardHost implements ShardNode.Host {
   final ShardLinks links;
   final Declarations starts;
   final ShardDrain drain;
+  final HeapWatch heap = new HeapWatch();
   final PendingCalls pending = new PendingCalls();
 
   /** The arguments of a worker with an id. */
   final ByteString emptyArgs;
 
   private final Membership membership;
-  private final HeapWatch heap = new HeapWatch();
   private final long startNanos;
 
   private volatile Optional<String> outage = Optional.empty();

@@ -99,6 +99,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   private volatile boolean isFlushSet;
   private volatile boolean hasIdSlot;
   private volatile long usedNanos;
+  private volatile long weight;
 
   ShardWorker(ShardHost host, Slot slot, WorkerType<S, M, A> type) {
     super(host.runtime, slot.name(), type);
@@ -265,12 +266,24 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     }
   }
 
+  /** A handler can outlast its killed process, so two threads may call it. */
+  private void weigh(long bytes) {
+    if (bytes != weight || bytes == 0) {
+      synchronized (runs) {
+        long next = isExited ? 0 : bytes;
+        host.heap.add(next - weight);
+        weight = next;
+      }
+    }
+  }
+
   private Snapshot state() {
     return requireNonNullElse(server.snapshot(), NO_STATE);
   }
 
   @Override
   void onHandled(@Nullable ExitReason stop) {
+    weigh(HeapWatch.bytesOf(state()));
     if (!type.durability().holdsAnswers()) {
       output.release(handled);
     }
@@ -515,6 +528,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       return;
     }
     isExited = true;
+    weigh(0);
     Timers.Scheduled timer = idleTimer;
     if (timer != null) {
       var _ = timer.cancel();
