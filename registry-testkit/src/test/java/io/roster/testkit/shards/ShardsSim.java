@@ -294,7 +294,7 @@ final class ShardsSim {
       int slowness = random.nextInt(3) == 0 ? 2_500 : 0;
       for (SimShardNode peer : nodes) {
         if (!peer.equals(observer)) {
-          long millis = slowness + random.nextInt(600);
+          long millis = (long) slowness + random.nextInt(600);
           simulation.after(Duration.ofMillis(millis), () -> observe(observer, peer));
         }
       }
