@@ -42,6 +42,24 @@ public interface NodeFleet extends Fleet {
       Map<String, Long> ids,
       List<String> warnings) {}
 
+  /**
+   * How the store in the nodes' memory is doing.
+   *
+   * @param fill the share of its limit that is used; from 1 on, new ids and growth are refused
+   * @param bytes the size of one copy of all states
+   * @param ids the number of stored ids of each type
+   * @param lostPercent the share of all ids whose copies are gone, or beyond a split
+   * @param lostAtStop how many states were lost when all nodes were stopped
+   * @param kept how many states a split has set aside
+   */
+  record MemoryStatus(
+      double fill,
+      long bytes,
+      Map<String, Long> ids,
+      int lostPercent,
+      long lostAtStop,
+      long kept) {}
+
   /** A reference to any owner of a global name. It waits if the name is a worker's. */
   <M> WorkerRef<M> ref(ProcessName name);
 
@@ -76,6 +94,17 @@ public interface NodeFleet extends Fleet {
   default Optional<StoreStatus> readStoreStatus() {
     return Optional.empty();
   }
+
+  /** Empty with a database, and until the store has answered. At most two seconds old. */
+  default Optional<MemoryStatus> memoryStatus() {
+    return Optional.empty();
+  }
+
+  /**
+   * Lets the ids whose states are lost start empty, and clears {@link MemoryStatus#lostAtStop}.
+   * Blocks, and throws {@link IllegalStateException} if the store does not answer.
+   */
+  default void acceptLoss() {}
 
   /** Completes if this node must stop, because its cluster has another store. */
   CompletableFuture<String> refusal();
