@@ -1,6 +1,7 @@
 package io.roster.sql.internal;
 
 import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -48,6 +49,10 @@ interface Backend extends AutoCloseable {
 
     /** Applies all changes, or none if it throws a {@linkplain Backend#isRefusal refusal}. */
     List<Change.Result> commit(ClusterKey cluster, List<Change> changes) throws SQLException;
+
+    /** Creates the workers that do not exist, all or none. Returns their indexes. */
+    List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)
+        throws SQLException;
 
     /** Extends the call's time limit for the transfer of so many bytes. */
     void allow(long bytes);

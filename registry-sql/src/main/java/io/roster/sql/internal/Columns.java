@@ -56,6 +56,21 @@ final class Columns {
         Optional.ofNullable(row.getString(6)).map(Columns::node));
   }
 
+  /** The parameters of {@link SqlRequest#KEEP}. */
+  static Object[] of(ClusterKey cluster, Kept kept) {
+    return new Object[] {
+      cluster.id(),
+      kept.type(),
+      kept.name().value(),
+      kept.id(),
+      kept.node().value(),
+      kept.sinceMillis(),
+      kept.baseHash(),
+      kept.state().toByteArray(),
+      cluster.typeKey(kept.type())
+    };
+  }
+
   static Kept.Summary summary(ResultSet row) throws SQLException {
     return new Kept.Summary(
         row.getString(1),

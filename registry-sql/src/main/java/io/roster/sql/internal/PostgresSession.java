@@ -1,6 +1,7 @@
 package io.roster.sql.internal;
 
 import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Imported;
 import java.lang.reflect.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -50,6 +51,14 @@ record PostgresSession(Connection connection, LongConsumer allowBytes) implement
   }
 
   @Override
+  public List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)
+      throws SQLException {
+    allow(workers.stream().mapToLong(Imported::bytes).sum());
+    Object[] parameters = PostgresInsert.parameters(cluster, workers, shardsPerType);
+    return run(PostgresInsert.SQL, row -> row.getInt(1), parameters);
+  }
+
+  @Override
   public void allow(long bytes) {
     allowBytes.accept(bytes);
   }
@@ -57,6 +66,11 @@ record PostgresSession(Connection connection, LongConsumer allowBytes) implement
   private <T> List<T> call(String function, Backend.Reader<T> reader, Object[] parameters)
       throws SQLException {
     String sql = "SELECT * FROM " + function + "(?" + ",?".repeat(parameters.length - 1) + ")";
+    return run(sql, reader, parameters);
+  }
+
+  private <T> List<T> run(String sql, Backend.Reader<T> reader, Object[] parameters)
+      throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       for (int i = 0; i < parameters.length; i++) {
         statement.setObject(i + 1, parameters[i]);

@@ -8,11 +8,13 @@ import static io.roster.sql.internal.Backend.Access.WRITE;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Row;
@@ -23,6 +25,7 @@ import java.security.SecureRandom;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -243,6 +246,47 @@ final class SqlDatabase implements Database {
   }
 
   @Override
+  public List<Imported.Result> insert(List<Imported> workers) throws StoreException {
+    var results = new ArrayList<Imported.Result>(workers.size());
+    try {
+      for (List<Imported> part : Commits.split(workers, Imported::bytes)) {
+        results.addAll(part.isEmpty() ? List.of() : insertPart(part));
+      }
+      return results;
+    } catch (StoreException e) {
+      throw new StoreException(String.valueOf(e.getMessage()), true, e.getCause());
+    }
+  }
+
+  private List<Imported.Result> insertPart(List<Imported> workers) throws StoreException {
+    var created = backend.call(WRITE, session -> session.insert(cluster, workers, shardsPerType));
+    var results = new ArrayList<>(Collections.nCopies(workers.size(), Imported.Result.DIFFERENT));
+    created.forEach(index -> results.set(index, Imported.Result.CREATED));
+    var existing = new ArrayList<Integer>();
+    var loads = new ArrayList<Load>();
+    for (int i = 0; i < workers.size(); i++) {
+      if (results.get(i) != Imported.Result.CREATED) {
+        Imported worker = workers.get(i);
+        var header = new Header(worker.shard(shardsPerType), worker.type(), 0, 0, Optional.empty());
+        existing.add(i);
+        loads.add(new Load(header, worker.name(), false));
+      }
+    }
+    if (!existing.isEmpty()) {
+      var shards = loads.stream().map(it -> it.lease().shard()).filter(ShardId::isDeclared);
+      Map<ShardId, Header> declared = Maps.uniqueIndex(headers(shards.toList()), Header::shard);
+      List<Row> rows = load(loads);
+      for (int i = 0; i < rows.size(); i++) {
+        var header = Optional.ofNullable(declared.get(loads.get(i).lease().shard()));
+        if (workers.get(existing.get(i)).matches(header, rows.get(i))) {
+          results.set(existing.get(i), Imported.Result.SAME);
+        }
+      }
+    }
+    return results;
+  }
+
+  @Override
   public List<Listed> scan(String type, String after, int limit) throws StoreException {
     // PostgreSQL refuses a NUL. No name has one, so the same names follow the text before it.
     String start = after.indexOf(0) < 0 ? after : after.substring(0, after.indexOf(0));
@@ -272,18 +316,7 @@ final class SqlDatabase implements Database {
         WRITE,
         session -> {
           session.allow(state.state().size());
-          return session.query(
-              SqlRequest.KEEP,
-              Columns::ignore,
-              cluster.id(),
-              state.type(),
-              state.name().value(),
-              state.id(),
-              state.node().value(),
-              state.sinceMillis(),
-              state.baseHash(),
-              state.state().toByteArray(),
-              cluster.typeKey(state.type()));
+          return session.query(SqlRequest.KEEP, Columns::ignore, Columns.of(cluster, state));
         });
   }
 

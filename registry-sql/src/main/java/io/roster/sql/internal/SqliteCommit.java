@@ -6,6 +6,8 @@ import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
 
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -14,11 +16,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
-/** Applies one batch of changes in a transaction that holds SQLite's write lock. */
+/** Applies one batch of changes or inserts in a transaction that holds SQLite's write lock. */
 final class SqliteCommit {
 
   private static final String ROW = " WHERE type_key = ?1 AND name = ?2";
   private static final String DELETE_KEPT = "DELETE FROM roster_kept" + ROW + " AND cluster = ?3";
+  private static final String REPLACE =
+      "REPLACE INTO roster_workers (type_key, name, version, generation, state) VALUES (?1, ?2, ?3, ?4, ?5)";
 
   private final SqliteSession session;
   private final ClusterKey cluster;
@@ -49,6 +53,60 @@ final class SqliteCommit {
     for (Change change : changes) {
       results.add(held.contains(change.lease()) ? apply(change) : FENCED);
     }
+    storeCounts();
+    return results;
+  }
+
+  /** Returns the indexes of the workers that it has created. */
+  List<Integer> insert(List<Imported> workers) throws SQLException {
+    var created = new ArrayList<Integer>();
+    for (int i = 0; i < workers.size(); i++) {
+      if (insert(workers.get(i))) {
+        created.add(i);
+      }
+    }
+    storeCounts();
+    return created;
+  }
+
+  private boolean insert(Imported worker) throws SQLException {
+    long type = cluster.typeKey(worker.type());
+    String name = worker.name().value();
+    Stored before = find(type, name);
+    if (before.hasState() || (worker.args().isPresent() && !declare(type, worker))) {
+      return false;
+    }
+    if (worker.state().isPresent()) {
+      long version = before.version() + Imported.VERSION_STEP;
+      session.update(
+          REPLACE, type, name, version, generation(), worker.state().get().toByteArray());
+    }
+    if (worker.args().isEmpty()) {
+      added.merge(worker.type(), 1L, Long::sum);
+    }
+    for (Kept kept : worker.kept()) {
+      session.query(SqlRequest.KEEP, Columns::ignore, Columns.of(cluster, kept));
+    }
+    return true;
+  }
+
+  private boolean declare(long type, Imported worker) throws SQLException {
+    Header header = worker.newHeader();
+    int rows =
+        session.update(
+            SqlRequest.DECLARE.sqliteStatements().getFirst(),
+            cluster.id(),
+            header.shard().name(),
+            header.shard().index(),
+            header.type(),
+            type,
+            header.generation(),
+            header.epoch(),
+            worker.args().orElseThrow().toByteArray());
+    return rows > 0;
+  }
+
+  private void storeCounts() throws SQLException {
     for (var count : added.entrySet()) {
       session.update(
           "INSERT INTO roster_counts VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET ids = ids + ?3",
@@ -56,7 +114,6 @@ final class SqliteCommit {
           count.getKey(),
           count.getValue());
     }
-    return results;
   }
 
   private Change.Result apply(Change change) throws SQLException {
@@ -81,13 +138,7 @@ final class SqliteCommit {
       if (before.version() != change.base()) {
         return repeated(before, change);
       }
-      session.update(
-          "REPLACE INTO roster_workers (type_key, name, version, generation, state) VALUES (?1, ?2, ?3, ?4, ?5)",
-          type,
-          name,
-          change.base() + 1,
-          generation(),
-          state);
+      session.update(REPLACE, type, name, change.base() + 1, generation(), state);
       count(change, 1);
     }
     for (String id : change.merged()) {

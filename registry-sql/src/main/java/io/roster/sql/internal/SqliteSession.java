@@ -2,6 +2,7 @@ package io.roster.sql.internal;
 
 import com.google.common.collect.ObjectArrays;
 import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Imported;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -58,6 +59,12 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
   @Override
   public List<Change.Result> commit(ClusterKey cluster, List<Change> changes) throws SQLException {
     return new SqliteCommit(this, cluster).apply(changes);
+  }
+
+  @Override
+  public List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)
+      throws SQLException {
+    return new SqliteCommit(this, cluster).insert(workers);
   }
 
   /** Only the wait for the lock has a time limit. */

@@ -4,6 +4,9 @@ import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
 import static io.roster.node.fleet.internal.store.Change.Result.CONFLICT;
 import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
 import static io.roster.node.fleet.internal.store.Change.Result.REFUSED;
+import static io.roster.node.fleet.internal.store.Imported.Result.CREATED;
+import static io.roster.node.fleet.internal.store.Imported.Result.DIFFERENT;
+import static io.roster.node.fleet.internal.store.Imported.Result.SAME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +16,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Roll;
@@ -269,6 +273,67 @@ abstract class StoreContract {
       acknowledged.addAndGet(Collections.frequency(results, COMMITTED));
     }
     return true;
+  }
+
+  @Test
+  void an_insert_creates_ids_with_their_kept_states_and_never_overwrites() throws StoreException {
+    commit(put(lease, "x", 0, "one"), put(lease, "y", 0, "one"));
+    var kept = List.of(kept("z", "older"), kept("z", "newer"));
+    var all = List.of(id("x", "one"), id("y", "two"), id("z", "", kept), id("w", "four"));
+
+    assertThat(store.insert(all)).containsExactly(SAME, DIFFERENT, CREATED, CREATED);
+
+    assertThat(store.insert(all)).containsExactly(SAME, DIFFERENT, SAME, SAME);
+    assertThat(load("y")).isEqualTo(row(1, "one"));
+    assertThat(load("z").state()).contains(ByteString.EMPTY);
+    assertThat(load("z").kept()).isEqualTo(kept);
+    assertThat(store.counts()).isEqualTo(Map.of("cart", 4L));
+  }
+
+  @Test
+  void a_new_worker_does_not_take_an_insert_for_its_own_write() throws StoreException {
+    commit(change(lease, "erased", Change.Kind.ERASE, 0));
+
+    assertThat(store.insert(List.of(id("x", "one"), id("erased", "one")))).containsOnly(CREATED);
+
+    assertThat(commit(put(lease, "x", 0, "new"), put(lease, "erased", 1, "new")))
+        .containsOnly(CONFLICT);
+    assertThat(commit(put(lease, "x", load("x").version(), "two"))).containsOnly(COMMITTED);
+    assertThat(store.counts()).isEqualTo(Map.of("cart", 2L));
+  }
+
+  @Test
+  void an_insert_declares_workers_with_their_arguments_and_states() throws StoreException {
+    var started = declared("d", "args", Optional.of("one"));
+    var unstarted = declared("e", "", Optional.empty());
+
+    assertThat(store.insert(List.of(started, unstarted))).containsExactly(CREATED, CREATED);
+
+    assertThat(store.insert(List.of(started, unstarted))).containsExactly(SAME, SAME);
+    var others =
+        List.of(declared("d", "other", Optional.of("one")), declared("e", "", Optional.of("one")));
+    assertThat(store.insert(others)).containsExactly(DIFFERENT, DIFFERENT);
+    Header header = open(store.headers(List.of(ShardId.declared(name("d")))).getFirst(), A);
+    Row row = store.load(List.of(new Load(header, name("d"), false))).getFirst();
+    assertThat(header.owner()).contains(A);
+    assertThat(row.args().toStringUtf8()).isEqualTo("args");
+    assertThat(row.state()).isEqualTo(started.state());
+    assertThat(store.exists("job", name("e"))).isFalse();
+    assertThat(store.counts()).isEmpty();
+  }
+
+  private static Imported id(String name, String state) {
+    return id(name, state, List.of());
+  }
+
+  private static Imported id(String name, String state, List<Kept> kept) {
+    var bytes = Optional.of(ByteString.copyFromUtf8(state));
+    return new Imported("cart", name(name), Optional.empty(), bytes, kept);
+  }
+
+  private static Imported declared(String name, String args, Optional<String> state) {
+    var bytes = Optional.of(ByteString.copyFromUtf8(args));
+    return new Imported("job", name(name), bytes, state.map(ByteString::copyFromUtf8), List.of());
   }
 
   @ParameterizedTest

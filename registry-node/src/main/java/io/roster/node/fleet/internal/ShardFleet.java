@@ -245,6 +245,11 @@ public final class ShardFleet implements NodeFleet {
     return wasDesired;
   }
 
+  /** Makes all nodes see these declared workers, which were inserted into the store. */
+  public void notice(List<ProcessName> declared) {
+    host.execute(() -> host.node.notice(declared));
+  }
+
   // What there is
 
   @Override

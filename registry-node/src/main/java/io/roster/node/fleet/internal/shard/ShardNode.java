@@ -344,6 +344,11 @@ public final class ShardNode {
     return Optional.of(header);
   }
 
+  /** Reads the headers of workers that were inserted into the store, and tells the other nodes. */
+  public void notice(Collection<ProcessName> declared) {
+    declared.forEach(name -> seek(ShardId.declared(name)));
+  }
+
   /** Ends a declared worker, and deletes its state. */
   public void undeclare(ProcessName name) {
     ShardId shard = ShardId.declared(name);

@@ -174,6 +174,29 @@ public final class InMemoryDatabase implements Database, NodeTable {
     return Change.Result.COMMITTED;
   }
 
+  @Override
+  public synchronized List<Imported.Result> insert(List<Imported> workers) {
+    return workers.stream().map(this::insert).toList();
+  }
+
+  private Imported.Result insert(Imported worker) {
+    ShardId shard = worker.shard(shardsPerType);
+    Header header = shard.isDeclared() ? worker.newHeader() : Header.unopened(shard);
+    var declared = Optional.ofNullable(headers.get(shard)).filter(_ -> shard.isDeclared());
+    Row row = load(new Load(header, worker.name(), false));
+    if (declared.isPresent() || row.state().isPresent()) {
+      return worker.matches(declared, row) ? Imported.Result.SAME : Imported.Result.DIFFERENT;
+    }
+    worker.args().ifPresent(given -> declare(List.of(new Declaration(header, given))));
+    if (worker.state().isPresent()) {
+      var stored = new Stored(row.version() + Imported.VERSION_STEP, ++generations, worker.state());
+      rowsOf(worker.type()).put(worker.name().value(), stored);
+      count(header, 1);
+    }
+    worker.kept().forEach(this::keep);
+    return Imported.Result.CREATED;
+  }
+
   private void delete(Header header, ProcessName name) {
     Stored before = rowsOf(header.type()).remove(name.value());
     count(header, before != null && before.state.isPresent() ? -1 : 0);

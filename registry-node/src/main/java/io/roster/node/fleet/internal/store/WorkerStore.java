@@ -65,6 +65,13 @@ public interface WorkerStore {
   List<Change.Result> commit(List<Change> changes) throws StoreException;
 
   /**
+   * Creates the workers that do not exist, each with its kept states, and returns one result for
+   * each, in their order. It needs no lease, and never changes a worker that has a state or is
+   * declared. A row's version grows by {@link Imported#VERSION_STEP}, from zero if there was none.
+   */
+  List<Imported.Result> insert(List<Imported> workers) throws StoreException;
+
+  /**
    * Up to {@code limit} workers of a type that have a state and whose names follow {@code after},
    * in the order of their UTF-8 bytes. The time does not depend on the number of workers.
    */
