@@ -25,6 +25,9 @@ public final class HeldOutput implements Executor {
   private long current;
   private long released;
 
+  /** Whether output of the current message has left before the end of its handler. */
+  private volatile boolean hasSentEarly;
+
   private final int sendsMax;
 
   /** Output that waits for a write. */
@@ -39,6 +42,13 @@ public final class HeldOutput implements Executor {
   /** Attributes all further output to the message {@code number}. */
   public synchronized void begin(long number) {
     current = number;
+    if (hasSentEarly) {
+      hasSentEarly = false;
+    }
+  }
+
+  boolean hasSentEarly() {
+    return hasSentEarly;
   }
 
   synchronized long current() {
@@ -55,6 +65,7 @@ public final class HeldOutput implements Executor {
   /** Sends what is held, and keeps holding. Only for output that does not wait for a write. */
   synchronized void flush() {
     while (!sends.isEmpty()) {
+      hasSentEarly = true;
       sends.remove().value.run();
     }
   }
@@ -62,6 +73,7 @@ public final class HeldOutput implements Executor {
   /** Like {@link #flush}, and holds nothing more of the current message. */
   synchronized void stopHolding() {
     flush();
+    hasSentEarly = true;
     released = current;
   }
 

@@ -46,7 +46,7 @@ import org.slf4j.MDC;
  */
 @SuppressWarnings("NullAway.Init") // start and init set the process
 abstract class ServerHost<S, M, A>
-    implements GenServer<Object, Object>, Labelled, UserCodeRuns.Assistant {
+    implements GenServer<Object, Object>, Labelled, UserCodeRuns.Assistant, ChangeGate {
 
   static final ExitReason WRITE_UNCERTAIN =
       new ExitReason.Shutdown("replaced during a write that may have been stored");
@@ -60,6 +60,14 @@ abstract class ServerHost<S, M, A>
 
   /** How long a failed caller waits for the heir's name, so that its next call finds that name. */
   private static final long RENAME_MILLIS = 250;
+
+  /** How many refused timers and signals are repeated. Further ones are dropped. */
+  private static final int REPEATS_MAX = 100;
+
+  private static final Duration REPEAT_DELAY = Duration.ofSeconds(1);
+
+  /** A timer or signal whose change was refused. Like those, it ends with its process. */
+  private record Repeat(Object item, Pid process) {}
 
   private enum Marker {
     /** Follows the messages that an heir has inherited. */
@@ -88,6 +96,7 @@ abstract class ServerHost<S, M, A>
   long handled;
 
   private int postponed;
+  private int repeats;
   private long idleTimeoutNanos = Machine.NEVER;
 
   /** The message or signal whose handler runs. */
@@ -95,6 +104,9 @@ abstract class ServerHost<S, M, A>
 
   /** What the running code of the server handles. */
   private Origin origin = Origin.INIT;
+
+  /** Whether the state from a part of the current message has been accepted. */
+  private boolean isPartlyDone;
 
   private @Nullable Crash crash;
 
@@ -156,6 +168,11 @@ abstract class ServerHost<S, M, A>
   abstract void proceed(Object item);
 
   void beforeHandler() {}
+
+  @Override
+  public Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
+    return Optional.empty();
+  }
 
   /** {@link #handled} has grown. {@code stop} is the reason if the handler wants to exit. */
   abstract void onHandled(@Nullable ExitReason stop);
@@ -229,6 +246,7 @@ abstract class ServerHost<S, M, A>
     self.setLabel(name.value());
     if (isInheriting) {
       postponed = 0;
+      repeats = 0;
       return Init.ok(name);
     }
     hosted.setBoundary(boundary);
@@ -241,6 +259,11 @@ abstract class ServerHost<S, M, A>
       return receive(message, null);
     }
     return switch (message) {
+      case Repeat(Object item, Pid process) when process.equals(pid) -> {
+        repeats--;
+        yield receive(item, Origin.PROCESS);
+      }
+      case Repeat _ -> next();
       case OwnMessage own when isVoid(own) -> {
         ExitReason reason = requireNonNullElseGet(lastCrash, ExitReason::killed);
         calls.lostWith(own.body()).ifPresent(call -> calls.fail(hosted, call, reason));
@@ -327,11 +350,18 @@ abstract class ServerHost<S, M, A>
     long startNanos = meter.begin(item);
     beforeHandler();
     output.begin(handled + 1);
+    isPartlyDone = false;
     Next<S> next;
     try {
       next = runHandler(item, isFresh);
+      if (next instanceof Next.Stop<S>(ExitReason reason, S _) && isFinal(reason)) {
+        gate().checkDeletion();
+      }
       // Not inside the run: a write must not contain a message that the machine has not counted.
       accept(next.state());
+    } catch (ChangeGate.Refused refused) {
+      onRefused(item, refused);
+      return;
     } catch (Throwable thrown) {
       var _ = boundary.takeExcess();
       onFailure(item, thrown);
@@ -364,10 +394,11 @@ abstract class ServerHost<S, M, A>
               : server.handle(item);
       while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
           && system.isAlive(self.pid())) {
-        if (type.durability().holdsAnswers()) {
+        if (type.durability().holdsAnswers() || refusesAll()) {
           server.continueWith(after);
         } else {
           accept(after);
+          isPartlyDone = true;
           output.flush();
         }
         next = server.handle(new Signal.Message(more));
@@ -384,7 +415,37 @@ abstract class ServerHost<S, M, A>
     if (excess.isPresent()) {
       throw new IllegalStateException("the reply cannot be sent: " + excess.get());
     }
-    server.accept(state);
+    server.accept(state, gate());
+  }
+
+  /** A start cannot be refused, and neither can a message that has already had an effect. */
+  private ChangeGate gate() {
+    return origin == Origin.INIT || isPartlyDone || output.hasSentEarly() ? OPEN : this;
+  }
+
+  /** Undoes a message. The process continues, and the message counts as handled. */
+  private void onRefused(Object item, ChangeGate.Refused refused) {
+    var _ = boundary.takeExcess();
+    output.dropCurrent();
+    try {
+      server.rollBack();
+    } catch (RuntimeException e) {
+      onFailure(item, e);
+      return;
+    }
+    Optional<Alias> caller = calls.callerOf(item);
+    if (origin == Origin.PROCESS && repeats < REPEATS_MAX) {
+      // Otherwise a timer that sets the next one would end for good.
+      repeats++;
+      var repeat = new Repeat(item, pid);
+      var _ = system.timers().after(REPEAT_DELAY, () -> send(repeat));
+    } else if (caller.isPresent()) {
+      fleet.probes.refuse(caller.get(), refused.reason());
+    } else {
+      fleet.refusedCasts.report(name, refused.reason());
+    }
+    handled++;
+    onHandled(null);
   }
 
   /** Whether the handler of this call runs, and its changes can be discarded. */
@@ -556,7 +617,7 @@ abstract class ServerHost<S, M, A>
 
   @Override
   public final void stopHolding() {
-    if (!type.durability().holdsAnswers()) {
+    if (!type.durability().holdsAnswers() && !refusesAll()) {
       output.stopHolding();
     }
   }

@@ -252,6 +252,11 @@ final class ShardHost implements ShardNode.Host {
     return outage;
   }
 
+  /** See {@link ChangeGate#refuseChange}. */
+  Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
+    return Optional.empty();
+  }
+
   static boolean isDue(long deadlineNanos) {
     return deadlineNanos != Signal.Message.NO_DEADLINE
         && deadlineNanos - System.nanoTime() < DUE_NANOS;

@@ -197,6 +197,11 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   }
 
   @Override
+  public Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
+    return host.refuseChange(bytesBefore, bytesAfter);
+  }
+
+  @Override
   Init<Object> onInit() {
     return Init.ok(name);
   }
@@ -337,13 +342,16 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       slot.stop(Slot.STOPPED, true); // it has had its one run
       return;
     }
-    if (isNew && type.hasIdsMax() && !isDeclared()) {
-      Optional<String> excess = host.idLimits.acquire(type);
+    if (isNew && !isDeclared()) {
+      Optional<String> excess = refuseChange(0, 1);
+      if (excess.isEmpty() && type.hasIdsMax()) {
+        excess = host.idLimits.acquire(type);
+      }
       if (excess.isPresent()) {
         refuseStart(new ExitReason.Shutdown(excess.get()), excess.get(), false);
         return;
       }
-      hasIdSlot = true;
+      hasIdSlot = type.hasIdsMax();
     }
     if (slot.hasMoved()) {
       // Their callers have followed the move, with monitors that do not look like those of calls.

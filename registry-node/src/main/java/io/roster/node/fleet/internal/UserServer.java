@@ -134,9 +134,25 @@ final class UserServer<S, M, A> {
    * @throws IllegalStateException if it is too large or could not be loaded again
    */
   void accept(S next) {
+    accept(next, ChangeGate.OPEN);
+  }
+
+  /** Like {@link #accept(Object)}, but throws {@link ChangeGate.Refused} if the gate says so. */
+  @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
+  void accept(S next, ChangeGate gate) {
     if (type.isMovable()) {
       try {
-        snapshot = capture(next);
+        StateSnapshot before = snapshot;
+        StateSnapshot after = capture(next);
+        Optional<String> refusal =
+            before == null || after == before
+                ? Optional.empty()
+                : gate.refuseChange(before.size(), after.size());
+        if (refusal.isEmpty()) {
+          snapshot = after;
+        } else if (differs(requireNonNull(before), after)) {
+          throw new ChangeGate.Refused(refusal.get());
+        }
       } catch (CodecException e) {
         String advice = e.kind() == CodecException.Kind.LIMIT ? " (withStateBytesMax)" : "";
         throw new IllegalStateException(
@@ -144,6 +160,15 @@ final class UserServer<S, M, A> {
       }
     }
     state = next;
+  }
+
+  /** An earlier version may have encoded the same state in another way. */
+  private boolean differs(StateSnapshot before, StateSnapshot after) throws CodecException {
+    if (before.bytes().equals(after.bytes())) {
+      return false;
+    }
+    S loaded = codec.decodeState(type, before.bytes());
+    return !codec.snapshot(type, loaded, null, Integer.MAX_VALUE).bytes().equals(after.bytes());
   }
 
   /** A state that was stored under a higher limit can still be read, and can shrink. */

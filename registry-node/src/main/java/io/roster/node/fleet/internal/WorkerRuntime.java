@@ -41,6 +41,7 @@ class WorkerRuntime {
   final int messageBytesMax;
   final HandlerWatch handlers;
   final CallProbes probes;
+  final RefusedCasts refusedCasts = new RefusedCasts();
   final WorkerFailures failures;
   final Map<String, WorkerType<?, ?, ?>> types = new ConcurrentHashMap<>();
 

@@ -1,0 +1,39 @@
+package io.roster.node.fleet.internal;
+
+import java.util.Optional;
+
+/** Decides whether a worker's state may change. A refused message is undone, and has not run. */
+interface ChangeGate {
+
+  ChangeGate OPEN = (_, _) -> Optional.empty();
+
+  /**
+   * Why the change is refused, for the caller. Thread-safe, fast, and without side effects. A new
+   * id asks with the sizes 0 and 1, and a deletion with 0 and 0.
+   */
+  Optional<String> refuseChange(int bytesBefore, int bytesAfter);
+
+  /** If so, no output may leave before the end of its handler. */
+  default boolean refusesAll() {
+    return refuseChange(0, 0).isPresent();
+  }
+
+  default void checkDeletion() {
+    Optional<String> refusal = refuseChange(0, 0);
+    if (refusal.isPresent()) {
+      throw new Refused(refusal.get());
+    }
+  }
+
+  /** Ends the handling of a message. It never reaches the worker's code. */
+  final class Refused extends RuntimeException {
+
+    Refused(String reason) {
+      super(reason, null, false, false);
+    }
+
+    String reason() {
+      return String.valueOf(getMessage());
+    }
+  }
+}
