@@ -14,6 +14,11 @@ public record Group(String title, List<Workload> workloads) {
     return new Group(title, workloads.stream().filter(wanted).toList());
   }
 
+  /** Runs {@code step} before each measurement of Roster. */
+  public Group after(Effort.Body step) {
+    return new Group(title, workloads.stream().map(work -> work.after(step)).toList());
+  }
+
   Map<Peer, Set<String>> keysByPeer() {
     var keys = new LinkedHashMap<Peer, Set<String>>();
     for (Workload work : workloads) {

@@ -44,6 +44,15 @@ public record Workload(
     return with(new Comparison(null, "", goal));
   }
 
+  Workload after(Effort.Body step) {
+    Measurement both =
+        effort -> {
+          step.run();
+          return measurement.measure(effort);
+        };
+    return new Workload(title, unit, both, comparisons);
+  }
+
   private Workload with(Comparison comparison) {
     var all = new ArrayList<>(comparisons);
     all.add(comparison);

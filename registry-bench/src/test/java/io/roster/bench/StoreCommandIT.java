@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A smoke test of the benchmark on a database. */
+/** A smoke test of the benchmark on each store. */
 @Tag("slow")
 class StoreCommandIT {
 
@@ -41,7 +41,7 @@ class StoreCommandIT {
   @Requires(Requirement.POSTGRES)
   void a_quick_run_measures_every_row_and_leaves_no_table(@TempDir Path logs) throws Exception {
     try (var server = LocalPostgres.start()) {
-      var rows = quickRun(server.url(), logs);
+      var rows = quickRun(logs, "--store=" + server.url());
 
       assertThat(rows)
           .hasSize(17)
@@ -60,7 +60,8 @@ class StoreCommandIT {
   @Test
   @Timeout(300)
   void sqlite_leaves_out_the_peers_that_need_postgresql(@TempDir Path folder) {
-    var rows = quickRun("jdbc:sqlite:" + folder.resolve("bench.db"), folder, "--only=caller");
+    var rows =
+        quickRun(folder, "--store=jdbc:sqlite:" + folder.resolve("bench.db"), "--only=caller");
 
     assertThat(rows).allMatch(row -> has(row, "ours"));
     assertThat(rows)
@@ -70,9 +71,18 @@ class StoreCommandIT {
     assertThat(err.toString()).contains("Pekko, batching plugin needs PostgreSQL");
   }
 
+  @Test
+  @Timeout(300)
+  void the_memory_store_has_a_figure_in_every_row_for_ids(@TempDir Path logs) {
+    var rows = quickRun(logs, "--only=running", "--only=idle", "--peers=none");
+
+    assertThat(rows).hasSize(13).allMatch(row -> has(row, "ours") && !has(row, "theirs"));
+  }
+
   @ParameterizedTest
   @CsvSource({
-    "--ids=500, expected --store with",
+    "--idle-ids=5000, expected --store with",
+    "--ids=0, expected --ids from 100 to",
     "--store=postgres --ids=0, expected --ids from 100 to",
     "--store=jdbc:mysql://db/shop?password=hunter2, expected jdbc:postgresql:"
   })
@@ -82,9 +92,9 @@ class StoreCommandIT {
     assertThat(err.toString()).contains(message).doesNotContain("hunter2").hasLineCount(1);
   }
 
-  private List<JsonObject> quickRun(String url, Path logs, String... more) {
+  private List<JsonObject> quickRun(Path logs, String... more) {
     var arguments = new ArrayList<>(List.of(more));
-    arguments.addAll(List.of("--store=" + url, "--logs=" + logs, "--quick", "--json"));
+    arguments.addAll(List.of("--logs=" + logs, "--quick", "--json"));
     arguments.add("--jvm-option=-XX:TieredStopAtLevel=1");
     arguments.add("--jvm-option=-XX:-AlwaysPreTouch");
 

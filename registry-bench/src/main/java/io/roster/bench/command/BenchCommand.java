@@ -63,15 +63,21 @@ public final class BenchCommand implements RosterCommand {
 
   @Command(
       description =
-          "Workers on three nodes: in memory, compared with Hazelcast; or with --store in a"
-              + " database, compared with Pekko and bare PostgreSQL.",
+          "Workers on three nodes: in memory, compared with Hazelcast, an earlier Roster and"
+              + " Pekko; or with --store in a database, compared with Pekko and bare PostgreSQL.",
       footer = EXIT_CODES)
   int workers(@Mixin BenchOptions options, @Mixin StoreBench store) throws Exception {
     if (store.isChosen()) {
       return store.run(options, spec);
     }
-    try (var cluster = BenchCluster.start("bench-b", "bench-c")) {
-      var groups = List.of(new CallWorkloads(cluster).group(), new FleetWorkloads(cluster).group());
+    try (var ids = store.inMemory(options, spec);
+        var cluster = BenchCluster.start("bench-b", "bench-c")) {
+      var groups =
+          List.of(
+              new CallWorkloads(cluster).group(),
+              new FleetWorkloads(cluster).group(),
+              ids.runningGroup().after(cluster::close),
+              ids.idleGroup().after(cluster::close));
       return options.run(new Suite("workers", groups), spec);
     }
   }

@@ -8,16 +8,27 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.UUID;
 
-/** The database of a run. */
+/** The store of a run. */
 public final class BenchStore {
+
+  /** Its URL is empty. */
+  public static final BenchStore MEMORY = new BenchStore("", false);
 
   private final String url;
   private final boolean isPostgres;
 
   /** Throws {@link IllegalArgumentException} if a node would refuse the URL. */
   public BenchStore(String url) {
+    this(url, StoreUrl.parse(url) instanceof StoreUrl.Postgres);
+  }
+
+  private BenchStore(String url, boolean isPostgres) {
     this.url = url;
-    this.isPostgres = StoreUrl.parse(url) instanceof StoreUrl.Postgres;
+    this.isPostgres = isPostgres;
+  }
+
+  boolean isMemory() {
+    return url.isEmpty();
   }
 
   public boolean isPostgres() {

@@ -32,6 +32,10 @@ public final class LoadCluster implements AutoCloseable {
   private static final double COMPILING_MAX = 0.05;
 
   private static final int STEADY_STEPS = 2;
+
+  /** The ids of a warm-up stay in the memory store, so their number needs a limit. */
+  private static final int NEW_ID_STEPS_IN_MEMORY = 30;
+
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
 
   private final Rig rig;
@@ -160,25 +164,31 @@ public final class LoadCluster implements AutoCloseable {
     warmUp(
         "new ids/s",
         "brief " + Math.ceilDiv(rig.plan().ids(), 10),
-        rig.plan().warmUp().dividedBy(3));
+        rig.plan().warmUp().dividedBy(3),
+        rig.store().isMemory() ? NEW_ID_STEPS_IN_MEMORY : Integer.MAX_VALUE);
     var _ = first().ask("passivated");
   }
 
   /** Repeats a request until the JIT compilers are idle or the time is over. */
   public void warmUp(String unit, String request, Duration limit) throws InterruptedException {
+    warmUp(unit, request, limit, Integer.MAX_VALUE);
+  }
+
+  private void warmUp(String unit, String request, Duration limit, int stepsMax)
+      throws InterruptedException {
     long begun = System.nanoTime();
     var reported = Duration.ZERO;
     double compiled = sum("compiling");
     int steady = 0;
     boolean isOver = false;
-    while (!isOver) {
+    for (int step = 1; !isOver; step++) {
       long stepBegun = System.nanoTime();
       double figure = first().ask(request);
       double before = compiled;
       compiled = sum("compiling");
       steady = compiled - before <= COMPILING_MAX * since(stepBegun).toMillis() ? steady + 1 : 0;
       var time = since(begun);
-      isOver = steady == STEADY_STEPS || time.compareTo(limit) >= 0;
+      isOver = steady == STEADY_STEPS || time.compareTo(limit) >= 0 || step == stepsMax;
       if (isOver || time.minus(reported).compareTo(REPORT_EVERY) >= 0) {
         reported = time;
         String end = steady == STEADY_STEPS ? ", steady" : isOver ? ", still compiling" : "";

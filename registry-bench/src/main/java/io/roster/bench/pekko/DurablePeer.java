@@ -59,6 +59,16 @@ public final class DurablePeer implements Peer {
   }
 
   @Override
+  public boolean isInstalled() {
+    return rig.store().isPostgres();
+  }
+
+  @Override
+  public String absence() {
+    return "needs PostgreSQL";
+  }
+
+  @Override
   public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
     var figures = new HashMap<String, Double>();
     try (var space = rig.store().newSpace();

@@ -8,6 +8,7 @@ import io.roster.bench.load.Rig;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.testkit.postgres.LocalPostgres;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** {@code roster bench workers --store} and its options, as a picocli mixin. */
+/** The options of {@code roster bench workers} for its clusters with ids, as a picocli mixin. */
 public final class StoreBench {
 
   private static final String OWN_SERVER = "postgres";
@@ -46,13 +47,13 @@ public final class StoreBench {
   @Option(
       names = "--peers",
       paramLabel = "WHICH",
-      description = "With --store: all, bare (all but Pekko) or none. Default: all.")
-  private StoreWorkloads.@Nullable Peers peers;
+      description = "Which peers run: all, bare (all but Pekko) or none. Default: all.")
+  private StoreWorkloads.Peers peers = StoreWorkloads.Peers.ALL;
 
   @Option(
       names = "--ids",
       paramLabel = "N",
-      description = "With --store: the number of new and running ids. Default: " + IDS + ".")
+      description = "The number of new and running ids. Default: " + IDS + ".")
   private @Nullable Integer ids;
 
   @Option(
@@ -64,65 +65,73 @@ public final class StoreBench {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description =
-          "With --store: the longest warm-up of each cluster. Default: " + WARM_UP_SECONDS + ".")
+      description = "The longest warm-up of each cluster. Default: " + WARM_UP_SECONDS + ".")
   private @Nullable Integer warmUp;
 
   @Option(
       names = "--jvm-option",
       paramLabel = "FLAG",
       description =
-          "With --store: an option for each node's JVM, also Pekko's. {node} in it becomes the"
+          "An option for each node's JVM, also those of the peers. {node} in it becomes the"
               + " node's name. Repeatable.")
   private List<String> jvmOptions = new ArrayList<>();
 
   @Option(
       names = "--logs",
       paramLabel = "FOLDER",
-      description = "With --store: the folder for the nodes' logs. Default: a temporary one.")
+      description = "The folder for the nodes' logs. Default: a temporary one.")
   private @Nullable Path logs;
 
-  /** Whether {@code --store} is given. Throws if only the options that need it are. */
+  /** Whether {@code --store} is given. Throws if only an option that needs it is. */
   public boolean isChosen() {
-    boolean hasSizes = ids != null || idleIds != null || warmUp != null;
-    if (url == null && (hasSizes || peers != null || logs != null || !jvmOptions.isEmpty())) {
-      throw CommandFailure.usage(
-          "expected --store with --peers, --ids, --idle-ids, --warm-up, --jvm-option or --logs");
+    if (url == null && idleIds != null) {
+      throw CommandFailure.usage("expected --store with --idle-ids");
     }
     return url != null;
   }
 
-  /** Runs the benchmark and returns the exit code. */
+  /** Runs the benchmark on the database and returns the exit code. */
   public int run(BenchOptions options, CommandSpec spec) throws Exception {
-    var full =
-        new Plan(
-            CALLERS,
-            within("--ids", Objects.requireNonNullElse(ids, IDS), IDS_MIN, IDS_MAX),
-            within(
-                "--idle-ids",
-                Objects.requireNonNullElse(idleIds, IDLE_IDS),
-                IdleIds.FEW,
-                IDLE_IDS_MAX),
-            Duration.ofSeconds(
-                within(
-                    "--warm-up",
-                    Objects.requireNonNullElse(warmUp, WARM_UP_SECONDS),
-                    0,
-                    WARM_UP_SECONDS_MAX)),
-            ROUND);
-    Consumer<String> progress = line -> BenchOptions.print(spec.commandLine().getErr(), line);
-    try (var server = OWN_SERVER.equals(url) ? startServer(progress) : null) {
+    var full = fullPlan();
+    try (var server = OWN_SERVER.equals(url) ? startServer(progress(spec)) : null) {
       var store = new BenchStore(server == null ? withCredentials() : server.url());
       check(store);
-      var folder = logs == null ? Files.createTempDirectory("roster-bench") : logs;
-      progress.accept("logs: " + folder);
-      var plan = options.effort() == Effort.QUICK ? QUICK : full;
-      var rig = new Rig(plan, store, jvmOptions, folder, progress);
-      try (var workloads =
-          new StoreWorkloads(rig, Objects.requireNonNullElse(peers, StoreWorkloads.Peers.ALL))) {
+      try (var workloads = new StoreWorkloads(rig(store, options, spec), peers)) {
         return options.run(workloads.suite(full.ids(), full.idleIds()), spec);
       }
     }
+  }
+
+  /** The rows for the memory store. Their nodes start when the first of them is measured. */
+  public MemoryWorkloads inMemory(BenchOptions options, CommandSpec spec) throws IOException {
+    int titleIds = fullPlan().ids();
+    return new MemoryWorkloads(rig(BenchStore.MEMORY, options, spec), peers, titleIds);
+  }
+
+  private Plan fullPlan() {
+    return new Plan(
+        CALLERS,
+        within("--ids", Objects.requireNonNullElse(ids, IDS), IDS_MIN, IDS_MAX),
+        within(
+            "--idle-ids", Objects.requireNonNullElse(idleIds, IDLE_IDS), IdleIds.FEW, IDLE_IDS_MAX),
+        Duration.ofSeconds(
+            within(
+                "--warm-up",
+                Objects.requireNonNullElse(warmUp, WARM_UP_SECONDS),
+                0,
+                WARM_UP_SECONDS_MAX)),
+        ROUND);
+  }
+
+  private Rig rig(BenchStore store, BenchOptions options, CommandSpec spec) throws IOException {
+    var folder = logs == null ? Files.createTempDirectory("roster-bench") : logs;
+    progress(spec).accept("logs: " + folder);
+    var plan = options.effort() == Effort.QUICK ? QUICK : fullPlan();
+    return new Rig(plan, store, jvmOptions, folder, progress(spec));
+  }
+
+  private static Consumer<String> progress(CommandSpec spec) {
+    return line -> BenchOptions.print(spec.commandLine().getErr(), line);
   }
 
   private static LocalPostgres startServer(Consumer<String> progress) {

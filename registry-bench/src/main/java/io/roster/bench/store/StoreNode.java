@@ -22,6 +22,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ServerRef;
 import io.roster.node.RosterNode;
+import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.names.claim.Claim;
 import io.roster.worker.WorkerType;
@@ -39,8 +40,14 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** A JVM with a node that has default options and a store. It uses only the public API. */
+/**
+ * A JVM with a node that has default options. It uses only the public API, and without a database
+ * also runs on the jars of {@link EarlierRoster}.
+ */
 final class StoreNode implements CounterCalls {
+
+  /** A system property that is true on the earlier jars. */
+  static final String EARLIER = "roster.bench.earlier";
 
   static final WorkerType<Total, Increment, String> COUNTER = type("counter");
   static final String IDLE_PREFIX = "idle-";
@@ -77,15 +84,19 @@ final class StoreNode implements CounterCalls {
   }
 
   private static WorkerType<Total, Increment, String> type(String alias) {
-    return WorkerType.perId(alias, StoredCounter.class, _ -> new StoredCounter());
+    var type = WorkerType.perId(alias, StoredCounter.class, _ -> new StoredCounter());
+    return Boolean.getBoolean(EARLIER) ? type.withIdsMax(Integer.MAX_VALUE) : type;
   }
 
-  /** Takes the arguments of a node of a load cluster. The store provides the seeds. */
+  /** Takes the arguments of a node of a load cluster. A database provides the seeds. */
   public static void main(String[] arguments) throws Exception {
-    var options =
-        NodeOptions.loopback(arguments[0])
-            .withCluster(arguments[1])
-            .withStore(LoadServer.readUrl());
+    var options = NodeOptions.loopback(arguments[0]).withCluster(arguments[1]);
+    String url = LoadServer.readUrl();
+    if (!url.isEmpty()) {
+      options = options.withStore(url);
+    } else if (arguments.length > 3) {
+      options = options.withSeeds(List.of(HostPort.parse(arguments[3])));
+    }
     var node =
         RosterNode.builder(options)
             .module(COUNTER)
@@ -129,7 +140,7 @@ final class StoreNode implements CounterCalls {
     server.on("seed", _ -> callIdleId(0));
     server.on("idle", ids -> callIdle(Integer.parseInt(ids)));
     server.on("leave", _ -> leave());
-    server.serve(node.id().name().value());
+    server.serve("127.0.0.1:" + node.gossipAddress().getPort());
   }
 
   @Override
@@ -157,6 +168,13 @@ final class StoreNode implements CounterCalls {
   }
 
   private double awaitMembers(int count) throws Exception {
+    if (Boolean.getBoolean(EARLIER)) {
+      // Those jars know the place of an id only once it exists.
+      IntStream.range(0, far.size())
+          .mapToObj(i -> node.fleet().locate(name(far, i), Optional.empty(), TIMEOUT))
+          .toList()
+          .forEach(woken -> woken.join().orElseThrow());
+    }
     return Polling.await(
         "a ready cluster of " + count + " nodes",
         () ->

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** The rows of the benchmark on a database, with their peers and goals. */
 final class StoreWorkloads implements AutoCloseable {
@@ -22,7 +23,7 @@ final class StoreWorkloads implements AutoCloseable {
   /** Which peers run. */
   enum Peers {
     ALL,
-    /** The database without nodes, but not Pekko. */
+    /** All but Pekko. */
     BARE,
     NONE
   }
@@ -53,8 +54,8 @@ final class StoreWorkloads implements AutoCloseable {
   }
 
   private Group runningGroup(String ids) {
-    var batching = new Alone(DurablePeer.batching(rig), peers == Peers.ALL && isPostgres());
-    var jdbc = new Alone(DurablePeer.jdbc(rig), peers == Peers.ALL && isPostgres());
+    var batching = new PeerAlone(DurablePeer.batching(rig), peers == Peers.ALL, running);
+    var jdbc = new PeerAlone(DurablePeer.jdbc(rig), peers == Peers.ALL, running);
     var statement =
         bare("plain call + store's statement", true, () -> plain() + bare.storeStatement());
     var update =
@@ -62,8 +63,7 @@ final class StoreWorkloads implements AutoCloseable {
     var batches = bare("PostgreSQL, batched", isPostgres(), bare::batchedUpdates);
     var unpassivated =
         new Figure("Roster, not passivated", () -> running.firstCalls.get().perSecond());
-    return new Group(
-        "running",
+    var calls =
         List.of(
             Workload.of("one caller: plain call, p50", Unit.MICROSECONDS, _ -> plain()),
             Workload.of(
@@ -81,43 +81,46 @@ final class StoreWorkloads implements AutoCloseable {
                 .versus(batching, DurablePeer.NEW_IDS, 3),
             Workload.rate("first calls, passivated a second later", _ -> passivatedRate())
                 .versus(batching, DurablePeer.NEW_IDS, 1.5)
-                .versus(unpassivated, FIGURE, 0.5),
-            Workload.of(
-                    "heap for a running id, on all nodes",
-                    Unit.BYTES,
-                    _ -> running.firstCalls.get().bytesPerId())
-                .withGoal(new Threshold.AtMost(2_500)),
-            seconds(
-                    "join among " + ids + " ids: it has its share",
-                    () -> running.join.get().share())
-                .withGoal(new Threshold.AtMost(5)),
-            seconds("join: longest call", () -> running.join.get().longestCall())
-                .withGoal(new Threshold.AtMost(1)),
-            seconds(
-                    "kill -9 among " + ids + " ids: its ids answer",
-                    () -> running.kill.get().sample())
-                .withGoal(new Threshold.AtMost(2)),
-            seconds("kill -9: every one of them has answered", () -> running.kill.get().all()),
-            seconds(
-                "kill -9: longest call to another id",
-                () -> running.kill.get().longestOtherCall())));
+                .versus(unpassivated, FIGURE, 0.5));
+    return new Group(
+        "running", Stream.concat(calls.stream(), heapJoinAndKill(running, ids).stream()).toList());
+  }
+
+  /** The rows that have the same goals with every store. */
+  static List<Workload> heapJoinAndKill(RunningCluster running, String ids) {
+    return List.of(
+        Workload.of(
+                "heap for a running id, on all nodes",
+                Unit.BYTES,
+                _ -> running.firstCalls.get().bytesPerId())
+            .withGoal(new Threshold.AtMost(2_500)),
+        seconds("join among " + ids + " ids: it has its share", () -> running.join.get().share())
+            .withGoal(new Threshold.AtMost(5)),
+        seconds("join: longest call", () -> running.join.get().longestCall())
+            .withGoal(new Threshold.AtMost(1)),
+        seconds("kill -9 among " + ids + " ids: its ids answer", () -> running.kill.get().sample())
+            .withGoal(new Threshold.AtMost(2)),
+        seconds("kill -9: every one of them has answered", () -> running.kill.get().all()),
+        seconds(
+            "kill -9: longest call to another id", () -> running.kill.get().longestOtherCall()));
   }
 
   private Group idleGroup(String ids) {
     String few = text(IdleIds.FEW);
     return new Group(
-        "idle",
-        List.of(
-            Workload.of(
-                    ids + " idle ids: more heap than " + few,
-                    Unit.BYTES,
-                    _ -> alone(idle::heapGrowth))
-                .withGoal(new Threshold.AtMost(10_000_000)),
-            seconds(ids + " idle ids: start of three nodes", () -> alone(idle::secondsWithMany))
-                .versus(
-                    new Figure("Roster, " + few + " idle ids", idle::secondsWithFew),
-                    FIGURE,
-                    1 / START_TOLERANCE)));
+            "idle",
+            List.of(
+                Workload.of(
+                        ids + " idle ids: more heap than " + few,
+                        Unit.BYTES,
+                        _ -> idle.heapGrowth())
+                    .withGoal(new Threshold.AtMost(10_000_000)),
+                seconds(ids + " idle ids: start of three nodes", idle::secondsWithMany)
+                    .versus(
+                        new Figure("Roster, " + few + " idle ids", idle::secondsWithFew),
+                        FIGURE,
+                        1 / START_TOLERANCE)))
+        .after(running::close);
   }
 
   private double plain() throws Exception {
@@ -135,19 +138,14 @@ final class StoreWorkloads implements AutoCloseable {
   }
 
   private Peer bare(String title, boolean isPossible, Callable<Double> figure) {
-    return new Alone(new Figure(title, figure), isPossible && peers != Peers.NONE);
-  }
-
-  private <T> T alone(Callable<T> measurement) throws Exception {
-    running.close();
-    return measurement.call();
+    return new PeerAlone(new Figure(title, isPossible, figure), peers != Peers.NONE, running);
   }
 
   private static Workload seconds(String title, Callable<Double> measurement) {
     return Workload.of(title, Unit.SECONDS, _ -> measurement.call());
   }
 
-  private static String text(int number) {
+  static String text(int number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
@@ -157,43 +155,21 @@ final class StoreWorkloads implements AutoCloseable {
   }
 
   /** A peer with one result. */
-  private record Figure(String title, Callable<Double> figure) implements Peer {
+  private record Figure(String title, boolean isInstalled, Callable<Double> figure)
+      implements Peer {
 
-    @Override
-    public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
-      return Map.of(FIGURE, figure.call());
-    }
-  }
-
-  /** A peer that runs after Roster's nodes have stopped, unless it is left out. */
-  private final class Alone implements Peer {
-
-    private final Peer peer;
-    private final boolean isWanted;
-
-    Alone(Peer peer, boolean isWanted) {
-      this.peer = peer;
-      this.isWanted = isWanted;
-    }
-
-    @Override
-    public String title() {
-      return peer.title();
-    }
-
-    @Override
-    public boolean isInstalled() {
-      return isWanted;
+    Figure(String title, Callable<Double> figure) {
+      this(title, true, figure);
     }
 
     @Override
     public String absence() {
-      return isPostgres() || peers == Peers.NONE ? "is left out by --peers" : "needs PostgreSQL";
+      return "needs PostgreSQL";
     }
 
     @Override
     public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
-      return alone(() -> peer.measure(keys, effort));
+      return Map.of(FIGURE, figure.call());
     }
   }
 }

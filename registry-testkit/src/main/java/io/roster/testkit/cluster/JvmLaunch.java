@@ -56,9 +56,10 @@ public record JvmLaunch(
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(JvmLaunch::isModuleFlag)
         .forEach(command::add);
-    command.addAll(jvmOptions);
+    // Before the options, so that a class path among them replaces it.
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
+    command.addAll(jvmOptions);
     command.add(mainClass);
     command.addAll(arguments);
     return place.command(command);
