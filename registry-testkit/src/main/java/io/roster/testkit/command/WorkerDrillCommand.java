@@ -49,7 +49,8 @@ public final class WorkerDrillCommand implements RosterCommand {
               + " rolling: every node restarts in turn;"
               + " split: a cut between two sides; link: a cut between two nodes;"
               + " kill-all: kill -9 of all nodes; store-kill: kill -9 of PostgreSQL;"
-              + " store-cut: a cut between one node and PostgreSQL."
+              + " store-cut: a cut between one node and PostgreSQL;"
+              + " fill: new ids until the memory store refuses, then kill -9."
               + " Default: all that are possible with the store.")
   private @Nullable List<WorkerFault> faults;
 

@@ -20,11 +20,13 @@ final class JournalAgent {
   private final RosterNode node;
   private final Map<Pid, ProcessName> journals;
   private final Consumer<AgentLine> print;
+  private final Filler filler;
 
   JournalAgent(RosterNode node, Map<Pid, ProcessName> journals, Consumer<AgentLine> print) {
     this.node = node;
     this.journals = journals;
     this.print = print;
+    this.filler = new Filler(node);
   }
 
   void on(AgentLine line) {
@@ -38,9 +40,12 @@ final class JournalAgent {
             case "kept" -> kept(request);
             case "copies" -> AgentLine.of("copies", request, node.hasAllCopies());
             case "ready" -> AgentLine.of("ready", request, node.awaitReady(Duration.ZERO));
+            case "fill" -> AgentLine.of("filled", request, filler.fill());
+            case "check-fill" -> AgentLine.of("lost", request, filler.countLost());
+            case "unfill" -> AgentLine.of("deleted", request, filler.delete());
             default ->
                 throw new IllegalArgumentException(
-                    "expected start, state, placed, kept, copies or ready, got: " + line.verb());
+                    "expected a command of the drill, got: " + line.verb());
           });
     } catch (RuntimeException e) {
       // A node cannot list its workers while the database is away.

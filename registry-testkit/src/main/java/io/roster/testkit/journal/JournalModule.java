@@ -53,6 +53,7 @@ public final class JournalModule implements NodeModule {
         .message(MESSAGES, Journal.Message.class)
         .worker(type(KEPT, alive))
         .worker(type(MERGED, alive).withMerge(Journal.State::merge))
+        .worker(Filler.TYPE)
         .worker(typeWithIds(BUSY))
         .worker(typeWithIds(IDLE).withIdleTimeout(IDLE_TIMEOUT));
   }

@@ -78,6 +78,7 @@ final class Nemesis {
       case KILL_ALL -> killAll(nodes);
       case STORE_KILL -> killStore();
       case STORE_CUT -> cutStore(victim);
+      case FILL -> fillAndKill(victim, nodes.get(1));
     }
     cluster.awaitRecovery();
   }
@@ -195,6 +196,24 @@ final class Nemesis {
     hold();
     step(Kind.STORE_HEAL, "healing the network");
     cluster.network().heal();
+  }
+
+  /** The kill is not a step with a time limit, because a full store refuses the clients too. */
+  private void fillAndKill(int victim, int writer) throws InterruptedException {
+    step(Kind.FILL, "n%d fills the store".formatted(writer));
+    int ids = cluster.askFiller(writer, "fill");
+    progress.accept("the store refuses after %d ids; kill -9 of n%d".formatted(ids, victim));
+    cluster.kill(victim);
+    cluster.awaitRecovery();
+    progress.accept("reading these ids");
+    int lost = cluster.askFiller(writer, "check-fill");
+    if (lost > 0) {
+      throw new IllegalStateException(
+          "%d of the %d ids that filled the store lost their state".formatted(lost, ids));
+    }
+    progress.accept("deleting them");
+    var _ = cluster.askFiller(writer, "unfill");
+    replace(List.of(victim));
   }
 
   private void hold() throws InterruptedException {

@@ -23,7 +23,8 @@ public record Step(Kind kind, long atNanos) {
     KILL_ALL("kill of all nodes"),
     STORE_KILL("kill of the database"),
     STORE_CUT("database cut", 5_000),
-    STORE_HEAL("end of the database cut", 3_000);
+    STORE_HEAL("end of the database cut", 3_000),
+    FILL("full store");
 
     private final String text;
     private final long allowedNanos;

@@ -44,6 +44,9 @@ public record StoreChoice(String text) {
     if (fault == WorkerFault.KILL_ALL && !isDatabase()) {
       return Optional.of("needs a SQL store, such as --store postgres");
     }
+    if (fault == WorkerFault.FILL && isDatabase()) {
+      return Optional.of("needs the memory store");
+    }
     if (fault == WorkerFault.STORE_KILL && !equals(POSTGRES)) {
       return Optional.of("needs --store postgres, because the drill kills only its own server");
     }

@@ -9,6 +9,7 @@ import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.drill.workers.WorkerHistory.Kept;
+import io.roster.testkit.journal.Filler;
 import io.roster.testkit.journal.Journal;
 import io.roster.testkit.journal.JournalClientMain;
 import io.roster.testkit.journal.JournalModule;
@@ -44,6 +45,7 @@ final class WorkerCluster implements AutoCloseable {
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx256m",
+          "-XX:+ExitOnOutOfMemoryError",
           // Avoid pauses from page faults, metaspace collections and the JVM's statistics file.
           "-Xms256m",
           "-XX:+AlwaysPreTouch",
@@ -321,16 +323,41 @@ final class WorkerCluster implements AutoCloseable {
     return new Kept(conflicts, List.copyOf(kept));
   }
 
+  /** Runs a step of the node's {@link Filler}, and returns its count. */
+  int askFiller(int number, String verb) throws InterruptedException {
+    return ask(Filler.STEP_MAX.plus(REPLY_TIMEOUT), number, verb).number(1);
+  }
+
   private AgentLine ask(int number, String verb, Object... words) throws InterruptedException {
+    return ask(REPLY_TIMEOUT, number, verb, words);
+  }
+
+  private AgentLine ask(Duration within, int number, String verb, Object... words)
+      throws InterruptedException {
+    requireAllAlive();
     var question = replies.ask();
     var all = new ArrayList<>(List.of(words));
     all.addFirst(question.id());
     node(number).writeLine(AgentLine.of(verb, all.toArray()).toString());
-    var answer = replies.await(question, REPLY_TIMEOUT, "node n" + number);
+    AgentLine answer;
+    try {
+      answer = replies.await(question, within, "node n" + number);
+    } finally {
+      // The exit of a node explains more than the missing reply.
+      requireAllAlive();
+    }
     if (answer.verb().equals("failed")) {
       throw new CommandFailed("node n%d: %s".formatted(number, answer.word(1)));
     }
     return answer;
+  }
+
+  private void requireAllAlive() {
+    for (var node : running.values()) {
+      if (!node.isAlive()) {
+        throw new IllegalStateException("%s has died: see %s".formatted(node.name(), node.log()));
+      }
+    }
   }
 
   /** A node has replied with an error. It may succeed later. */

@@ -24,7 +24,9 @@ public enum WorkerFault {
   /** {@code kill -9} of PostgreSQL, then a restart. */
   STORE_KILL,
   /** One node loses only the database. */
-  STORE_CUT;
+  STORE_CUT,
+  /** New ids until the memory store refuses, then {@code kill -9} of a node. */
+  FILL;
 
   boolean needsNetwork() {
     return this == SPLIT || this == LINK || this == STORE_CUT;

@@ -40,12 +40,25 @@ class WorkerDrillIT {
 
   @Test
   @Timeout(600)
+  void a_full_memory_store_survives_the_kill_of_a_node() throws Exception {
+    var options =
+        new WorkerDrillOptions(
+            4, List.of(WorkerFault.FILL), Duration.ZERO, Range.singleton(Duration.ZERO), 1);
+
+    var verdict = WorkerDrill.run(options, logs, System.err::println);
+
+    assertThat(verdict.isSafe()).as("%s", verdict.toJson()).isTrue();
+    assertThat(verdict.faults()).isEqualTo(1);
+  }
+
+  @Test
+  @Timeout(600)
   @Requires({Requirement.NETNS, Requirement.POSTGRES})
   void workers_in_postgresql_have_one_history_through_all_faults() throws Exception {
     var options =
         new WorkerDrillOptions(
             3,
-            List.of(WorkerFault.values()),
+            StoreChoice.POSTGRES.possibleFaults(),
             Duration.ZERO,
             Range.singleton(Duration.ofMillis(4_500)),
             1,
@@ -54,7 +67,7 @@ class WorkerDrillIT {
     var verdict = WorkerDrill.run(options, logs, System.err::println);
 
     assertThat(verdict.isSafe()).as("%s", verdict.toJson()).isTrue();
-    assertThat(verdict.faults()).isEqualTo(WorkerFault.values().length);
+    assertThat(verdict.faults()).isEqualTo(options.faults().size());
     assertThat(verdict.reads().answered()).isPositive();
     assertThat(verdict.passivations()).isPositive();
   }
