@@ -75,6 +75,45 @@ groups:
           summary: "The database of {{ $labels.job }} may lose acknowledged writes"
           description: "roster doctor names the setting."
 
+      - alert: RosterMemoryStoreFilling
+        expr: max by (job) (roster_memory_store_fill_ratio) >= 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The memory store of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its limit"
+          description: "At the limit it refuses new ids and growth. Delete workers, or add heap or nodes."
+
+      - alert: RosterMemoryStoreFull
+        expr: max by (job) (roster_memory_store_fill_ratio) >= 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The memory store of {{ $labels.job }} refuses new ids and growth"
+          description: "Delete workers, or add heap or nodes."
+
+      - alert: RosterStatesWithoutCopy
+        expr: max by (job) (roster_memory_store_unreachable_ratio) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the ids of {{ $labels.job }} have no reachable copy"
+          description: "Heal the split if there is one. Otherwise roster workers accept-loss lets them start empty."
+
+      - alert: RosterStatesLost
+        expr: max by (job) (roster_memory_store_lost_states) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} states of {{ $labels.job }} were lost when all nodes stopped"
+          description: "Import a backup if there is one, and run roster workers accept-loss."
+
+      - alert: RosterStatesSetAside
+        expr: max by (job) (roster_kept_states) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} states of {{ $labels.job }} could not be merged"
+          description: "They hold writes that their workers lack. Read or discard them with roster conflicts."
+
       - alert: RosterNodePauses
         expr: rate(roster_gossip_paused_seconds_total[5m]) > 0.01
         for: 5m

@@ -67,6 +67,44 @@ tests:
         exp_samples:
           - {labels: '{alertname="RosterDatabaseUnsafe", job="roster"}', value: 1}
 
+  - name: the memory store warns from 80 % of its limit, and is critical when it is full
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x20}
+      - {series: 'roster_memory_store_fill_ratio{job="roster", node="a"}', values: 0.79x6 0.8x6 1x6}
+      - {series: 'roster_memory_store_fill_ratio{job="roster", node="b"}', values: NaN 0.79x5 0.8x6 1x6}
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 6m
+        exp_samples: []
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples:
+          - {labels: '{alertname="RosterMemoryStoreFilling", job="roster"}', value: 1}
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="RosterMemoryStoreFull", job="roster"}', value: 1}
+
+  - name: lost states and states that are set aside are reported until an operator has acted
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x10}
+      - {series: 'roster_memory_store_unreachable_ratio{job="roster", node="a"}', values: 0.02x7 0x2}
+      - {series: 'roster_memory_store_lost_states{job="roster", node="a"}', values: 60x7 0x2}
+      - {series: 'roster_kept_states{job="roster", node="a"}', values: 57x7 0x2}
+      - {series: 'roster_kept_states{job="roster", node="b"}', values: 57x7 0x2}
+    promql_expr_test:
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="RosterStatesWithoutCopy", job="roster"}', value: 1}
+          - {labels: '{alertname="RosterStatesLost", job="roster"}', value: 1}
+          - {labels: '{alertname="RosterStatesSetAside", job="roster"}', value: 1}
+      - expr: ALERTS
+        eval_time: 9m
+        exp_samples: []
+
   - name: slow calls are reported by worker type
     interval: 1m
     input_series:

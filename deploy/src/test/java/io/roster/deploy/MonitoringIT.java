@@ -61,7 +61,9 @@ class MonitoringIT {
   void a_node_exports_every_metric_and_label_value_that_a_query_selects(@TempDir Path folder)
       throws Exception {
     var selectors = queries().stream().flatMap(query -> SELECTOR.matcher(query).results()).toList();
-    var series = scrape(folder);
+    var options = NodeOptions.loopback("a");
+    var series = new ArrayList<>(scrape(options));
+    series.addAll(scrape(options.withStore("jdbc:sqlite:" + folder.resolve("roster.db"))));
 
     assertThat(selectors)
         .hasSizeGreaterThan(30)
@@ -105,9 +107,8 @@ class MonitoringIT {
         && MATCHER.matcher(selector.group()).results().allMatch(it -> series.contains(it.group()));
   }
 
-  private static List<String> scrape(Path folder) throws Exception {
+  private static List<String> scrape(NodeOptions options) throws Exception {
     var type = WorkerType.perId("pinged", Pinged.class, _ -> new Pinged());
-    var options = NodeOptions.loopback("a").withStore("jdbc:sqlite:" + folder.resolve("roster.db"));
     try (var node = RosterNode.start(options, type)) {
       assertThat(node.awaitReady(TIMEOUT)).isTrue();
       node.worker(type, "one").call(Ping::new, TIMEOUT).orElseThrow();

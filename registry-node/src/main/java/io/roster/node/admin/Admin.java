@@ -60,10 +60,7 @@ public final class Admin implements AutoCloseable {
   public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
     var messages = new JsonMessages(messageTypes, parts.services().types());
     var failures = WorkerFailures.of(parts.system());
-    AdminRoutes adapted =
-        parts.fleet().storeStatus().isPresent()
-            ? new DatabaseRoutes(routes, parts.fleet())
-            : routes;
+    var adapted = new StoreRoutes(routes, parts.fleet());
     StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)));
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);

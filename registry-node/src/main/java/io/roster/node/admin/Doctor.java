@@ -5,11 +5,13 @@ import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.internal.metrics.StoreHealth;
+import io.roster.node.internal.metrics.StoredStates;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -85,6 +87,26 @@ public final class Doctor {
                 ? "no known setting weakens the guarantees"
                 : String.join("; ", store.warnings())),
         check("all working", store.outsiders(), "members that are up but not on the working side"));
+  }
+
+  static List<Check> examineMemory(StoredStates states) {
+    String fill =
+        String.format(
+            Locale.ROOT,
+            "%d %% full; bytes in one copy: %,d",
+            states.fillPercent(),
+            states.bytes());
+    return List.of(
+        unless("room for states", states.fillProblem(), fill),
+        unless("states reachable", states.lostProblem(), "every id has a reachable copy"),
+        unless(
+            "no lost states",
+            states.lostAtStopProblem(),
+            "no loss by a stop of all nodes is known"));
+  }
+
+  private static Check unless(String name, Optional<String> problem, String otherwise) {
+    return new Check(name, problem.isEmpty(), problem.orElse(otherwise));
   }
 
   /** Checks that the name replicas of several nodes, keyed by node name, are equal. */

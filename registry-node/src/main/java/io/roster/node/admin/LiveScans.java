@@ -15,6 +15,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.CachedScan;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.StoreHealth;
+import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerSample;
 import io.roster.node.names.internal.WorkerNames;
@@ -33,7 +34,6 @@ final class LiveScans implements NodeScans {
 
   private final NodeFleet fleet;
   private final WorkerNames running;
-  private final boolean hasDatabase;
   private final StoreWatch store;
   private final Supplier<SystemStats.Mailboxes> mailboxes;
   private final Supplier<WorkerCensus> workers;
@@ -43,11 +43,10 @@ final class LiveScans implements NodeScans {
   LiveScans(NodeParts parts) {
     fleet = parts.fleet();
     running = WorkerNames.of(parts.system());
-    hasDatabase = fleet.storeStatus().isPresent();
     store = new StoreWatch(fleet, parts.membership(), parts.system().ticker());
     // Mailboxes are scanned all the time, workers and names only for a reader.
     mailboxes = new CachedScan<>(parts.system()::mailboxes, Ticker.SYSTEM, 200);
-    int ratio = hasDatabase ? 50 : 10;
+    int ratio = 50;
     workers = new CachedScan<>(this::count, Ticker.SYSTEM, ratio);
     sample = new CachedScan<>(() -> select(workers.get()), Ticker.SYSTEM, ratio);
     names = new CachedScan<>(() -> parts.names().claims().size(), Ticker.SYSTEM, ratio);
@@ -64,8 +63,8 @@ final class LiveScans implements NodeScans {
   }
 
   @Override
-  public WorkerSample sample(WorkerCensus census) {
-    return hasDatabase ? sample.get() : new WorkerSample(census.listed(), 1);
+  public WorkerSample sample() {
+    return sample.get();
   }
 
   @Override
@@ -79,6 +78,19 @@ final class LiveScans implements NodeScans {
   }
 
   @Override
+  public Optional<StoredStates> states() {
+    return fleet
+        .storeStatus()
+        .map(it -> StoredStates.inDatabase(it.ids(), it.kept()))
+        .or(() -> fleet.memoryStatus().map(LiveScans::describe));
+  }
+
+  private static StoredStates describe(NodeFleet.MemoryStatus it) {
+    return new StoredStates(
+        it.ids(), it.kept(), it.fill(), it.bytes(), it.lostPercent(), it.lostAtStop());
+  }
+
+  @Override
   public void observeSide() {
     store.observe();
   }
@@ -87,20 +99,18 @@ final class LiveScans implements NodeScans {
     List<WorkerView> listed = fleet.activeWorkers(_ -> false);
     var byNode = new HashMap<NodeId, Integer>();
     var byType = new HashMap<String, Integer>();
-    if (hasDatabase) {
-      Set<ProcessName> declared = listed.stream().map(WorkerView::name).collect(toSet());
-      running
-          .names()
-          .forEach(
-              name -> {
-                int slash = name.value().indexOf('/');
-                Pid pid = running.whereis(name).orElse(null);
-                if (pid != null && slash > 0 && !declared.contains(name)) {
-                  byNode.merge(pid.node(), 1, Integer::sum);
-                  byType.merge(name.value().substring(0, slash), 1, Integer::sum);
-                }
-              });
-    }
+    Set<ProcessName> declared = listed.stream().map(WorkerView::name).collect(toSet());
+    running
+        .names()
+        .forEach(
+            name -> {
+              int slash = name.value().indexOf('/');
+              Pid pid = running.whereis(name).orElse(null);
+              if (pid != null && slash > 0 && !declared.contains(name)) {
+                byNode.merge(pid.node(), 1, Integer::sum);
+                byType.merge(name.value().substring(0, slash), 1, Integer::sum);
+              }
+            });
     return new WorkerCensus(listed, byNode, byType);
   }
 

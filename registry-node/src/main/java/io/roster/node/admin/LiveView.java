@@ -112,7 +112,7 @@ record LiveView(
     return sorted(parts.fleet().activeWorkers());
   }
 
-  /** Leaves out what cannot fail a check: the names of nodes that are up, and a database's ids. */
+  /** Leaves out what cannot fail a check: the names of nodes that are up, and the ids. */
   Doctor.Snapshot suspects() {
     var members = members();
     var up =

@@ -17,9 +17,11 @@ import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerState;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -106,7 +108,13 @@ final class NodeMetrics implements AutoCloseable {
     gauge("roster.names", "Global names in this node's replica", scans::names);
     if (parts.fleet().storeStatus().isPresent()) {
       installStore(parts.fleet());
+    } else {
+      installMemoryStore(scans);
     }
+    gauge(
+        "roster.kept.states",
+        "States that are set aside for an operator",
+        of(scans, StoredStates::kept));
     var workers = "Running workers of this node; workers of the cluster in the other states";
     for (var state : WorkerState.values()) {
       gauge(
@@ -142,12 +150,37 @@ final class NodeMetrics implements AutoCloseable {
         () -> fleet.readStoreStatus().orElseThrow().warnings().size());
   }
 
+  private void installMemoryStore(NodeScans scans) {
+    gauge(
+        "roster.memory.store.fill.ratio",
+        "The share of its limit that the memory store uses",
+        of(scans, StoredStates::fill));
+    gauge("roster.memory.store.bytes", "One copy of all states", of(scans, StoredStates::bytes));
+    gauge(
+        "roster.memory.store.unreachable.ratio",
+        "The share of all ids without a reachable copy",
+        of(scans, states -> states.lostPercent() / 100.0));
+    gauge(
+        "roster.memory.store.lost.states",
+        "States that were lost when all nodes were stopped",
+        of(scans, StoredStates::lostAtStop));
+  }
+
+  private static Supplier<Number> of(NodeScans scans, Function<StoredStates, Number> figure) {
+    return () -> scans.states().map(figure).orElse(Double.NaN);
+  }
+
+  private static long idleIds(NodeScans scans, WorkerCensus census) {
+    var _ = scans.store(); // reads the counts of a database again
+    return census.idleIds(scans.states().orElse(StoredStates.NONE).ids());
+  }
+
   private static long count(NodeScans scans, WorkerState state, NodeId self) {
     WorkerCensus census = scans.workers();
     long ids =
         switch (state) {
           case RUNNING -> census.runningIds().getOrDefault(self, 0);
-          case IDLE -> scans.store().map(store -> census.idleIds(store.ids())).orElse(0L);
+          case IDLE -> idleIds(scans, census);
           case MISSING, UNREACHABLE -> 0;
         };
     return ids

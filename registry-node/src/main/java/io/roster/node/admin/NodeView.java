@@ -13,9 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * The state of a node, for operators. Record components are JSON keys, and absent text values are
- * empty. Thread-safe. Only {@link #keptStates} waits for other nodes. With a database, it and
- * {@link #workers} read the database, and throw {@link IllegalStateException} if that does not
- * answer.
+ * empty. Thread-safe. Only {@link #keptStates} and {@link #workers} read the store, and throw
+ * {@link IllegalStateException} if that does not answer.
  */
 public interface NodeView {
 
@@ -35,7 +34,7 @@ public interface NodeView {
 
   Optional<NameRow> name(String name);
 
-  /** The workers that should run, sorted by name. With a database, it reads every id. */
+  /** The workers that should run, sorted by name. It reads every id. */
   List<WorkerRow> workers();
 
   /** One page of the workers. See {@link Fleet#workers(String, int)}. */
@@ -50,7 +49,7 @@ public interface NodeView {
         .toList();
   }
 
-  /** Like {@link #workers()}, but without the idle ids of a database, which it does not read. */
+  /** Like {@link #workers()}, but without the idle ids, which it does not read. */
   default List<WorkerRow> activeWorkers() {
     return workers();
   }

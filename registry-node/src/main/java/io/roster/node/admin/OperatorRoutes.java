@@ -42,15 +42,19 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     routes.post("/names/{name}/kill", this::kill);
     routes.post("/drain", _ -> drain());
     routes.post("/undrain", _ -> undrain());
+    routes.post("/accept-loss", _ -> acceptLoss());
     routes.post("/workers/{name}", this::startWorker);
     routes.delete("/workers/{name}", this::stopWorker);
     routes.get("/kept-states/{worker}/{id}", this::readState);
     routes.delete("/kept-states/{worker}/{id}", this::discardState);
   }
 
-  private static Object examine(LiveView view, NodeScans scans) {
+  private Object examine(LiveView view, NodeScans scans) {
     var checks = new ArrayList<>(Doctor.examine(view.suspects()));
     scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
+    if (parts.fleet().storeStatus().isEmpty()) {
+      scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
+    }
     return checks;
   }
 
@@ -194,7 +198,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     }
     boolean hasExited =
         owner.isEmpty() || parts.system().awaitExit(owner.get(), WAIT_MAX).isPresent();
-    if (hasExited && parts.fleet().storeStatus().isPresent() && !awaitDeletion(name, owner)) {
+    if (hasExited && !awaitDeletion(name, owner)) {
       return Answer.conflict(
           "worker %s was told to stop, but is still stored after %d s"
               .formatted(name, WAIT_MAX.toSeconds()));
@@ -218,6 +222,19 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
       Thread.sleep(POLL_DELAY);
     }
     return true;
+  }
+
+  private Object acceptLoss() {
+    if (parts.fleet().storeStatus().isPresent()) {
+      return Answer.conflict("expected the memory store, got: a database");
+    }
+    var before =
+        parts
+            .fleet()
+            .memoryStatus()
+            .orElseThrow(() -> new IllegalStateException("the memory store has not answered yet"));
+    parts.fleet().acceptLoss();
+    return Map.of("lostPercent", before.lostPercent(), "lostAtStop", before.lostAtStop());
   }
 
   private Object drain() throws Exception {

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.roster.node.fleet.internal.WorkerFailures.Failures;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,6 +16,9 @@ final class StandardRoutes {
   private static final int PROCESSES_DEFAULT = 1_000;
   static final int WORKERS_DEFAULT = 1_000;
   private static final int WORKERS_MAX = 10_000;
+
+  /** A request without a limit gets so many workers. More could fill the heap. */
+  private static final int UNPAGED_MAX = 10 * WORKERS_MAX;
 
   /** A worker with its recent failures. The components are JSON keys. */
   record ListedWorker(
@@ -54,7 +58,7 @@ final class StandardRoutes {
   private static Object workers(
       NodeView view, AdminRoutes.Request request, Function<String, Optional<Failures>> failures) {
     if (!request.query().containsKey("after") && !request.query().containsKey("limit")) {
-      return view.workers().stream().map(row -> listed(row, failures)).toList();
+      return page(view, "", UNPAGED_MAX, failures);
     }
     String after = request.optional("after", "");
     long limit = request.number("limit", WORKERS_DEFAULT);
@@ -65,12 +69,22 @@ final class StandardRoutes {
         limit);
     // PostgreSQL refuses it, which would look like an outage.
     checkArgument(after.indexOf(0) < 0, "expected a name in after, got: a NUL character");
-    var rows = view.workers(after, (int) limit).stream().map(row -> listed(row, failures)).toList();
+    return page(view, after, (int) limit, failures);
+  }
+
+  private static Object page(
+      NodeView view, String after, int limit, Function<String, Optional<Failures>> failures) {
+    int step = Math.min(limit, WORKERS_MAX);
+    var rows = new ArrayList<ListedWorker>();
+    for (int asked = 0; asked < limit && rows.size() == asked; asked += step) {
+      view.workers(rows.isEmpty() ? after : rows.getLast().name(), step)
+          .forEach(row -> rows.add(listed(row, failures)));
+    }
     if (rows.size() < limit || view.workers(rows.getLast().name(), 1).isEmpty()) {
       return rows;
     }
     String last = URLEncoder.encode(rows.getLast().name(), StandardCharsets.UTF_8);
-    return new AdminServer.Partial(rows, "/workers?after=" + last + "&limit=" + limit);
+    return new AdminServer.Partial(rows, "/workers?after=" + last + "&limit=" + step);
   }
 
   private static ListedWorker listed(

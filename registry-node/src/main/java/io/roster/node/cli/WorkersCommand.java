@@ -29,7 +29,7 @@ final class WorkersCommand implements RosterCommand {
       names = "--limit",
       paramLabel = "N",
       description =
-          "List at most N workers, 1 to 10000. Default: 1000 with a database or --after, else all.")
+          "List at most N workers, 1 to 10000. Default: 1000 with a database or --after, else 100000.")
   private @Nullable Integer limit;
 
   @Override
@@ -105,6 +105,21 @@ final class WorkersCommand implements RosterCommand {
       @Parameters(paramLabel = "NAME", description = "The worker's name.") String name) {
     var response = admin.client().request("DELETE", path(name), "", Duration.ofSeconds(30));
     return admin.print(response, _ -> "stopped " + name + " and deleted its state");
+  }
+
+  @Command(
+      name = "accept-loss",
+      description = {
+        "Lets the workers whose states the memory store has lost start empty, and clears the warning.",
+        "Do not use it during a split: the states may be on the other side."
+      })
+  int acceptLoss(@Mixin AdminConsole admin) {
+    return admin.post(
+        "/accept-loss",
+        "",
+        lost ->
+            "accepted: %s %% of the ids without a copy; states lost when all nodes stopped: %s"
+                .formatted(lost.get("lostPercent"), lost.get("lostAtStop")));
   }
 
   private static String path(String name) {

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(180)
 class StoredWorkersIT {
+  private static final String KEEP_A_STATE =
+      """
+      INSERT INTO roster_kept (cluster, name, id, type, type_key, node, since_millis, base_hash, state)
+      SELECT cluster, 'busy/0', 'unsaved', type, type_key, 'b', 0, 0, x'' FROM roster_shards WHERE type = 'busy' LIMIT 1
+      """;
+
   @AutoClose private final OperatedNodes nodes = new OperatedNodes();
 
   @Test
@@ -98,6 +105,26 @@ class StoredWorkersIT {
         .until(
             () -> a.view().verdict().line(),
             line -> line.matches("b is dead, .* restarted elsewhere;.* 2,500 workers running"));
+  }
+
+  @Test
+  void a_state_that_is_set_aside_shows_until_it_is_discarded(@TempDir Path folder)
+      throws Exception {
+    String store = sqlite(folder.resolve("roster.db"));
+    var a = nodes.start("a", store);
+    use(a, BUSY, 1);
+    try (var connection = DriverManager.getConnection(store);
+        var statement = connection.createStatement()) {
+      statement.execute(KEEP_A_STATE);
+    }
+
+    eventually().until(() -> a.view().verdict().headline().startsWith("1 state is set aside"));
+    assertThat(metric(a, "roster_kept_states")).isEqualTo(1);
+    assertThat(run(a, "workers accept-loss")).contains("got: a database").endsWith("exit 1");
+
+    assertThat(run(a, "conflicts discard busy/0 unsaved")).isEqualTo("discarded");
+    eventually().until(() -> a.view().verdict().level().equals("good"));
+    assertThat(metric(a, "roster_kept_states")).isZero();
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.StoreHealth;
+import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerSample;
 import io.roster.node.internal.metrics.WorkerState;
@@ -42,14 +43,13 @@ public final class ClusterPicture {
   /** Longer than the delay between two starts. A worker with an id may never be called again. */
   private static final long FAILED_START_MILLIS = 60_000;
 
-  /** With a database, so many workers of failed or leaving nodes are followed to their restart. */
+  /** So many workers of failed or leaving nodes are followed to their restart. */
   private static final int AWAITED_MAX = 50_000;
 
   /**
    * The response to the page. The components are JSON keys.
    *
    * @param incarnation versions are valid only for this incarnation of the node
-   * @param store null without a database
    */
   record Update(
       String node,
@@ -57,27 +57,32 @@ public final class ClusterPicture {
       long nowMs,
       Verdict verdict,
       ChangeLog.Changes changes,
-      @Nullable Store store) {}
+      Store store) {}
 
   /**
-   * The database, and the counts that the page cannot take from a sample of the workers.
+   * The store, and the counts that the page cannot take from a sample of the workers.
    *
+   * @param health null without a database
    * @param stride each running worker of the picture stands for so many
    */
-  private record Store(StoreHealth health, Map<String, Integer> runningOn, long idle, int stride) {}
+  private record Store(
+      @Nullable StoreHealth health,
+      StoredStates states,
+      Map<String, Integer> runningOn,
+      long idle,
+      int stride) {}
 
   /** {@code node} is where the worker runs, else where it belongs, else empty. */
   private record Dot(String type, String node, String state) {}
 
   private record Reading(
-      Verdict verdict, List<NodeStatus> nodes, List<WorkerView> workers, @Nullable Store store) {}
+      Verdict verdict, List<NodeStatus> nodes, List<WorkerView> workers, Store store) {}
 
   private final NodeParts parts;
   private final Part part;
   private final NodeScans scans;
   private final Supplier<String> failingChecks;
   private final NodeId self;
-  private final boolean hasDatabase;
   private final Chronicle chronicle;
   private final DeathProbes probes;
   private final WorkerFailures failures;
@@ -96,7 +101,6 @@ public final class ClusterPicture {
     this.scans = scans;
     this.failingChecks = failingChecks;
     self = parts.system().node();
-    hasDatabase = parts.fleet().storeStatus().isPresent();
     chronicle = new Chronicle(self.name(), System.currentTimeMillis());
     failures = WorkerFailures.of(parts.system());
     probes = new DeathProbes(() -> part.execute(this::observe));
@@ -199,7 +203,7 @@ public final class ClusterPicture {
       }
       case NameEvent.Unregistered(var _, var before) -> {
         if (!keepsWorkers(before.node())
-            && (!hasDatabase || chronicle.awaited() < AWAITED_MAX)
+            && chronicle.awaited() < AWAITED_MAX
             && parts.fleet().isWorker(name)) {
           chronicle.onGone(name, before.node(), hasFailed(before.node()), now);
         }
@@ -226,16 +230,18 @@ public final class ClusterPicture {
     var health = scans.store();
     observe();
     var census = scans.workers();
-    var sample = scans.sample(census);
-    long idleIds = health.map(it -> census.idleIds(it.ids())).orElse(0L);
-    var counts = count(census, sample, idleIds, now);
+    var sample = scans.sample();
+    var states = scans.states().orElse(StoredStates.NONE);
+    var counts = count(census, sample, states, now);
     var nodes = chronicle.nodes(missingSince::containsKey, parts.transport().relays(), now);
     var verdict = Findings.verdict(self.name().value(), failingChecks.get(), nodes, counts, health);
-    var store = health.map(it -> new Store(it, counts.runningOn(), counts.idle(), sample.stride()));
-    return new Reading(verdict, nodes, sample.workers(), store.orElse(null));
+    var store =
+        new Store(health.orElse(null), states, counts.runningOn(), counts.idle(), sample.stride());
+    return new Reading(verdict, nodes, sample.workers(), store);
   }
 
-  private Findings.Workers count(WorkerCensus census, WorkerSample sample, long idleIds, long now) {
+  private Findings.Workers count(
+      WorkerCensus census, WorkerSample sample, StoredStates states, long now) {
     // Without a recent reading, a worker may have been missing for any length of time.
     long since = now - readMillis <= START_MILLIS ? now : 0;
     var missing = new HashMap<ProcessName, Long>();
@@ -243,9 +249,9 @@ public final class ClusterPicture {
     census
         .runningIds()
         .forEach((node, ids) -> runningOn.merge(node.name().value(), ids, Integer::sum));
-    long idle = idleIds;
+    long idle = census.idleIds(states.ids());
     int unreachable = 0;
-    int cannotStart = hasDatabase ? idsThatCannotStart(census, now) : 0;
+    int cannotStart = idsThatCannotStart(census, now);
     for (var worker : census.listed()) {
       if (cannotStart(worker, now)) {
         cannotStart++;
@@ -263,7 +269,7 @@ public final class ClusterPicture {
     readMillis = now;
     int stuck = (int) missing.values().stream().filter(at -> now - at > START_MILLIS).count();
     int moving = chronicle.hasRecentMoves(now) ? misplaced(sample) : 0;
-    return new Findings.Workers(runningOn, idle, stuck, unreachable, moving, cannotStart);
+    return new Findings.Workers(runningOn, idle, stuck, unreachable, moving, cannotStart, states);
   }
 
   private static int misplaced(WorkerSample sample) {

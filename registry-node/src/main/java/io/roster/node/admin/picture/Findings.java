@@ -2,6 +2,7 @@ package io.roster.node.admin.picture;
 
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.internal.metrics.StoreHealth;
+import io.roster.node.internal.metrics.StoredStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +27,8 @@ final class Findings {
       int stuck,
       int unreachable,
       int moving,
-      int cannotStart) {}
+      int cannotStart,
+      StoredStates states) {}
 
   private record Finding(String level, String text) {}
 
@@ -53,12 +55,14 @@ final class Findings {
     var findings = new Findings(nodes, workers);
     store.ifPresent(it -> findings.addStoreFailures(self, it));
     findings.addFailures();
+    findings.addStateFailures();
     store.ifPresent(findings::addOutsiders);
     findings.addWarnings(self, notReady);
     store.ifPresent(
         it ->
             it.warnings()
                 .forEach(text -> findings.add(true, "warn", "the store may lose writes: " + text)));
+    findings.addStateWarnings();
     findings.addPlannedChanges();
     findings.add(true, "good", findings.summary());
     var first = findings.found.getFirst();
@@ -96,6 +100,19 @@ final class Findings {
         workers.unreachable > 0,
         "bad",
         "the state of " + count(workers.unreachable, "worker") + " cannot be reached");
+  }
+
+  private void addStateFailures() {
+    var states = workers.states;
+    states.lostProblem().ifPresent(text -> add(true, "bad", text));
+    states.lostAtStopProblem().ifPresent(text -> add(true, "bad", text));
+    states.fillProblem().ifPresent(text -> add(states.isFull(), "bad", text));
+  }
+
+  private void addStateWarnings() {
+    var states = workers.states;
+    states.fillProblem().ifPresent(text -> add(!states.isFull(), "warn", text));
+    states.keptProblem().ifPresent(text -> add(true, "warn", text));
   }
 
   private void addWarnings(String self, String notReady) {

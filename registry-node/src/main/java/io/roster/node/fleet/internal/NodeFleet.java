@@ -33,6 +33,7 @@ public interface NodeFleet extends Fleet {
    * @param side the nodes that run the workers
    * @param ids the number of stored ids of each type, as of the last {@link #readStoreStatus}
    * @param warnings settings of the database that weaken the guarantees
+   * @param kept how many states are set aside, as of the same time; at most 10,000
    */
   record StoreStatus(
       String location,
@@ -40,7 +41,8 @@ public interface NodeFleet extends Fleet {
       Optional<String> problem,
       Set<NodeId> side,
       Map<String, Long> ids,
-      List<String> warnings) {}
+      List<String> warnings,
+      long kept) {}
 
   /**
    * How the store in the nodes' memory is doing.

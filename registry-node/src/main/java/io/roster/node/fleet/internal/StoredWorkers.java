@@ -43,7 +43,7 @@ final class StoredWorkers implements KeptStates {
       Comparator.comparing(
           ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
 
-  private record Reading(Map<String, Long> ids, List<String> warnings) {}
+  private record Reading(Map<String, Long> ids, List<String> warnings, long kept) {}
 
   private final ShardHost host;
   private final Database database;
@@ -52,7 +52,7 @@ final class StoredWorkers implements KeptStates {
   private final Semaphore readers = new Semaphore(1, true);
 
   private CompletableFuture<Boolean> refreshed = CompletableFuture.completedFuture(true);
-  private volatile Reading reading = new Reading(Map.of(), List.of());
+  private volatile Reading reading = new Reading(Map.of(), List.of(), 0);
   private volatile long readNanos = System.nanoTime() - STATUS_NANOS;
 
   StoredWorkers(ShardHost host) {
@@ -180,7 +180,9 @@ final class StoredWorkers implements KeptStates {
     if (refreshed.isDone() && System.nanoTime() - readNanos >= STATUS_NANOS) {
       refreshed =
           host.store
-              .ask(store -> new Reading(store.counts(), database.warnings()))
+              .ask(
+                  store ->
+                      new Reading(store.counts(), database.warnings(), store.kept(KEPT_MAX).size()))
               .handle(
                   (result, _) -> {
                     reading = result == null ? reading : result;
@@ -200,7 +202,8 @@ final class StoredWorkers implements KeptStates {
         host.store.problem(),
         host.node.side(),
         last.ids,
-        last.warnings);
+        last.warnings,
+        last.kept);
   }
 
   @Override

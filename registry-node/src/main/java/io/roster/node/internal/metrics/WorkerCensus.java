@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The workers of the cluster. With a database, ids are only counted, because there can be any
- * number of them.
+ * The workers of the cluster. Ids are only counted, because there can be any number of them.
  *
- * @param listed the declared workers; without a database, also the ids
- * @param runningIds the running ids of a database, by node
+ * @param listed the declared workers
+ * @param runningIds the running ids, by node
  * @param runningIdsByType the same ids, by type
  */
 public record WorkerCensus(

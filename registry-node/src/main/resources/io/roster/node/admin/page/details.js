@@ -19,15 +19,13 @@ export function openNode(name) {
   open('Node', name, load, member => {
     const node = cluster.nodes.get(name);
     if (!node) return { facts: [['State', 'no longer a member']] };
-    const running = cluster.store
-      ? new Map(Object.entries(cluster.store.runningOn)).get(name) ?? 0
-      : [...cluster.workers.values()].filter(worker => worker.node === name && worker.state === 'running').length;
+    const running = new Map(Object.entries(cluster.store.runningOn)).get(name) ?? 0;
     const latest = [...cluster.points.values()].reduce((a, b) => (a.atMs > b.atMs ? a : b), { atMs: 0, messages: {} });
     const link = name === cluster.node ? 'serves this page' : node.relay ? `through ${node.relay}` : member?.linked ? 'direct' : 'none';
     const facts = [
       ['State', NODE_STATES[node.state]],
       node.state === 'CUT_OFF' && ['Cause', `The network is split, the node is paused, or its host is down. ${
-        cluster.store ? 'Only the working side runs workers.' : 'If it still runs, it has its own copies of the workers.'}`],
+        cluster.store.health ? 'Only the working side runs workers.' : 'If it still runs, it has its own copies of the workers.'}`],
       node.state === 'DEAD' && ['Cause', 'Its host refuses connections, so the process has exited.'],
       isUp(node) && ['Workers', number(running)],
       node.resumed > 0 && ['Now elsewhere', count(node.resumed, 'worker')],
@@ -59,9 +57,9 @@ export function openWorker(name) {
   };
   open('Worker', name, load, process => {
     const worker = cluster.workers.get(name), isRunning = worker?.state === 'running';
-    if (!worker) return { facts: [['State', !cluster.store ? 'stopped' : cluster.store.stride > 1 ? 'idle, stopped, or no longer in the sample' : 'idle or stopped']] };
+    if (!worker) return { facts: [['State', cluster.store.stride > 1 ? 'idle, stopped, or no longer in the sample' : 'idle or stopped']] };
     const facts = [
-      ['State', WORKER_STATES[worker.state][0] + (worker.state === 'idle' ? '; starts with its next message' : '')],
+      ['State', WORKER_STATES[worker.state][0]],
       ['Type', worker.type], [isRunning ? 'Runs on' : 'Belongs on', worker.node || 'no node can run it'],
       ...process ? [['Mailbox', count(process.mailbox, 'message')], ['Process', process.pid]] : [],
     ];

@@ -2,7 +2,7 @@ import { WORKER_STATES, ask, byId, cluster, element, fill, number, time } from '
 import { openWorker } from './details.js';
 
 const ROWS_MAX = 100, NAMES_MAX = 10_000;
-/** Only with a database. The node finds its rows by the start of their names. */
+/** The node finds its rows by the start of their names. */
 const STORED = 'Stored workers';
 
 /** The path and the columns of each list. A column is `key` or `key:title`. */
@@ -27,9 +27,9 @@ const LISTS = {
 /** Workers follow the picture. Any other list is loaded when it is opened or reloaded. */
 let list = { title: 'Workers' };
 
-/** With a database, lists that grow with the ids are limited. */
+/** Lists that grow with the ids are limited. */
 function query(title) {
-  if (title === 'Names' && cluster.store) return `?limit=${NAMES_MAX}`;
+  if (title === 'Names') return `?limit=${NAMES_MAX}`;
   if (title !== STORED) return '';
   // The list starts after a name, so ask for the last possible one before the filter.
   const start = [...byId('filter').value.toWellFormed()], last = start.pop()?.codePointAt(0);
@@ -40,8 +40,8 @@ function query(title) {
 function describeCount(rows) {
   if (list.title === STORED && rows > ROWS_MAX) return `first ${ROWS_MAX}; type the start of a name for others`;
   const total = rows > ROWS_MAX ? `first ${ROWS_MAX} of ${number(rows)}` : `${rows || 'none'}`;
-  if (list.title === 'Workers' && cluster.store?.stride > 1) return `${total} · a sample of 1 in ${number(cluster.store.stride)}`;
-  return list.title === 'Names' && cluster.store && list.rows.length === NAMES_MAX ? `${total} · only the first ${number(NAMES_MAX)} names are loaded` : total;
+  if (list.title === 'Workers' && cluster.store.stride > 1) return `${total} · a sample of 1 in ${number(cluster.store.stride)}`;
+  return list.title === 'Names' && list.rows.length === NAMES_MAX ? `${total} · only the first ${number(NAMES_MAX)} names are loaded` : total;
 }
 
 async function open(title) {
@@ -66,7 +66,7 @@ function cell(key, value) {
 
 /** Workers that need attention come first. */
 function workers() {
-  const rank = { unreachable: 0, missing: 1, running: 2, idle: 2 };
+  const rank = { unreachable: 0, missing: 1, running: 2 };
   return Array.from(cluster.workers, ([name, worker]) => ({ name, ...worker }))
     .sort((a, b) => rank[a.state] - rank[b.state] || (a.name < b.name ? -1 : 1));
 }
@@ -79,7 +79,7 @@ export function drawList() {
   const total = describeCount(matching.length);
   byId('count').textContent = path ? `${total} · ${list.note}` : total;
   byId('reload').hidden = !path;
-  [...byId('tabs').children].forEach(tab => Object.assign(tab, { ariaPressed: tab.textContent === list.title, hidden: tab.textContent === STORED && !cluster.store }));
+  [...byId('tabs').children].forEach(tab => Object.assign(tab, { ariaPressed: tab.textContent === list.title }));
   fill(byId('table'), [list.title, rows], () => [
     element('tr', {}, ...columns.map(column => element('th', {}, column.at(-1)))),
     ...rows.map(row => element('tr', {}, ...columns.map(([key]) => cell(key, row[key])))),

@@ -20,7 +20,7 @@ function apply(update) {
   const { complete, changed, removed } = update.changes;
   ({ incarnation } = update);
   ({ version } = update.changes);
-  const isRecounted = JSON.stringify(update.store?.runningOn) !== JSON.stringify(cluster.store?.runningOn);
+  const isRecounted = JSON.stringify(update.store.runningOn) !== JSON.stringify(cluster.store.runningOn);
   Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store });
   if (isRecounted || changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
   // The history stays, because a node that has restarted has none.
@@ -41,17 +41,26 @@ function drawVerdict({ level, headline, details }) {
   document.title = `${sentence(headline)} – Roster`;
 }
 
-function drawStore() {
-  byId('store').hidden = !cluster.store;
-  byId('idle').hidden = !!cluster.store;
-  if (!cluster.store) return;
-  const { health: { location, problem, ids, side, warnings }, idle } = cluster.store;
+function databaseFacts({ health: { location, problem, side, warnings }, idle }, stored) {
   const state = problem ? ['cannot be reached', 'bad'] : warnings.length ? ['up, with unsafe settings', 'warn'] : ['up', 'good'];
-  const stored = Object.values(ids).reduce((sum, count) => sum + count, 0), age = problem ? ' (last known)' : '';
-  const facts = [
-    ['Store', location], ['State', ...state], ['Stored ids' + age, number(stored)], ['Idle ids', number(idle)],
+  const age = problem ? ' (last known)' : '';
+  return [
+    ['Store', location], ['State', ...state], ['Stored ids' + age, stored], ['Idle ids', number(idle)],
     ['Working side' + age, side.length > 8 ? `${side.length} nodes` : side.join(', ') || 'none'],
   ];
+}
+
+function memoryFacts({ states: { fill, bytes }, idle }, stored) {
+  return [
+    ['Store', 'memory'], ['Used', `${Math.floor(fill * 100)} % of its limit`, fill >= 1 ? 'bad' : fill >= 0.8 ? 'warn' : 'good'],
+    ['One copy', `${number(Math.ceil(bytes / 1000))} kB`], ['Stored ids', stored], ['Idle ids', number(idle)],
+  ];
+}
+
+function drawStore() {
+  const { store } = cluster;
+  const stored = number(Object.values(store.states.ids).reduce((sum, count) => sum + count, 0));
+  const facts = (store.health ? databaseFacts : memoryFacts)(store, stored);
   fill(byId('store'), facts, () => facts.map(([name, value, className = '']) =>
     element('div', {}, element('dt', { className: 'soft' }, name), element('dd', { className }, value))));
 }

@@ -35,7 +35,7 @@ function placeSectors(island) {
   return island.nodes.map(node => {
     const from = angle;
     angle += TURN * weight(node) / total;
-    return { node, island, from: from + gap, to: angle - gap, middle: (from + angle) / 2, dots: [], running: 0, idle: 0, colour: colourOf(node) };
+    return { node, island, from: from + gap, to: angle - gap, middle: (from + angle) / 2, dots: [], running: 0, colour: colourOf(node) };
   });
 }
 
@@ -84,36 +84,32 @@ function distribute(sectors, stride) {
     if (worker.state === 'running') {
       if (trace.ranOn && trace.ranOn !== worker.node) addToFlow(trace.ranOn, worker.node);
       trace.ranOn = worker.node;
-    } else if (worker.state === 'idle' && cluster.nodes.get(trace.ranOn)?.state === 'UP') {
-      trace.ranOn = undefined;
     }
     if (!sector) continue;
-    if (worker.state === 'running' || worker.state === 'idle') sector[worker.state]++;
     if (trace.hash % stride === 0) sector.dots.push({ name, worker, trace });
   }
-  if (!cluster.store) return;
   const runningOn = new Map(Object.entries(cluster.store.runningOn));
   sectors.forEach((sector, name) => { sector.running = runningOn.get(name) ?? 0; });
 }
 
 function addToFlow(from, to) {
   const key = `${from} ${to}`;
-  flows.set(key, { from, to, workers: (flows.get(key)?.workers ?? 0) + (cluster.store?.stride ?? 1), atMs: cluster.nowMs });
+  flows.set(key, { from, to, workers: (flows.get(key)?.workers ?? 0) + cluster.store.stride, atMs: cluster.nowMs });
 }
 
 function dotSeries(sectors, stride) {
   // Without a database, a node that is cut off may still run the workers that it had.
-  const ghosts = ({ node }) => (node.state === 'CUT_OFF' && !cluster.store ? Math.round((node.resumed + node.pending) / stride) : 0);
+  const ghosts = ({ node }) => (node.state === 'CUT_OFF' && !cluster.store.health ? Math.round((node.resumed + node.pending) / stride) : 0);
   const fits = spacing => sectors.every(sector => seats(sector, spacing).length >= sector.dots.length + ghosts(sector));
   const spacing = SPACINGS.find(fits) ?? SPACINGS.at(-1);
   const hollow = name => ({ color: 'transparent', borderColor: colour(name), borderWidth: spacing > 8 ? 1.5 : 1, opacity: 1 });
   const missing = hollow('bad'), ghost = hollow('faint'), dots = [], ghostDots = [];
   for (const sector of sectors) {
     const places = seats(sector, spacing), place = seat => places[seat % places.length];
-    const styles = { running: { color: sector.colour, opacity: 1 }, idle: { color: sector.colour, opacity: 0.3 } };
+    const running = { color: sector.colour, opacity: 1 };
     assignSeats(sector);
     for (const { name, worker, trace } of sector.dots) {
-      dots.push({ id: name, name, value: place(trace.seat), itemStyle: styles[worker.state] ?? missing });
+      dots.push({ id: name, name, value: place(trace.seat), itemStyle: worker.state === 'running' ? running : missing });
     }
     for (let i = 0; i < ghosts(sector); i++) ghostDots.push({ value: place(sector.dots.length + i), itemStyle: ghost });
   }
@@ -222,7 +218,7 @@ export function drawRing() {
   const byName = new Map(sectors.map(sector => [sector.node.name, sector]));
   const stride = 2 ** Math.max(0, Math.ceil(Math.log2(cluster.workers.size / (width < 600 ? 500 : 1400))));
   distribute(byName, stride);
-  const perDot = stride * (cluster.store?.stride ?? 1);
+  const perDot = stride * cluster.store.stride;
   byId('scale').textContent = perDot === 1 ? '1 dot = 1 worker' : `1 dot ≈ ${number(perDot)} workers`;
   drawLabels(islands, sectors, width);
   chart.setOption({

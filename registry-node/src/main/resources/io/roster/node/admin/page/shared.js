@@ -1,12 +1,12 @@
 /** The picture as of the last update. Each table maps a key to a row. `revision` grows when nodes or workers change.
- * `store` is null without a database. With one, `workers` has no idle ids, and only one in `store.stride` running workers. */
-export const cluster = { node: '', nowMs: 0, revision: 0, store: null, nodes: new Map(), workers: new Map(), points: new Map(), events: new Map() };
+ * `store.health` is null without a database. `workers` has no idle ids, and only one in `store.stride` running workers. */
+export const cluster = { node: '', nowMs: 0, revision: 0, store: { states: { ids: {}, fill: 0, bytes: 0 }, runningOn: {}, idle: 0, stride: 1 }, nodes: new Map(), workers: new Map(), points: new Map(), events: new Map() };
 
 export const NODE_STATES = {
   UP: 'up', STARTING: 'starting', DRAINING: 'draining', SUSPECT: 'not responding', DEAD: 'dead', CUT_OFF: 'cut off', LEFT: 'left',
 };
 export const WORKER_STATES = {
-  running: ['running', 'good'], idle: ['idle', 'soft'], missing: ['not running', 'warn'], unreachable: ['state cannot be reached', 'bad'],
+  running: ['running', 'good'], missing: ['not running', 'warn'], unreachable: ['state cannot be reached', 'bad'],
 };
 
 export const byId = id => document.getElementById(id);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.internal.metrics.StoreHealth;
+import io.roster.node.internal.metrics.StoredStates;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FindingsTest {
 
   private static final Findings.Workers RUNNING =
-      new Findings.Workers(Map.of("a", 600, "c", 600), 0, 0, 0, 0, 0);
+      new Findings.Workers(Map.of("a", 600, "c", 600), 0, 0, 0, 0, 0, StoredStates.NONE);
 
   @ParameterizedTest
   @CsvSource(
@@ -50,7 +51,7 @@ class FindingsTest {
             up("a"),
             new NodeStatus("b", State.DEAD, 0, 0, ""),
             new NodeStatus("c", State.DRAINING, 3, 0, "d"));
-    var workers = new Findings.Workers(Map.of("c", 2), 7, 1, 4, 2, 0);
+    var workers = new Findings.Workers(Map.of("c", 2), 7, 1, 4, 2, 0, StoredStates.NONE);
 
     assertThat(Findings.verdict("a", "linked: no link to e", nodes, workers).line())
         .isEqualTo(
@@ -84,6 +85,36 @@ class FindingsTest {
     var verdict = Findings.verdict("a", "", List.of(up("a"), up("c")), RUNNING, Optional.of(store));
     assertThat(verdict.level()).isEqualTo(text(row, 4));
     assertThat(verdict.headline()).isEqualTo(text(row, 5));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0.799 | 0 |    0 |  0 | good | 1 node is up
+          0.8   | 0 |    0 |  0 | warn | the memory store is 80 % full: delete workers
+          0.999 | 0 |    0 | 57 | warn | the memory store is 99 % full
+          1     | 0 |    0 | 57 | bad  | the memory store is full, and refuses new ids and growth
+          1     | 2 |    1 | 57 | bad  | 2 % of the ids have no reachable copy
+          1     | 0 | 1200 | 57 | bad  | 1,200 states were lost when all nodes stopped
+          0     | 0 |    0 |  1 | warn | 1 state is set aside
+          """)
+  void the_verdict_names_the_most_serious_problem_of_the_states(ArgumentsAccessor row) {
+    var states =
+        new StoredStates(
+            Map.of(),
+            Long.parseLong(text(row, 3)),
+            Double.parseDouble(text(row, 0)),
+            0,
+            Integer.parseInt(text(row, 1)),
+            Long.parseLong(text(row, 2)));
+    var workers = new Findings.Workers(Map.of(), 0, 0, 0, 0, 0, states);
+
+    var verdict = Findings.verdict("a", "", List.of(up("a")), workers);
+
+    assertThat(verdict.level()).isEqualTo(text(row, 4));
+    assertThat(verdict.headline()).startsWith(text(row, 5));
   }
 
   private static String text(ArgumentsAccessor row, int column) {

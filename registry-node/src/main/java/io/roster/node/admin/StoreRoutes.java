@@ -6,16 +6,17 @@ import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Adapts the routes that need the database: they answer 503 while it is away, and the list of
- * workers comes in pages. Other routes pass unchanged.
+ * Adapts the routes that need the store: they answer 503 while it is away. With a database, the
+ * list of workers comes in small pages. Other routes pass unchanged.
  */
-record DatabaseRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
+record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
   /** Shorter than the timeout of the commands and the page. */
   private static final Duration READ_MAX = Duration.ofSeconds(5);
 
@@ -32,7 +33,8 @@ record DatabaseRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoute
 
   @Override
   public void post(String path, Handler handler) {
-    boolean needsStore = path.equals("/workers/{name}") || path.equals("/drain");
+    boolean needsStore =
+        path.equals("/workers/{name}") || path.equals("/drain") || path.equals("/accept-loss");
     routes.post(path, needsStore ? whileUp(handler) : handler);
   }
 
@@ -42,7 +44,10 @@ record DatabaseRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoute
     routes.delete(path, needsStore ? whileUp(handler) : handler);
   }
 
-  private static Request withLimit(Request request) {
+  private Request withLimit(Request request) {
+    if (fleet.storeStatus().isEmpty()) {
+      return request;
+    }
     var query = new HashMap<>(request.query());
     query.putIfAbsent("limit", Integer.toString(StandardRoutes.WORKERS_DEFAULT));
     return new Request(request.segments(), query, request.body());
@@ -50,9 +55,9 @@ record DatabaseRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoute
 
   private Handler whileUp(Handler handler) {
     return request -> {
-      NodeFleet.StoreStatus store = fleet.storeStatus().orElseThrow();
-      if (store.problem().isPresent()) {
-        return unavailable(StoreHealth.outage(store.location(), store.problem().get()));
+      Optional<String> problem = fleet.storeStatus().flatMap(NodeFleet.StoreStatus::problem);
+      if (problem.isPresent()) {
+        return outage(problem.get());
       }
       try {
         return handler.answer(request);
@@ -62,7 +67,7 @@ record DatabaseRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoute
     };
   }
 
-  /** A database that has just stopped answering blocks a read until the driver's timeout. */
+  /** A store that has just stopped answering blocks a read until its own timeout. */
   private Handler reading(Handler handler) {
     return whileUp(
         request -> {
@@ -71,13 +76,19 @@ record DatabaseRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoute
           try {
             return read.get(READ_MAX.toNanos(), TimeUnit.NANOSECONDS);
           } catch (TimeoutException e) {
-            String reason = "no answer within " + READ_MAX.toSeconds() + " s";
-            return unavailable(
-                StoreHealth.outage(fleet.storeStatus().orElseThrow().location(), reason));
+            return outage("no answer within " + READ_MAX.toSeconds() + " s");
           } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
           }
         });
+  }
+
+  private Answer outage(String reason) {
+    return unavailable(
+        fleet
+            .storeStatus()
+            .map(store -> StoreHealth.outage(store.location(), reason))
+            .orElse("the memory store cannot be reached: " + reason));
   }
 
   private static Answer unavailable(String reason) {
