@@ -67,6 +67,7 @@ public final class Admin implements AutoCloseable {
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
     new OperatorRoutes(parts, messages).install(adapted, view, scans);
+    new ExportRoutes(parts, options.cluster()).install(routes);
     new ToolboxRoutes(parts, messages).install(routes);
     new KeyRoutes(parts.membership().keyRotation()).install(routes);
     startPicture();

@@ -10,6 +10,8 @@ import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
 import io.roster.node.config.NodeOptions;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +40,31 @@ public final class AdminServer implements AutoCloseable {
 
   /** A page of a list that has more rows. The header {@code Link} gives the {@code next} path. */
   record Partial(List<?> rows, String next) {}
+
+  /** A handler for bodies that are not JSON and may be large. It sets its own limits. */
+  interface Streaming extends AdminRoutes.Handler {
+
+    /** Returns {@code streams} if it has written the response, or else like any handler. */
+    Object answer(AdminRoutes.Request request, Streams streams) throws Exception;
+
+    @Override
+    default Object answer(AdminRoutes.Request request) {
+      throw new IllegalStateException("invariant: a streaming route has a connection");
+    }
+  }
+
+  /** The bodies of one request and of its response. */
+  record Streams(Context context) {
+
+    InputStream request() throws IOException {
+      return context.req().getInputStream();
+    }
+
+    OutputStream response() throws IOException {
+      context.contentType("application/octet-stream");
+      return context.res().getOutputStream();
+    }
+  }
 
   private final Javalin javalin;
   private final Optional<TokenFile> tokenFile;
@@ -150,10 +177,14 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static void answer(Context context, AdminRoutes.Handler handler) {
-    var request = request(context);
+    var request = request(context, !(handler instanceof Streaming));
     try {
-      var answer = handler.answer(request);
+      var answer =
+          handler instanceof Streaming streaming
+              ? streaming.answer(request, new Streams(context))
+              : handler.answer(request);
       switch (answer) {
+        case Streams _ -> {}
         case AdminRoutes.Answer(int status, Object body) -> respond(context, status, body);
         case Partial(List<?> rows, String next) ->
             respond(context.header("Link", "<" + next + ">; rel=\"next\""), 200, rows);
@@ -171,13 +202,13 @@ public final class AdminServer implements AutoCloseable {
     return Map.of("error", String.valueOf(problem.getMessage()));
   }
 
-  private static AdminRoutes.Request request(Context context) {
+  private static AdminRoutes.Request request(Context context, boolean readsBody) {
     var query = new LinkedHashMap<String, String>();
     context
         .queryParamMap()
         .forEach((name, values) -> query.put(name, values.isEmpty() ? "" : values.getFirst()));
     // Health checks need no token, so reading GET bodies would let anyone fill the heap.
-    var body = context.method().equals(HandlerType.GET) ? "" : context.body();
+    var body = !readsBody || context.method().equals(HandlerType.GET) ? "" : context.body();
     return new AdminRoutes.Request(context.pathParamMap(), query, body);
   }
 

@@ -10,6 +10,7 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.StoreAccess;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.text.Words;
@@ -31,6 +32,8 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private static final Duration DRAIN_MAX = Duration.ofMinutes(2);
   private static final Duration WAIT_MAX = Duration.ofSeconds(15);
   private static final Duration POLL_DELAY = Duration.ofMillis(20);
+  private static final String FROZEN =
+      "the cluster is frozen and refuses all changes of state; 'roster unfreeze' ends that";
   private static final long CALL_TIMEOUT_MS = 5_000;
   private static final long CALL_TIMEOUT_MS_MAX = 60_000;
 
@@ -44,9 +47,11 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     routes.post("/undrain", _ -> undrain());
     routes.post("/accept-loss", _ -> acceptLoss());
     routes.post("/workers/{name}", this::startWorker);
-    routes.delete("/workers/{name}", this::stopWorker);
+    routes.delete("/workers/{name}", it -> isFrozen() ? Answer.conflict(FROZEN) : stopWorker(it));
     routes.get("/kept-states/{worker}/{id}", this::readState);
-    routes.delete("/kept-states/{worker}/{id}", this::discardState);
+    routes.delete(
+        "/kept-states/{worker}/{id}",
+        it -> isFrozen() ? Answer.conflict(FROZEN) : discardState(it));
   }
 
   private Object examine(LiveView view, NodeScans scans) {
@@ -55,7 +60,14 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     if (parts.fleet().storeStatus().isEmpty()) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
     }
+    if (isFrozen()) {
+      checks.add(new NodeView.Check("not frozen", false, FROZEN));
+    }
     return checks;
+  }
+
+  private boolean isFrozen() {
+    return parts.fleet().storeAccess().filter(StoreAccess::isFrozen).isPresent();
   }
 
   private Object call(Request request) {

@@ -8,6 +8,7 @@ import io.roster.net.tls.Certificates;
 import io.roster.node.admin.Json;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -55,7 +56,59 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
     return exchange(method, path, body, timeout).body();
   }
 
+  /** The body of a GET that is not JSON. The caller closes it. */
+  InputStream download(String path, Duration timeout) {
+    return connect(
+        "GET",
+        path,
+        timeout,
+        connection -> {
+          if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
+            var _ = read(connection);
+          }
+          return connection.getInputStream();
+        });
+  }
+
+  /** Writes a body that is not JSON. */
+  interface Upload {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  JsonElement upload(String path, Upload body, Duration timeout) {
+    return connect(
+        "POST",
+        path,
+        timeout,
+        connection -> {
+          connection.setDoOutput(true);
+          connection.setChunkedStreamingMode(64 << 10);
+          connection.setRequestProperty("Content-Type", "application/octet-stream");
+          body.writeTo(connection.getOutputStream());
+          return read(connection);
+        });
+  }
+
   private Response exchange(String method, String path, String body, Duration timeout) {
+    return connect(
+        method,
+        path,
+        timeout,
+        connection -> {
+          if (!body.isEmpty()) {
+            connection.setDoOutput(true);
+            connection.setRequestProperty("Content-Type", "application/json");
+            connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+          }
+          return new Response(read(connection), connection.getHeaderField("Link") != null);
+        });
+  }
+
+  private interface Exchange<T> {
+    T on(HttpURLConnection connection) throws IOException;
+  }
+
+  private <T> T connect(String method, String path, Duration timeout, Exchange<T> exchange) {
     try {
       var connection = (HttpURLConnection) URI.create(address + path).toURL().openConnection();
       if (connection instanceof HttpsURLConnection tls) {
@@ -67,12 +120,7 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
       if (!token.isEmpty()) {
         connection.setRequestProperty("Authorization", "Bearer " + token);
       }
-      if (!body.isEmpty()) {
-        connection.setDoOutput(true);
-        connection.setRequestProperty("Content-Type", "application/json");
-        connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
-      }
-      return new Response(read(connection), connection.getHeaderField("Link") != null);
+      return exchange.on(connection);
     } catch (SSLHandshakeException e) {
       throw CommandFailure.failed(
           "expected a certificate of the cluster's authority from "

@@ -150,6 +150,16 @@ final class AdminCommands {
                 : "the node was not drained");
   }
 
+  @Command(description = "Lets the cluster take writes again after 'roster export --freeze'.")
+  static int unfreeze(@Mixin AdminConsole admin) {
+    return admin.print(
+        admin.client().request("DELETE", ExportCommand.FREEZE, "", ExportCommand.TIMEOUT),
+        result ->
+            result.get("wasFrozen").getAsBoolean()
+                ? "the cluster takes writes again"
+                : "the cluster was not frozen");
+  }
+
   @Command(
       description = {
         "Prints the URL of the node's status page.",

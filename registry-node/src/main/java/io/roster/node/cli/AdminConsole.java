@@ -145,6 +145,11 @@ final class AdminConsole {
     to.flush();
   }
 
+  /** For progress and warnings. */
+  PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
   PrintWriter out() {
     return spec.commandLine().getOut();
   }

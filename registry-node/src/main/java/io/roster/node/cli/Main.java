@@ -87,6 +87,8 @@ public final class Main implements Runnable {
         new CertsCommand(),
         new ConflictsCommand(),
         new DoctorCommand(),
+        new ExportCommand(),
+        new ImportCommand(),
         new KeysCommand(),
         new MembersCommand(),
         new NodesCommand(),

@@ -83,6 +83,12 @@ final class NodeFlags {
             "Database for workers: jdbc:postgresql://HOST/DATABASE or jdbc:sqlite:FILE. Default: memory."),
         flag("--store-user", "NAME", "store-user", "Database user. Default: from the URL."),
         flag(
+                "--store-shards",
+                "N",
+                "store-shards",
+                "Shards of a type in a new database. Default: 256.")
+            .type(Integer.class),
+        flag(
             "--store-password-file",
             "FILE",
             "store-password-file",

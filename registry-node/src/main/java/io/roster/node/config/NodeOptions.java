@@ -55,6 +55,7 @@ public final class NodeOptions {
     Optional<DataSource> storeDataSource = Optional.empty();
     String storeUser = "";
     String storePassword = "";
+    int storeShards;
     List<Path> modules = List.of();
     int weight = 1;
     SortedSet<String> roles = ImmutableSortedSet.of();
@@ -240,6 +241,15 @@ public final class NodeOptions {
     return with(next -> next.storeUser = user);
   }
 
+  /**
+   * Sets the number of shards of each type, up to 4,096, for a cluster that is new in its database.
+   * The node does not start if the database has another number. Zero: the stored one, or 256.
+   */
+  public NodeOptions withStoreShards(int shards) {
+    checkArgument(shards >= 0 && shards <= 4_096, "expected 0 to 4096 shards, got: %s", shards);
+    return with(next -> next.storeShards = shards);
+  }
+
   /** Sets the password for a PostgreSQL URL. Empty: the URL's parameter {@code password}. */
   public NodeOptions withStorePassword(String password) {
     return with(next -> next.storePassword = password);
@@ -396,6 +406,10 @@ public final class NodeOptions {
 
   public String storeUser() {
     return values.storeUser;
+  }
+
+  public int storeShards() {
+    return values.storeShards;
   }
 
   public String storePassword() {

@@ -111,6 +111,7 @@ public final class OptionsReader {
     options = duration("roster.arbiter.rebuild-after", options::withRebuildAfter);
     options = options.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax));
     options = size("roster.message-max", options::withMessageBytesMax);
+    options = number("roster.store-shards", options::withStoreShards);
     return withAddresses(withStore(options));
   }
 

@@ -61,7 +61,8 @@ public interface Fleet extends Workers, AutoCloseable {
    * for the deletion of an id.
    *
    * @return whether the worker was desired
-   * @throws IllegalStateException for an id, if the database is away or this node is cut off
+   * @throws IllegalStateException while an export has frozen the cluster; for an id, also if the
+   *     database is away or this node is cut off
    */
   boolean stop(ProcessName name);
 

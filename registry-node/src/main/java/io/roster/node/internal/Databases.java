@@ -26,6 +26,12 @@ public final class Databases {
    */
   public static Optional<Database> open(NodeOptions options) throws StoreException {
     if (options.storeUrl().isEmpty() && options.storeDataSource().isEmpty()) {
+      if (options.storeShards() != 0 && options.storeShards() != 256) {
+        throw new StoreException(
+            "option roster.store-shards needs roster.store; the memory store has 256 shards",
+            false,
+            null);
+      }
       return Optional.empty();
     }
     var provider = ServiceLoader.load(Provider.class, Provider.class.getClassLoader()).findFirst();

@@ -55,14 +55,23 @@ final class SqlDatabase implements Database {
     this.shardsPerType = shardsPerType;
   }
 
-  /** Finds or creates the cluster's row. */
-  static SqlDatabase join(Backend backend, String name) throws StoreException {
+  /** Finds or creates the cluster's row. {@code shards} is zero for the default. */
+  static SqlDatabase join(Backend backend, String name, int shards) throws StoreException {
     long id = new SecureRandom().nextLong();
     Backend.Reader<SqlDatabase> reader =
         row -> new SqlDatabase(backend, new ClusterKey(row.getLong(1)), row.getInt(2));
-    return backend
-        .call(WRITE, session -> session.query(SqlRequest.JOIN, reader, name, id, SHARDS_PER_TYPE))
-        .getFirst();
+    int wanted = shards == 0 ? SHARDS_PER_TYPE : shards;
+    SqlDatabase joined =
+        backend
+            .call(WRITE, session -> session.query(SqlRequest.JOIN, reader, name, id, wanted))
+            .getFirst();
+    if (shards != 0 && joined.shardsPerType != shards) {
+      throw Failures.notSent(
+          backend.location(),
+          "expected %d shards (roster.store-shards), got: %d; export the workers, and import them into a new store"
+              .formatted(shards, joined.shardsPerType));
+    }
+    return joined;
   }
 
   @Override
@@ -232,6 +241,10 @@ final class SqlDatabase implements Database {
       return row;
     }
     var kept = keptOf(session, load.name(), it -> it.type().equals(load.lease().type()));
+    if (kept.isEmpty()) {
+      // They may have been merged since, and then the row has changed too.
+      return find(session, List.of(load), Integer.MAX_VALUE).getFirst().row();
+    }
     return new Row(row.version(), row.state(), row.args(), kept);
   }
 

@@ -20,7 +20,7 @@ public final class SqlDatabases implements Databases.Provider {
   public Database open(NodeOptions options) throws StoreException {
     Backend backend = connect(options);
     try {
-      return SqlDatabase.join(backend, options.cluster());
+      return SqlDatabase.join(backend, options.cluster(), options.storeShards());
     } catch (StoreException | RuntimeException e) {
       backend.close();
       throw e;

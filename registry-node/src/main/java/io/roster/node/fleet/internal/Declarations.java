@@ -31,6 +31,11 @@ final class Declarations {
 
   void declare(
       ProcessName name, String type, ByteString args, CompletableFuture<WorkerStart> result) {
+    Optional<String> frozen = host.freeze.refusal();
+    if (frozen.isPresent()) {
+      refuseIfNew(name, frozen.get(), result);
+      return;
+    }
     Optional<Header> proposed =
         host.node.declare(name, type, args, stored -> onDeclared(name, stored, result));
     if (proposed.isEmpty()) {
@@ -46,6 +51,21 @@ final class Declarations {
               var _ = timer.cancel();
               host.runtime.part.execute(() -> waiting.remove(name, start));
             });
+  }
+
+  /** A program that restarts during a freeze declares its workers again. */
+  private void refuseIfNew(ProcessName name, String reason, CompletableFuture<WorkerStart> result) {
+    var _ =
+        host.store
+            .ask(store -> store.headers(List.of(ShardId.declared(name))))
+            .whenComplete(
+                (stored, _) -> {
+                  if (stored == null || stored.isEmpty()) {
+                    result.complete(new WorkerStart.Failed(reason));
+                  } else {
+                    onDeclared(name, stored.getFirst(), result);
+                  }
+                });
   }
 
   private void onDeclared(ProcessName name, Header stored, CompletableFuture<WorkerStart> result) {

@@ -108,6 +108,11 @@ public interface NodeFleet extends Fleet {
    */
   default void acceptLoss() {}
 
+  /** For exports and imports. Empty while the workers do not run on shards. */
+  default Optional<StoreAccess> storeAccess() {
+    return Optional.empty();
+  }
+
   /** Completes if this node must stop, because its cluster has another store. */
   CompletableFuture<String> refusal();
 }

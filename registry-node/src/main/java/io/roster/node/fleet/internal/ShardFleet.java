@@ -234,15 +234,25 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public boolean stop(ProcessName name) {
-    ShardId shard = host.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
+    host.freeze.requireOff("stop worker " + name);
     boolean wasDesired = isDesired(name);
+    delete(name);
+    return wasDesired;
+  }
+
+  @Override
+  public Optional<StoreAccess> storeAccess() {
+    return Optional.of(new StoreAccess(host, this::delete));
+  }
+
+  private void delete(ProcessName name) {
+    ShardId shard = host.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     if (shard.isDeclared()) {
       host.router.suspend(shard);
       host.execute(() -> host.node.undeclare(name));
     } else {
       routed(shard, name, "").stop();
     }
-    return wasDesired;
   }
 
   /** Makes all nodes see these declared workers, which were inserted into the store. */

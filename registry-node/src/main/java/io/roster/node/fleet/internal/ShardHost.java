@@ -85,6 +85,7 @@ final class ShardHost implements ShardNode.Host {
   final ShardLinks links;
   final Declarations starts;
   final ShardDrain drain;
+  final Freeze freeze;
   final HeapWatch heap = new HeapWatch();
   final PendingCalls pending = new PendingCalls();
 
@@ -129,6 +130,7 @@ final class ShardHost implements ShardNode.Host {
     links = new ShardLinks(this);
     starts = new Declarations(this, options.startTimeout());
     drain = new ShardDrain(this);
+    freeze = new Freeze(this);
   }
 
   void start() {
@@ -175,6 +177,7 @@ final class ShardHost implements ShardNode.Host {
     timer = runtime.part.after(isBusy ? BUSY_TICK : TICK, this::tickSoon);
     runtime.handlers.tick(runtime.now());
     drain.tick();
+    freeze.tick();
     watchStore();
     watchStanding();
     heap.relieve(runtime, this::slots);
@@ -254,7 +257,7 @@ final class ShardHost implements ShardNode.Host {
 
   /** See {@link ChangeGate#refuseChange}. */
   Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
-    return Optional.empty();
+    return freeze.refusal();
   }
 
   static boolean isDue(long deadlineNanos) {

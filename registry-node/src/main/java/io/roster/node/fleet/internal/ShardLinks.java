@@ -49,12 +49,14 @@ final class ShardLinks {
   }
 
   private void onLinkUp(NodeId peer) {
+    host.freeze.tell(peer);
     runtime.send(peer.name(), new FleetMessage.Store(host.setup.database().id()));
   }
 
   private void onLinkDown(NodeId peer) {
     peers.remove(peer);
     heard.remove(peer);
+    host.freeze.onLinkDown(peer);
     if (!runtime.isUp(peer)) {
       host.releaseNames(peer);
     }
@@ -115,6 +117,7 @@ final class ShardLinks {
       case ShardTraffic.FirstStart start ->
           host.execute(() -> host.starts.onFirstStart(from, start));
       case ShardTraffic.NewKept(var worker) -> host.addresses.slotOf(worker).ifPresent(Slot::load);
+      case ShardTraffic.Frozen frozen -> host.freeze.onFrozen(from, frozen);
       case ShardMessage message -> host.execute(() -> host.node.onMessage(from, message));
     }
   }

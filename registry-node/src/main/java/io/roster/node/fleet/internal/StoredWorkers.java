@@ -237,6 +237,7 @@ final class StoredWorkers implements KeptStates {
 
   @Override
   public boolean discard(ProcessName worker, String id) {
+    host.freeze.requireOff("discard a state of worker " + worker);
     return read(store -> store.discard(worker, id));
   }
 }

@@ -41,6 +41,11 @@ public final class Placement {
         : candidates.ring.owner(shard.key()).map(candidates.nodes::get).map(Node::id);
   }
 
+  /** The types that some node can run. Thread-safe. */
+  public Set<String> types() {
+    return byType.keySet();
+  }
+
   Set<String> typesOf(NodeId node) {
     return types.getOrDefault(node, Set.of());
   }

@@ -240,6 +240,11 @@ public final class ShardNode {
         && lingering.isEmpty();
   }
 
+  /** Whether declarations, removals or the states of lost shards may still reach the store. */
+  public boolean hasErrands() {
+    return !errands.isIdle() || !unsaved.isIdle() || !lingering.isEmpty();
+  }
+
   // Inputs. The host calls tick soon after any of them.
 
   /** Nothing is opened before this: the node may belong to a cluster with another store. */

@@ -17,6 +17,7 @@ public sealed interface ShardTraffic
         ShardTraffic.Marker,
         ShardTraffic.Names,
         ShardTraffic.FirstStart,
+        ShardTraffic.Frozen,
         ShardTraffic.NewKept {
 
   /**
@@ -61,6 +62,15 @@ public sealed interface ShardTraffic
    */
   record FirstStart(ProcessName worker, long generation, long serial, String failure)
       implements ShardTraffic {}
+
+  /**
+   * Whether the cluster refuses all changes of state, as far as the sender knows.
+   *
+   * @param store the id of the sender's store
+   * @param stamp the highest one wins; zero before the first freeze
+   * @param isSaved whether the sender has stored all changes that it has accepted
+   */
+  record Frozen(String store, long stamp, boolean isOn, boolean isSaved) implements ShardTraffic {}
 
   /** The sender has stored a state for this worker to merge. */
   record NewKept(ProcessName worker) implements ShardTraffic {}

@@ -451,6 +451,31 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   }
 
   /**
+   * Stores the state, with the result of a handler that runs now. Only for a worker whose further
+   * changes are refused.
+   *
+   * @return tells whether that is done, and must be asked until it is
+   */
+  public BooleanSupplier save() {
+    synchronized (shard) {
+      long before = handled;
+      boolean wasBusy = isBusy;
+      return () -> isSaved(wasBusy ? before + 1 : before);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
+  private boolean isSaved(long count) {
+    synchronized (shard) {
+      flush();
+      boolean isWriting = write != null && write.kind() != Change.Kind.CONFIRM;
+      boolean isStored = !isWriting && (latest == null || latest == stored);
+      return isRemoved
+          || ((!isBusy || handled >= count) && isStored && ending == null && stop == null);
+    }
+  }
+
+  /**
    * The process has exited, or will do nothing more. Only the first call counts.
    *
    * @param unhandled what the next process gets first

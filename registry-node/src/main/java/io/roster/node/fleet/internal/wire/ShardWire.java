@@ -52,6 +52,8 @@ public final class ShardWire {
               .setSerial(serial)
               .setFailure(failure);
       case ShardTraffic.NewKept(var worker) -> frame.setKept(worker.value());
+      case ShardTraffic.Frozen(String store, long stamp, boolean isOn, boolean isSaved) ->
+          frame.getFreezeBuilder().setStore(store).setStamp(stamp).setOn(isOn).setSaved(isSaved);
       case ShardMessage.Types(var aliases) ->
           frame.getTypesBuilder().addAllAliases(new TreeSet<>(aliases));
       case ShardMessage.Owns(var leases) -> frame.setOwns(write(leases));
@@ -98,6 +100,10 @@ public final class ShardWire {
             start.getFailure());
       }
       case KEPT -> new ShardTraffic.NewKept(processName(frame.getKept()));
+      case FREEZE -> {
+        var it = frame.getFreeze();
+        yield new ShardTraffic.Frozen(it.getStore(), it.getStamp(), it.getOn(), it.getSaved());
+      }
       case TYPES -> new ShardMessage.Types(Set.copyOf(frame.getTypes().getAliasesList()));
       case OWNS -> new ShardMessage.Owns(read(frame.getOwns(), true));
       case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));

@@ -49,6 +49,7 @@ class ShardFuzzTest {
           new ShardTraffic.Names(true, false, List.of(new WorkerNames.Update(CART, 5, 12, 99))),
           new ShardTraffic.FirstStart(JOB, 3, 0, "failed"),
           new ShardTraffic.NewKept(CART),
+          new ShardTraffic.Frozen("store", 7, true, false),
           new ShardMessage.Types(Set.of("cart", "jobs")),
           new ShardMessage.Owns(List.of(LEASE)),
           new ShardMessage.Learned(List.of(LEASE, DECLARED)),

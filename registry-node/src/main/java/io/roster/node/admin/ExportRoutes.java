@@ -1,0 +1,120 @@
+package io.roster.node.admin;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.roster.net.membership.MemberState;
+import io.roster.node.admin.AdminRoutes.Answer;
+import io.roster.node.admin.AdminRoutes.Request;
+import io.roster.node.fleet.internal.StoreAccess;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.export.Exporter;
+import io.roster.node.internal.export.Importer;
+import io.roster.node.internal.export.wire.BadExportException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+
+/** The HTTP routes of {@code roster export}, {@code import} and {@code unfreeze}. Thread-safe. */
+final class ExportRoutes {
+
+  /** Each export and each part of an import holds some states in memory. */
+  private static final int TRANSFERS_MAX = 4;
+
+  private final NodeParts parts;
+  private final String cluster;
+  private final Semaphore transfers = new Semaphore(TRANSFERS_MAX);
+
+  ExportRoutes(NodeParts parts, String cluster) {
+    this.parts = parts;
+    this.cluster = cluster;
+  }
+
+  void install(AdminRoutes routes) {
+    routes.get("/stored-workers", (AdminServer.Streaming) this::export);
+    routes.post("/stored-workers", (AdminServer.Streaming) this::insert);
+    routes.get(
+        "/stored-workers/freeze", _ -> explained(() -> Map.of("frozen", access().isFrozen())));
+    routes.post("/stored-workers/freeze", _ -> explained(() -> setFrozen(true)));
+    routes.delete("/stored-workers/freeze", _ -> explained(() -> setFrozen(false)));
+  }
+
+  private Object export(Request request, AdminServer.Streams streams) throws Exception {
+    boolean needsFreeze = isSet(request, "frozen");
+    return limited(
+        () -> {
+          var export = new Exporter(parts.fleet(), access(), needsFreeze);
+          try {
+            export.writeTo(streams.response(), cluster);
+          } catch (IOException _) {
+            // The client has gone.
+          }
+          return streams;
+        });
+  }
+
+  private Object insert(Request request, AdminServer.Streams streams) throws Exception {
+    boolean replaces = isSet(request, "replace");
+    return limited(() -> new Importer(access()).insert(streams.request(), replaces));
+  }
+
+  private Object setFrozen(boolean isOn) throws InterruptedException {
+    boolean wasFrozen = access().setFrozen(isOn);
+    StoreAccess.Agreement agreement = access().awaitAgreement();
+    if (agreement.isFrozen() != isOn) {
+      return Answer.conflict("another command has changed the freeze meanwhile");
+    }
+    // A database fences the nodes that are cut off.
+    List<String> unreached =
+        parts.membership().members().stream()
+            .filter(it -> it.state() == MemberState.DEAD && parts.fleet().storeStatus().isEmpty())
+            .map(it -> it.id().name().value())
+            .toList();
+    return Map.of("frozen", isOn, "wasFrozen", wasFrozen, "unreached", unreached);
+  }
+
+  private StoreAccess access() {
+    return parts
+        .fleet()
+        .storeAccess()
+        .orElseThrow(() -> new IllegalStateException("the cluster's upgrade is not complete"));
+  }
+
+  private static boolean isSet(Request request, String name) {
+    String value = request.optional(name, "false");
+    checkArgument(
+        value.equals("true") || value.equals("false"),
+        "expected %s to be true or false, got: %s",
+        name,
+        value);
+    return value.equals("true");
+  }
+
+  private Object limited(Callable<Object> transfer) throws Exception {
+    if (!transfers.tryAcquire()) {
+      return Answer.conflict(
+          "expected at most %d exports and imports at once, got: more".formatted(TRANSFERS_MAX));
+    }
+    try {
+      return explained(transfer);
+    } finally {
+      transfers.release();
+    }
+  }
+
+  private static Object explained(Callable<Object> action) throws Exception {
+    try {
+      return action.call();
+    } catch (BadExportException e) {
+      return new Answer(400, Map.of("error", String.valueOf(e.getMessage())));
+    } catch (IOException _) {
+      return new Answer(400, Map.of("error", "incomplete request"));
+    } catch (StoreException e) {
+      return new Answer(503, Map.of("error", String.valueOf(e.getMessage())));
+    } catch (IllegalStateException e) {
+      return Answer.conflict(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.Slot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether the cluster refuses all changes of state. Thread-safe.
+ *
+ * <p>Each node has a copy, and sends it to the others when it changes and on each new link. The
+ * highest stamp wins. A node that becomes frozen stores the changes that it has accepted, and then
+ * sends its copy again, marked as saved.
+ */
+final class Freeze {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Freeze.class);
+
+  private static final Optional<String> REFUSAL =
+      Optional.of("the cluster is frozen for an export; 'roster unfreeze' ends that");
+
+  private final ShardHost host;
+  private final Map<NodeId, ShardTraffic.Frozen> others = new ConcurrentHashMap<>();
+  private volatile ShardTraffic.Frozen own;
+
+  /** The workers that may have unsaved changes. Null until the first tick of a freeze. */
+  private @Nullable List<BooleanSupplier> saving;
+
+  Freeze(ShardHost host) {
+    this.host = host;
+    own = new ShardTraffic.Frozen(host.setup.database().id(), 0, false, true);
+  }
+
+  /** Present while the cluster is frozen. */
+  Optional<String> refusal() {
+    return own.isOn() ? REFUSAL : Optional.empty();
+  }
+
+  void requireOff(String action) {
+    if (own.isOn()) {
+      throw new IllegalStateException("cannot " + action + ": " + REFUSAL.orElseThrow());
+    }
+  }
+
+  ShardTraffic.Frozen state() {
+    return own;
+  }
+
+  /** Whether that node has the same state as this one, and has nothing left to store. */
+  boolean isConfirmedBy(NodeId node) {
+    ShardTraffic.Frozen mine = own;
+    ShardTraffic.Frozen theirs = node.equals(host.runtime.system.node()) ? mine : others.get(node);
+    return theirs != null && theirs.stamp() == mine.stamp() && theirs.isSaved();
+  }
+
+  /** Returns whether the cluster was frozen. */
+  synchronized boolean set(boolean isOn) {
+    boolean wasOn = own.isOn();
+    // The end is always sent, because this node may have missed the start.
+    if (!isOn || !wasOn) {
+      adopt(Math.max(own.stamp() + 1, host.nowMicros()), isOn);
+    }
+    return wasOn;
+  }
+
+  private void adopt(long stamp, boolean isOn) {
+    if (isOn != own.isOn()) {
+      LOG.warn(
+          isOn ? "{}: frozen: workers refuse all changes" : "{}: no longer frozen",
+          host.runtime.self);
+    }
+    saving = null;
+    publish(new ShardTraffic.Frozen(own.store(), stamp, isOn, !isOn));
+  }
+
+  private void publish(ShardTraffic.Frozen next) {
+    own = next;
+    host.runtime.ports.transport().peers().forEach(this::tell);
+  }
+
+  /** A new node must have this before it opens shards, so it goes first on a link. */
+  void tell(NodeId peer) {
+    ShardTraffic.Frozen mine = own;
+    if (mine.stamp() != 0) {
+      var _ = host.links.send(peer, mine);
+    }
+  }
+
+  synchronized void onFrozen(NodeId from, ShardTraffic.Frozen theirs) {
+    if (theirs.store().equals(own.store())) {
+      others.merge(from, theirs, Freeze::later);
+      if (theirs.stamp() > own.stamp()) {
+        adopt(theirs.stamp(), theirs.isOn());
+      }
+    }
+  }
+
+  /** The frame for a new link can overtake a change. */
+  private static ShardTraffic.Frozen later(ShardTraffic.Frozen known, ShardTraffic.Frozen next) {
+    return next.stamp() > known.stamp() || (next.stamp() == known.stamp() && next.isSaved())
+        ? next
+        : known;
+  }
+
+  void onLinkDown(NodeId peer) {
+    others.remove(peer);
+  }
+
+  /** Runs on the part. */
+  void tick() {
+    if (!own.isSaved()) {
+      save();
+    }
+  }
+
+  private synchronized void save() {
+    if (saving == null) {
+      saving = new ArrayList<>(host.slots().map(Slot::save).toList());
+    }
+    saving.removeIf(BooleanSupplier::getAsBoolean);
+    if (saving.isEmpty() && !host.node.hasErrands()) {
+      publish(new ShardTraffic.Frozen(own.store(), own.stamp(), own.isOn(), true));
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.membership.Member;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * What an export and an import need of the fleet. Thread-safe. A method that waits throws {@link
+ * IllegalStateException} with one line for the operator.
+ */
+public final class StoreAccess {
+
+  private static final Duration WAIT_MAX = Duration.ofSeconds(20);
+  private static final Duration POLL_DELAY = Duration.ofMillis(20);
+
+  /** All these nodes have the freeze with this stamp, or its end, and have stored all changes. */
+  public record Agreement(long stamp, boolean isFrozen, Set<NodeId> nodes) {}
+
+  private final ShardHost host;
+  private final Consumer<ProcessName> stop;
+
+  StoreAccess(ShardHost host, Consumer<ProcessName> stop) {
+    this.host = host;
+    this.stop = stop;
+  }
+
+  public WorkerStore store() {
+    return host.setup.database();
+  }
+
+  public boolean isFrozen() {
+    return host.freeze.state().isOn();
+  }
+
+  /** Returns at once whether the cluster was frozen. */
+  public boolean setFrozen(boolean isOn) {
+    return host.freeze.set(isOn);
+  }
+
+  /** Waits until every node that is up, or may run workers, has confirmed {@link #setFrozen}. */
+  public Agreement awaitAgreement() throws InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      var state = host.freeze.state();
+      var nodes = new TreeSet<>(host.node.side());
+      host.runtime.ports.membership().members().stream()
+          .filter(Member::isUp)
+          .forEach(member -> nodes.add(member.id()));
+      List<NodeId> missing = nodes.stream().filter(it -> !host.freeze.isConfirmedBy(it)).toList();
+      if (missing.isEmpty() && state.equals(host.freeze.state())) {
+        return new Agreement(state.stamp(), state.isOn(), nodes);
+      }
+      if (host.node.standing() == ShardNode.Standing.OUTSIDE) {
+        throw new IllegalStateException(
+            "node %s is cut off from the nodes that run the workers".formatted(host.runtime.self));
+      }
+      if (System.nanoTime() - start > WAIT_MAX.toNanos()) {
+        throw new IllegalStateException(
+            "expected all nodes to confirm within %d s, got: no confirmation from %s"
+                .formatted(WAIT_MAX.toSeconds(), missing));
+      }
+      Thread.sleep(POLL_DELAY);
+    }
+  }
+
+  /** The types that some node can run. */
+  public Set<String> types() {
+    return host.node.placement.types();
+  }
+
+  /** Makes all nodes see these declared workers, which were inserted into the store. */
+  public void notice(List<ProcessName> declared) {
+    host.execute(() -> host.node.notice(declared));
+  }
+
+  /** Like {@code Fleet.stop}, but also in a frozen cluster. */
+  public void stop(ProcessName worker) {
+    stop.accept(worker);
+  }
+
+  /** Waits until the store has deleted the declared workers that this node has stopped. */
+  public void awaitStops() throws InterruptedException {
+    long start = System.nanoTime();
+    while (hasErrands()) {
+      if (System.nanoTime() - start > WAIT_MAX.toNanos()) {
+        throw new IllegalStateException(
+            "the store has not deleted the workers within %d s".formatted(WAIT_MAX.toSeconds()));
+      }
+      Thread.sleep(POLL_DELAY);
+    }
+  }
+
+  private boolean hasErrands() {
+    var answer = CompletableFuture.supplyAsync(host.node::hasErrands, host.runtime.part);
+    return Waits.await(answer, WAIT_MAX, true);
+  }
+}

@@ -1,0 +1,141 @@
+package io.roster.node.internal.export;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.StoreAccess;
+import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.internal.export.wire.ExportReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Imports one part of a file on a node. A part is a small export of its own. */
+public final class Importer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
+
+  private static final int PART_BYTES = 4 << 20;
+
+  /**
+   * What has become of the workers of a part.
+   *
+   * @param same those that existed with an equal state
+   * @param different the names of those that exist with another state, and were left as they are
+   * @param refused those that the store has no room for
+   * @param unknownTypes the types in the part that no node can run
+   */
+  public record Report(
+      int created,
+      int same,
+      int replaced,
+      List<String> different,
+      int refused,
+      List<String> unknownTypes) {}
+
+  private final StoreAccess access;
+
+  public Importer(StoreAccess access) {
+    this.access = access;
+  }
+
+  /** Whether a part with so many workers and bytes must end. */
+  public static boolean isFull(int workers, long bytes) {
+    return workers >= WorkerStore.BATCH_MAX || bytes >= PART_BYTES;
+  }
+
+  /**
+   * Writes nothing unless the whole part is valid.
+   *
+   * @param replaces whether to stop the workers that differ, and create them again
+   */
+  public Report insert(InputStream part, boolean replaces)
+      throws IOException, StoreException, InterruptedException {
+    List<Imported> workers = read(part);
+    List<Imported.Result> first = insert(workers);
+    List<Imported> different = select(workers, first, Imported.Result.DIFFERENT);
+    int refused = select(workers, first, Imported.Result.REFUSED).size();
+    int replaced = 0;
+    if (replaces && !different.isEmpty()) {
+      stop(different);
+      List<Imported.Result> second = insert(different);
+      int refusedNow = select(different, second, Imported.Result.REFUSED).size();
+      different = select(different, second, Imported.Result.DIFFERENT);
+      replaced = second.size() - refusedNow - different.size();
+      refused += refusedNow;
+    }
+    Set<String> types = access.types();
+    return new Report(
+        select(workers, first, Imported.Result.CREATED).size(),
+        select(workers, first, Imported.Result.SAME).size(),
+        replaced,
+        different.stream().map(worker -> worker.name().value()).toList(),
+        refused,
+        workers.stream().map(Imported::type).distinct().filter(it -> !types.contains(it)).toList());
+  }
+
+  private static List<Imported> read(InputStream part) throws IOException {
+    var reader = new ExportReader(part);
+    var workers = new ArrayList<Imported>();
+    var names = new HashSet<List<Object>>();
+    long bytes = 0;
+    for (Optional<Imported> next = reader.next(); next.isPresent(); next = reader.next()) {
+      Imported worker = next.get();
+      checkArgument(
+          !isFull(workers.size(), bytes),
+          "expected a part of at most 1,000 workers or 4 MiB, got: more; use 'roster import'");
+      checkArgument(
+          names.add(List.of(worker.args().isPresent() ? "" : worker.type(), worker.name())),
+          "expected each worker once, got: %s again",
+          worker.name());
+      workers.add(worker);
+      bytes += worker.bytes();
+    }
+    return workers;
+  }
+
+  private List<Imported.Result> insert(List<Imported> workers)
+      throws StoreException, InterruptedException {
+    try {
+      return StoreCall.repeat(() -> access.store().insert(workers));
+    } finally {
+      access.notice(
+          workers.stream().filter(it -> it.args().isPresent()).map(Imported::name).toList());
+    }
+  }
+
+  /** Each is stopped only once: a second stop could arrive after the insert. */
+  private void stop(List<Imported> workers) throws InterruptedException {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      workers.forEach(worker -> threads.execute(() -> stop(worker.name())));
+    }
+    access.awaitStops();
+  }
+
+  /** A worker that is not stopped counts as different. */
+  private void stop(ProcessName worker) {
+    try {
+      access.stop(worker);
+    } catch (IllegalStateException e) {
+      LOG.debug("import: cannot replace worker {}", worker, e);
+    }
+  }
+
+  private static List<Imported> select(
+      List<Imported> workers, List<Imported.Result> results, Imported.Result wanted) {
+    return IntStream.range(0, workers.size())
+        .filter(i -> results.get(i) == wanted)
+        .mapToObj(workers::get)
+        .toList();
+  }
+}

@@ -1,0 +1,237 @@
+package io.roster.testkit.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.Next;
+import io.roster.core.server.ReplyTo;
+import io.roster.node.NodeStartException;
+import io.roster.node.RosterNode;
+import io.roster.node.cli.Main;
+import io.roster.node.config.NodeOptions;
+import io.roster.worker.Worker;
+import io.roster.worker.WorkerType;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code roster export} and {@code roster import} between real nodes. */
+@Timeout(300)
+@SuppressWarnings("NullAway.Init") // set before each test
+class ExportIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  record Append(String text, ReplyTo<Integer> length) {}
+
+  record Notes(String first) implements Worker<String, Append> {
+    @Override
+    public String initialState() {
+      return first;
+    }
+
+    @Override
+    public Next<String> handle(Append message, String notes) {
+      message.length().reply(notes.length() + message.text().length());
+      return Next.proceed(notes + message.text());
+    }
+  }
+
+  private static final WorkerType<String, Append, String> NOTES =
+      WorkerType.perId("notes", Notes.class, _ -> new Notes(""));
+  private static final WorkerType<String, Append, String> DIARY =
+      WorkerType.of("diary", Notes.class, String.class, (_, first) -> new Notes(first));
+
+  private record Outcome(int code, String out, String err) {
+    JsonObject json() {
+      assertThat(code).as(err).isZero();
+      return JsonParser.parseString(out).getAsJsonObject();
+    }
+
+    int count(String key) {
+      return json().get(key).getAsInt();
+    }
+  }
+
+  @TempDir Path folder;
+  private final List<RosterNode> nodes = new ArrayList<>();
+
+  @AfterEach
+  void stopNodes() {
+    nodes.forEach(RosterNode::crash);
+  }
+
+  private NodeOptions sqlite(String name) {
+    return NodeOptions.loopback(name).withStore("jdbc:sqlite:" + folder.resolve(name + ".db"));
+  }
+
+  private RosterNode start(NodeOptions options) throws Exception {
+    RosterNode node =
+        RosterNode.start(options, NOTES, DIARY, it -> it.message("append", Append.class));
+    nodes.add(node);
+    assertThat(node.awaitReady(PATIENCE)).isTrue();
+    return node;
+  }
+
+  private static Outcome roster(RosterNode node, String... args) {
+    var out = new StringWriter();
+    var err = new StringWriter();
+    var address = Stream.of("--admin", "127.0.0.1:" + node.adminAddress().getPort());
+    var all = Stream.concat(Stream.of(args), address).toArray(String[]::new);
+    int code = Main.run(new PrintWriter(out), new PrintWriter(err), all);
+    return new Outcome(code, out.toString(), err.toString());
+  }
+
+  private String file(String name) {
+    return folder.resolve(name).toString();
+  }
+
+  private static CallResult<Integer> append(RosterNode node, String id, String text) {
+    return node.worker(id.equals("diary") ? DIARY : NOTES, id)
+        .call(reply -> new Append(text, reply), PATIENCE);
+  }
+
+  private static int length(RosterNode node, String id) {
+    return append(node, id, "").orElseThrow();
+  }
+
+  private static <T> List<T> inParallel(Stream<Callable<T>> tasks) throws Exception {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var results = new ArrayList<T>();
+      for (var result : threads.invokeAll(tasks.toList())) {
+        results.add(result.get());
+      }
+      return results;
+    }
+  }
+
+  @Test
+  void workers_move_between_stores_and_numbers_of_shards() throws Exception {
+    RosterNode first = start(sqlite("first"));
+    List<String> ids = IntStream.range(0, 1_100).mapToObj(n -> "é" + n).toList();
+    inParallel(ids.stream().map(id -> () -> append(first, id, id).orElseThrow()));
+    var _ = append(first, "large", "x".repeat(5 << 20)).orElseThrow();
+    var _ = first.fleet().start("diary", DIARY, "dear").orElseThrow();
+    var _ = append(first, "diary", " diary").orElseThrow();
+
+    RosterNode last = first;
+    for (var options : List.of(sqlite("last").withStoreShards(7))) {
+      String file = file(options.name() + ".roster");
+      assertThat(roster(last, "export", "--json", file).count("workers")).isEqualTo(1_102);
+      last = start(options);
+      assertThat(roster(last, "import", "--json", file).count("created")).isEqualTo(1_102);
+      assertThat(roster(last, "import", "--json", file).count("same")).isEqualTo(1_102);
+    }
+
+    RosterNode target = last;
+    await().atMost(PATIENCE).until(() -> target.names().whereis("diary").isPresent());
+    assertThat(length(target, "diary")).isEqualTo("dear diary".length());
+    assertThat(length(target, "large")).isEqualTo(5 << 20);
+    assertThat(inParallel(ids.stream().map(id -> () -> length(target, id))))
+        .isEqualTo(ids.stream().map(String::length).toList());
+    assertThatThrownBy(() -> start(sqlite("last").withStoreShards(8)))
+        .isInstanceOf(NodeStartException.class)
+        .hasMessageContaining("expected 8 shards (roster.store-shards), got: 7");
+  }
+
+  @Test
+  void a_frozen_export_has_exactly_the_acknowledged_writes() throws Exception {
+    RosterNode from = start(sqlite("from"));
+    RosterNode to = start(sqlite("to"));
+    var writes = new AtomicInteger();
+    var writers = Executors.newVirtualThreadPerTaskExecutor();
+    var acknowledged =
+        IntStream.range(0, 8)
+            .mapToObj(id -> writers.submit(() -> appendUntilRefused(from, "" + id, writes)))
+            .toList();
+    await().atMost(PATIENCE).until(() -> writes.get() > 100);
+
+    assertThat(roster(from, "export", "--freeze", file("f")).out()).contains("still frozen");
+
+    assertThat(roster(to, "import", file("f")).code()).isZero();
+    for (int id = 0; id < 8; id++) {
+      assertThat(length(to, "" + id)).isEqualTo(acknowledged.get(id).get());
+    }
+    assertThat(roster(from, "doctor").out()).contains("'roster unfreeze' ends that");
+    assertThat(roster(from, "workers", "stop", "notes/1").err()).contains("frozen");
+    assertThat(roster(from, "unfreeze").out()).contains("takes writes again");
+    assertThat(append(from, "new", "x").orElseThrow()).isEqualTo(1);
+    writers.close();
+  }
+
+  private static int appendUntilRefused(RosterNode node, String id, AtomicInteger writes) {
+    for (int count = 0; ; count++) {
+      if (append(node, id, "x") instanceof CallResult.Failed<?>(CallFailure failure)) {
+        assertThat(failure).isInstanceOf(CallFailure.NotSent.class);
+        return count;
+      }
+      writes.incrementAndGet();
+    }
+  }
+
+  @Test
+  void only_replace_overwrites_a_state() throws Exception {
+    RosterNode node = start(sqlite("a"));
+    var _ = node.fleet().start("diary", DIARY, "").orElseThrow();
+    Stream.of("diary", "1", "2").forEach(id -> append(node, id, "x").orElseThrow());
+    assertThat(roster(node, "export", file("f")).code()).isZero();
+    Stream.of("diary", "1").forEach(id -> append(node, id, "x").orElseThrow());
+
+    Outcome careful = roster(node, "import", file("f"));
+
+    assertThat(careful.code()).isEqualTo(1);
+    assertThat(careful.err()).contains("not imported: diary, notes/1;", "--replace");
+    assertThat(length(node, "1")).isEqualTo(2);
+    assertThat(roster(node, "import", "--replace", "--json", file("f")).count("replaced"))
+        .isEqualTo(2);
+    await().atMost(PATIENCE).until(() -> node.names().whereis("diary").isPresent());
+    assertThat(Stream.of("diary", "1", "2").map(id -> length(node, id))).containsOnly(1);
+  }
+
+  @Test
+  void a_file_is_private_and_whole_or_it_is_refused() throws Exception {
+    RosterNode node = start(sqlite("a"));
+    var _ = append(node, "1", "x".repeat(5 << 20)).orElseThrow(); // a whole part
+    Path file = folder.resolve("f");
+    assertThat(roster(node, "export", file("f")).code()).isZero();
+    assertThat(node.fleet().stop("notes/1")).isTrue();
+    await().atMost(PATIENCE).until(() -> node.fleet().workers().isEmpty());
+
+    assertThat(Files.getPosixFilePermissions(file))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    assertThat(roster(node, "export", file("f")).err()).contains("exists; --force");
+    assertThat(roster(node, "export", "--freeze", file("none/f")).code()).isEqualTo(2);
+    assertThat(roster(node, "import", "--check", file("f")).out()).contains("ids: 1,");
+    cutLastByte(file);
+    assertThat(roster(node, "import", file("f")).err()).contains("truncated", "nothing was");
+    assertThat(roster(node, "import", file("a.db")).err()).contains("another kind of file");
+    assertThat(node.fleet().workers()).isEmpty();
+    assertThat(roster(node, "unfreeze").out()).contains("was not frozen");
+  }
+
+  private static void cutLastByte(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(bytes, bytes.length - 1));
+  }
+}
