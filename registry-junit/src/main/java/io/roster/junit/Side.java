@@ -1,17 +1,33 @@
 package io.roster.junit;
 
-import io.roster.node.fleet.internal.record.InMemoryRecordStore;
+import io.roster.core.identity.NodeName;
+import io.roster.node.fleet.internal.memory.LocalPartitions;
 import io.roster.node.names.internal.InMemoryNameStore;
 
 /** Nodes that reach each other share one of these, with a full copy of both stores. */
 final class Side {
 
   final InMemoryNameStore names = new InMemoryNameStore();
-  final InMemoryRecordStore records = new InMemoryRecordStore();
+  final LocalPartitions partitions;
 
-  /** Joins the records of {@code other} by the rules that Hazelcast applies after a split. */
-  void merge(Side other) {
+  Side() {
+    this(new LocalPartitions());
+  }
+
+  private Side(LocalPartitions partitions) {
+    this.partitions = partitions;
+  }
+
+  /** An equal side. */
+  Side split() {
+    var other = new Side(partitions.split());
+    other.names.merge(names);
+    return other;
+  }
+
+  /** Joins the side of {@code node} by the rules that apply after a real split. */
+  void merge(Side other, NodeName node) {
     names.merge(other.names);
-    records.merge(other.records);
+    partitions.join(other.partitions, node, StoreAccess.nowMicros());
   }
 }

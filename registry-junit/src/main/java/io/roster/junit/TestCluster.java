@@ -437,10 +437,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Standing standing(TestNode node) {
-    return Optional.ofNullable(fleets.get(node))
-        .flatMap(NodeFleet::storeStatus)
-        .map(NodeFleet.StoreStatus::standing)
-        .orElse(Standing.WORKING);
+    return Optional.ofNullable(fleets.get(node)).map(NodeFleet::standing).orElse(Standing.WORKING);
   }
 
   private boolean isSettled(WorkerView worker, TestNode observer) {

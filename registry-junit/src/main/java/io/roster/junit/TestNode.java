@@ -12,6 +12,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.record.InMemoryRecordStore;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
@@ -64,7 +65,7 @@ final class TestNode {
     var noPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var self = new Member(id, noPort, MemberState.ALIVE, 0, metadata);
     view = new MemberView(self, inbox, topology::update);
-    stores = new StoreAccess(inbox, topology.firstSide());
+    stores = new StoreAccess(inbox, topology.firstSide(), view);
   }
 
   NodeName name() {
@@ -92,9 +93,9 @@ final class TestNode {
             view,
             view,
             stores,
-            stores,
+            new InMemoryRecordStore(),
             provided,
-            database.map(opened -> new NodePorts.Storage(opened, _ -> inbox)));
+            new NodePorts.Storage(database, stores, _ -> inbox));
     return NodeServices.start(ports, modules, options, stops);
   }
 

@@ -9,9 +9,13 @@ import io.roster.net.nodes.Nodes;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
 import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -108,8 +112,7 @@ final class Topology implements AutoCloseable {
   void split(List<TestNode> separated) {
     change(
         () -> {
-          var side = new Side();
-          side.merge(separated.getFirst().stores.side);
+          Side side = separated.getFirst().stores.side.split();
           separated.forEach(node -> node.stores.side = side);
         });
   }
@@ -117,9 +120,19 @@ final class Topology implements AutoCloseable {
   void heal() {
     change(
         () -> {
-          var joined = new Side();
-          nodes.stream().map(node -> node.stores.side).distinct().forEach(joined::merge);
-          nodes.forEach(node -> node.stores.side = joined);
+          List<Side> sides = nodes.stream().map(node -> node.stores.side).toList();
+          Side largest =
+              sides.stream()
+                  .max(Comparator.comparingInt(side -> Collections.frequency(sides, side)))
+                  .orElseGet(Side::new);
+          var merged = new HashSet<>(Set.of(largest));
+          for (TestNode node : nodes) {
+            if (merged.add(node.stores.side)) {
+              largest.merge(node.stores.side, node.name());
+            }
+            node.stores.merges += node.stores.side.equals(largest) ? 0 : 1;
+            node.stores.side = largest;
+          }
           update();
           nodes.forEach(node -> node.stores.reportRepair());
         });

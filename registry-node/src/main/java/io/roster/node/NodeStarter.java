@@ -73,7 +73,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             store,
             arbiter.records(),
             modules.provided(),
-            database.map(opened -> new NodePorts.Storage(opened, this::storeThread)));
+            new NodePorts.Storage(database, arbiter.partitions(), this::storeThread));
     var services = NodeServices.start(ports, modules, options, stops);
 
     // clients

@@ -105,7 +105,7 @@ final class Batch<V, O, A>
   }
 
   /** Hazelcast's readByteArray would allocate any length that the sender claims. */
-  private static byte[] readBytes(ObjectDataInput in) throws IOException {
+  static byte[] readBytes(ObjectDataInput in) throws IOException {
     int length = in.readInt();
     int available = ((InputStream) in).available();
     if (length < 0 || length > available) {

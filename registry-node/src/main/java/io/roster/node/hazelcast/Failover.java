@@ -74,7 +74,7 @@ final class Failover {
   private final NodeId self;
   private final ScheduledExecutorService thread;
   private final Supplier<@Nullable HazelcastInstance> instance;
-  private final List<BatchedMap<?, ?, ?>> maps;
+  private final List<Batches<?, ?>> maps;
 
   private final Map<NodeName, Long> silentNanos = new HashMap<>();
   private final Set<Integer> lost = ConcurrentHashMap.newKeySet();
@@ -86,7 +86,7 @@ final class Failover {
       Ticker ticker,
       ScheduledExecutorService thread,
       Supplier<@Nullable HazelcastInstance> instance,
-      List<BatchedMap<?, ?, ?>> maps) {
+      List<Batches<?, ?>> maps) {
     this.membership = membership;
     this.ticker = ticker;
     this.self = membership.self().id();
@@ -204,14 +204,14 @@ final class Failover {
     boolean isUrgent = event.getLostBackupCount() > 0;
     Set<Integer> partitions = isUrgent ? lost : promoted;
     partitions.add(event.getPartitionId());
-    later(isUrgent ? FAILOVER_POLL_MILLIS : PRECAUTION_MILLIS, () -> repair(partitions));
+    later(isUrgent ? FAILOVER_POLL_MILLIS : PRECAUTION_MILLIS, () -> repair(partitions, isUrgent));
   }
 
-  private void repair(Set<Integer> partitions) {
+  private void repair(Set<Integer> partitions, boolean isUrgent) {
     var due = Set.copyOf(partitions);
     partitions.removeAll(due);
     if (!due.isEmpty()) {
-      maps.forEach(map -> map.partitionsLost(due));
+      maps.forEach(map -> map.partitionsLost(due, isUrgent));
     }
   }
 
@@ -249,7 +249,7 @@ final class Failover {
   void connectionLost(Address member) {
     later(0, () -> withMember(internals -> internals.abandonClaim(member)));
     connectionChanged(member);
-    maps.forEach(BatchedMap::connectionLost);
+    maps.forEach(Batches::connectionLost);
     repeat(() -> failStalled(_ -> true));
   }
 

@@ -12,6 +12,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.hazelcast.port.MemberPort;
 import io.roster.node.names.internal.NameStore;
@@ -64,7 +65,8 @@ public final class HazelcastArbiter implements AutoCloseable {
   private final ViewGuard recordsGuard;
   private final HazelcastNameStore names;
   private final HazelcastRecordStore records;
-  private final List<BatchedMap<?, ?, ?>> maps;
+  private final HazelcastPartitions partitions;
+  private final List<Batches<?, ?>> maps;
   private final MemberPort port;
   private final ScheduledExecutorService thread;
   private final Failover failover;
@@ -108,7 +110,9 @@ public final class HazelcastArbiter implements AutoCloseable {
     this.records =
         new HazelcastRecordStore(
             HazelcastConfigs.RECORDS_MAP, recordsGuard, this::recordsUnavailableReason);
-    this.maps = List.of(names.map(), records.map());
+    this.partitions =
+        new HazelcastPartitions(membership, this::recordsUnavailableReason, records.migrations());
+    this.maps = List.of(names.map(), records.map(), partitions.batches);
     this.port = new MemberPort(self.name(), options.security(), ticker);
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
@@ -197,6 +201,10 @@ public final class HazelcastArbiter implements AutoCloseable {
     return records;
   }
 
+  public Partitions partitions() {
+    return partitions;
+  }
+
   /** The member's address. It may change after a failed start. */
   public InetSocketAddress address() {
     return address;
@@ -262,6 +270,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     closed = true;
     names.close();
     records.close();
+    partitions.close();
     try {
       thread.shutdownNow();
       var current = instance;
@@ -322,8 +331,9 @@ public final class HazelcastArbiter implements AutoCloseable {
         return;
       }
       port.logRefusals();
-      maps.forEach(BatchedMap::refuseOverdue);
+      maps.forEach(Batches::refuseOverdue);
       records.tick();
+      partitions.tick();
       var current = instance;
       if (current == null) {
         startIfAllowed();
@@ -396,6 +406,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private HazelcastInstance member() {
     var config =
         HazelcastConfigs.config(options, self, address, new GossipDiscovery(this::readyAddresses));
+    partitions.addTo(config);
     boolean started = false;
     try {
       var member = port.start(config);
@@ -444,11 +455,13 @@ public final class HazelcastArbiter implements AutoCloseable {
   private void use(@Nullable HazelcastInstance next) {
     names.use(next);
     records.use(next);
+    partitions.use(next);
   }
 
   private void repaired() {
     names.map().repaired();
     records.repaired();
+    partitions.tick();
   }
 
   private void drop() {

@@ -11,6 +11,7 @@ import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.spi.discovery.integration.DiscoveryService;
 import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.memory.Partitions;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
@@ -27,6 +28,12 @@ final class HazelcastConfigs {
 
   /** Members without it run an older version that cannot apply a write with several ranges. */
   static final String RANGES_ATTRIBUTE = "roster.ranges";
+
+  /**
+   * The bytes that a member can spare for the states of workers. Members without it run an older
+   * version that has no {@link CopyService}.
+   */
+  static final String SHARDS_ATTRIBUTE = "roster.shards";
 
   private static final String LOGGING = "hazelcast.logging.type";
 
@@ -94,14 +101,15 @@ final class HazelcastConfigs {
     System.getProperties().putIfAbsent(STALE_JOIN_PREVENTION_DURATION_PROP, "1");
     // Off by default: Hazelcast logs dozens of harmless warnings whenever a node leaves.
     config.setProperty(LOGGING, System.getProperty(LOGGING, "none"));
-    config.setProperty("hazelcast.partition.count", "61");
+    config.setProperty("hazelcast.partition.count", String.valueOf(Partitions.COUNT));
     config.getMetricsConfig().setEnabled(false);
     config.getJetConfig().setEnabled(false);
     config
         .getMemberAttributeConfig()
         .setAttribute(NODE_ATTRIBUTE, self.toString())
         .setAttribute(REPLICATES_ATTRIBUTE, "true")
-        .setAttribute(RANGES_ATTRIBUTE, "true");
+        .setAttribute(RANGES_ATTRIBUTE, "true")
+        .setAttribute(SHARDS_ATTRIBUTE, String.valueOf(HazelcastPartitions.BYTES_MAX));
     network(config.getAdvancedNetworkConfig(), address, discovery);
     config
         .getSerializationConfig()

@@ -19,6 +19,7 @@ import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.operation.MultipleEntryOperation;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.executionservice.impl.ExecutionServiceImpl;
+import com.hazelcast.spi.impl.operationservice.Operation;
 import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.impl.operationservice.impl.InvocationFuture;
 import io.roster.node.hazelcast.Serializables.ReplicatedBatch;
@@ -132,12 +133,7 @@ record HazelcastInternals(HazelcastInstance instance) {
                 && !doAllHave(HazelcastConfigs.REPLICATES_ATTRIBUTE)
             ? new MultipleEntryOperation(map, keys, batch)
             : new ReplicatedBatch(map, keys, batch);
-    InvocationFuture<MapEntries> future =
-        engine
-            .getOperationService()
-            .createInvocationBuilder(MapService.SERVICE_NAME, operation, partition)
-            .setAsync() // allows calls from Hazelcast's own threads
-            .invoke();
+    InvocationFuture<MapEntries> future = invoke(MapService.SERVICE_NAME, operation, partition);
     return future.thenApplyAsync(
         entries -> {
           Map<String, byte[]> answers = new HashMap<>();
@@ -145,6 +141,14 @@ record HazelcastInternals(HazelcastInstance instance) {
           return answers;
         },
         Runnable::run);
+  }
+
+  <T> InvocationFuture<T> invoke(String service, Operation operation, int partition) {
+    return engine()
+        .getOperationService()
+        .createInvocationBuilder(service, operation, partition)
+        .setAsync() // allows calls from Hazelcast's own threads
+        .invoke();
   }
 
   /**

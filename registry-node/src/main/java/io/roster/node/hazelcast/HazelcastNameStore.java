@@ -35,7 +35,7 @@ final class HazelcastNameStore implements NameStore {
 
   private final String mapName;
   private final Supplier<@Nullable String> guard;
-  private final BatchedMap<StoredName, StoreOperation, StoreAnswer> map;
+  private final MapBatches<StoredName, StoreOperation, StoreAnswer> map;
 
   private final Semaphore scanning = new Semaphore(1);
 
@@ -47,7 +47,7 @@ final class HazelcastNameStore implements NameStore {
   HazelcastNameStore(String mapName, Supplier<@Nullable String> guard) {
     this.guard = guard;
     this.mapName = mapName;
-    this.map = new BatchedMap<>(Schema.NAMES, mapName, guard);
+    this.map = new MapBatches<>(Schema.NAMES, mapName, guard);
   }
 
   void use(@Nullable HazelcastInstance instance) {
@@ -58,7 +58,7 @@ final class HazelcastNameStore implements NameStore {
     }
   }
 
-  BatchedMap<?, ?, ?> map() {
+  MapBatches<?, ?, ?> map() {
     return map;
   }
 

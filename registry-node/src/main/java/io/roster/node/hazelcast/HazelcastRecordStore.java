@@ -31,7 +31,7 @@ final class HazelcastRecordStore implements RecordStore {
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastRecordStore.class);
 
   private final String mapName;
-  private final BatchedMap<WorkerRecord, RecordOperation, RecordAnswer> map;
+  private final MapBatches<WorkerRecord, RecordOperation, RecordAnswer> map;
   private final Supplier<@Nullable String> majority;
 
   private final List<Consumer<ProcessName>> joinListeners = new CopyOnWriteArrayList<>();
@@ -54,7 +54,7 @@ final class HazelcastRecordStore implements RecordStore {
       String mapName, Supplier<@Nullable String> majority, Supplier<@Nullable String> guard) {
     this.mapName = mapName;
     this.majority = majority;
-    this.map = new BatchedMap<>(Schema.RECORDS, mapName, guard);
+    this.map = new MapBatches<>(Schema.RECORDS, mapName, guard);
   }
 
   void use(@Nullable HazelcastInstance instance) {
@@ -87,7 +87,7 @@ final class HazelcastRecordStore implements RecordStore {
     map.repaired();
   }
 
-  BatchedMap<?, ?, ?> map() {
+  MapBatches<?, ?, ?> map() {
     return map;
   }
 

@@ -23,6 +23,10 @@ final class Serializables implements DataSerializableFactory {
   static final int RECORD_MERGE_POLICY = 4;
   static final int REPLICATED_BATCH = 5;
   static final int KEPT_RECORDS = 6;
+  static final int COPY_COMMANDS = 7;
+  static final int COPY_OUTCOMES = 8;
+  static final int COPY_BACKUP = 9;
+  static final int COPY_WHOLE = 10;
 
   @Override
   public IdentifiedDataSerializable create(int typeId) {
@@ -33,9 +37,13 @@ final class Serializables implements DataSerializableFactory {
       case RECORD_MERGE_POLICY -> new RecordMergePolicy();
       case REPLICATED_BATCH -> new ReplicatedBatch();
       case KEPT_RECORDS -> new KeptRecords();
+      case COPY_COMMANDS -> new CopyOperations.Commands();
+      case COPY_OUTCOMES -> new CopyOperations.Outcomes();
+      case COPY_BACKUP -> new CopyOperations.Backup();
+      case COPY_WHOLE -> new CopyOperations.Whole();
       default ->
           throw new IllegalArgumentException(
-              "expected a type from %d to %d, got: %d".formatted(NAME_BATCH, KEPT_RECORDS, typeId));
+              "expected a type from %d to %d, got: %d".formatted(NAME_BATCH, COPY_WHOLE, typeId));
     };
   }
 

@@ -4,6 +4,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.transport.Transport;
+import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.names.internal.NameStore;
@@ -18,7 +19,6 @@ import java.util.function.Function;
  * @param beforeMonitors reports a node's failure before monitors of its processes fire, so that its
  *     names are free by then
  * @param provided the objects that modules provide for workers
- * @param storage present if the workers are in a database
  */
 public record NodePorts(
     ProcessSystem system,
@@ -29,8 +29,13 @@ public record NodePorts(
     NameStore names,
     RecordStore records,
     Map<Class<?>, Object> provided,
-    Optional<Storage> storage) {
+    Storage storage) {
 
-  /** A database, and what creates the named threads that may block on it. */
-  public record Storage(Database database, Function<String, Executor> threads) {}
+  /**
+   * Where workers are: in the database if there is one, and otherwise in the partitions.
+   *
+   * @param threads creates the named threads that may block on the store
+   */
+  public record Storage(
+      Optional<Database> database, Partitions partitions, Function<String, Executor> threads) {}
 }

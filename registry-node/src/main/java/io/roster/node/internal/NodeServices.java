@@ -11,7 +11,6 @@ import io.roster.net.rpc.Rpc;
 import io.roster.net.transport.Transport;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.KeptStates;
-import io.roster.node.fleet.internal.FleetNode;
 import io.roster.node.fleet.internal.FleetOptions;
 import io.roster.node.fleet.internal.FleetPorts;
 import io.roster.node.fleet.internal.MessageCodec;
@@ -75,17 +74,16 @@ public record NodeServices(
   }
 
   private static NodeFleet startFleet(NodePorts ports, FleetPorts fleetPorts, NodeOptions options) {
-    if (ports.storage().isEmpty()) {
-      return FleetNode.start(fleetPorts, fleetOptions(options));
-    }
     var setup =
         new ShardSetup(
-            ports.storage().get().database(),
-            ports.storage().get().threads(),
+            ports.storage().database(),
+            ports.storage().partitions(),
+            ports.storage().threads(),
             ports.beforeMonitors(),
             ports.network(),
             !options.seeds().isEmpty() || !options.srvNames().isEmpty(),
-            options.limits().processesMax());
+            options.limits().processesMax(),
+            () -> true);
     return ShardFleet.start(fleetPorts, setup, fleetOptions(options));
   }
 

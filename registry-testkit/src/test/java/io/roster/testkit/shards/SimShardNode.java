@@ -209,6 +209,11 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   }
 
   @Override
+  public NodeTable nodeTable() {
+    return sim.database;
+  }
+
+  @Override
   public NodeTable.Presence presence(Set<NodeId> reaches, long beats) {
     return new NodeTable.Presence(id, NOWHERE, reaches, beats);
   }

@@ -31,10 +31,14 @@ final class HeapWatch {
   private static final double USED_MAX = 0.85;
   private static final double GOAL = 0.55;
 
-  /** Of the heap: what the estimate may reach, and its goal. */
+  /** Of the heap: what the estimate may reach alone, with the memory store, and in any case. */
   private static final double ESTIMATE_MAX = 0.5;
 
-  private static final double ESTIMATE_GOAL = 0.4;
+  private static final double WITH_STORE_MAX = 0.6;
+  private static final double ESTIMATE_MIN = 0.05;
+
+  /** Of that limit. */
+  private static final double ESTIMATE_GOAL = 0.8;
 
   private static final int WORKER_BYTES = 2_000;
 
@@ -69,8 +73,8 @@ final class HeapWatch {
   }
 
   /** Passivates the least recently used workers with an id, if that is due. */
-  void relieve(WorkerRuntime runtime, Supplier<Stream<Slot>> slots) {
-    double share = Math.max(estimatedExcess(), excess());
+  void relieve(WorkerRuntime runtime, Supplier<Stream<Slot>> slots, long storeBytes) {
+    double share = Math.max(estimatedExcess(storeBytes), excess());
     if (share == 0) {
       return;
     }
@@ -96,13 +100,15 @@ final class HeapWatch {
         .map(slot -> (ShardWorker<?, ?, ?>) slot.body());
   }
 
-  private double estimatedExcess() {
-    double used = (double) estimate.sum() / Runtime.getRuntime().maxMemory();
-    if (used <= ESTIMATE_MAX || System.nanoTime() - estimatedNanos < PAUSE_NANOS / 10) {
+  private double estimatedExcess(long storeBytes) {
+    double heap = (double) Runtime.getRuntime().maxMemory();
+    double used = estimate.sum() / heap;
+    double limit = Math.clamp(WITH_STORE_MAX - storeBytes / heap, ESTIMATE_MIN, ESTIMATE_MAX);
+    if (used <= limit || System.nanoTime() - estimatedNanos < PAUSE_NANOS / 10) {
       return 0;
     }
     estimatedNanos = System.nanoTime();
-    return (used - ESTIMATE_GOAL) / used;
+    return (used - ESTIMATE_GOAL * limit) / used;
   }
 
   /** The share of the running workers that should be passivated now; usually zero. */

@@ -87,6 +87,11 @@ public interface NodeFleet extends Fleet {
 
   KeptStates keptStates();
 
+  /** Whether this node runs workers. */
+  default ShardNode.Standing standing() {
+    return ShardNode.Standing.WORKING;
+  }
+
   /** Empty without a database. */
   default Optional<StoreStatus> storeStatus() {
     return Optional.empty();

@@ -22,6 +22,7 @@ import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.internal.text.Words;
 import io.roster.worker.WorkerRef;
@@ -38,7 +39,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The fleet of a node whose workers are in a database. */
+/** The fleet of one node. */
 public final class ShardFleet implements NodeFleet {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardFleet.class);
@@ -69,7 +70,12 @@ public final class ShardFleet implements NodeFleet {
 
   /** Whether the database lists nodes that this one may yet meet, or has not been read. */
   public boolean isLooking() {
-    return host.node.hasStrangers();
+    return host.memory.isEmpty() && host.node.hasStrangers();
+  }
+
+  @Override
+  public ShardNode.Standing standing() {
+    return host.node.standing();
   }
 
   /** {@code listener} gets the working side often, while this node is cut off from it. */
@@ -304,13 +310,23 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public Optional<StoreStatus> storeStatus() {
-    return Optional.of(stored.status());
+    return host.setup.database().map(stored::status);
   }
 
   @Override
   public Optional<StoreStatus> readStoreStatus() {
-    stored.refresh();
+    host.setup.database().ifPresent(stored::refresh);
     return storeStatus();
+  }
+
+  @Override
+  public Optional<MemoryStatus> memoryStatus() {
+    return host.memory.flatMap(MemoryHost::status);
+  }
+
+  @Override
+  public void acceptLoss() {
+    host.memory.ifPresent(MemoryHost::acceptLoss);
   }
 
   @Override
@@ -373,7 +389,8 @@ public final class ShardFleet implements NodeFleet {
       return;
     }
     isClosed = true;
-    if (host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
+    host.memory.ifPresent(MemoryHost::close);
+    if (host.memory.isEmpty() && host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
       leaveNodeTable();
     }
     String reason = "node " + runtime.self + " is closed";
@@ -393,8 +410,8 @@ public final class ShardFleet implements NodeFleet {
   private void leaveNodeTable() {
     CompletableFuture<Boolean> left =
         host.store.ask(
-            store -> {
-              store.nodes().leave(runtime.system.node());
+            _ -> {
+              host.nodeTable().leave(runtime.system.node());
               return true;
             });
     if (!Waits.await(left.exceptionally(_ -> false), LEAVE_TIMEOUT, false)) {

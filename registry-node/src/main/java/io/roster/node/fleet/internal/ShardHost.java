@@ -30,6 +30,7 @@ import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.names.NameEvent;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -74,6 +75,11 @@ final class ShardHost implements ShardNode.Host {
 
   final WorkerRuntime runtime;
   final ShardSetup setup;
+  final WorkerStore workers;
+
+  /** Empty with a database. */
+  final Optional<MemoryHost> memory;
+
   final StoreLanes store;
   final NameReports names;
   final RunningWorkers running;
@@ -119,14 +125,19 @@ final class ShardHost implements ShardNode.Host {
     } catch (CodecException e) {
       throw new IllegalStateException("invariant: a string can be encoded", e);
     }
-    store = new StoreLanes(setup.database(), runtime.part, setup.threads(), this::tickSoon);
+    memory =
+        setup.database().isPresent()
+            ? Optional.empty()
+            : Optional.of(new MemoryHost(this, options));
+    workers = memory.<WorkerStore>map(it -> it.store).orElseGet(setup.database()::orElseThrow);
+    store = new StoreLanes(workers, runtime.part, setup.threads(), this::tickSoon);
     names = new NameReports(this);
     running = new RunningWorkers(runtime);
     idLimits = new IdLimits(store);
     parcels = new Parcels(this);
     router = new Router(runtime.system.node(), parcels);
-    node = new ShardNode(runtime.system.node(), setup.database().shardsPerType(), router, this);
-    addresses = new ShardAddresses(runtime, node, names.table, setup.database().shardsPerType());
+    node = new ShardNode(runtime.system.node(), workers.shardsPerType(), router, this);
+    addresses = new ShardAddresses(runtime, node, names.table, workers.shardsPerType());
     links = new ShardLinks(this);
     starts = new Declarations(this, options.startTimeout());
     drain = new ShardDrain(this);
@@ -141,6 +152,7 @@ final class ShardHost implements ShardNode.Host {
           node.reviewAll();
         });
     links.listen();
+    memory.ifPresent(MemoryHost::start);
     membership.subscribe(event -> execute(() -> onMember(event.member())));
     setup.beforeMonitors().subscribe(this::releaseNames);
     var _ = runtime.ports.names().watchAll(this::onName);
@@ -172,6 +184,7 @@ final class ShardHost implements ShardNode.Host {
     isTickDue = false;
     var _ = timer.cancel();
     admitIfDue();
+    memory.ifPresent(MemoryHost::tick);
     boolean isBusy = node.tick();
     isBusy |= names.tick();
     timer = runtime.part.after(isBusy ? BUSY_TICK : TICK, this::tickSoon);
@@ -180,11 +193,11 @@ final class ShardHost implements ShardNode.Host {
     freeze.tick();
     watchStore();
     watchStanding();
-    heap.relieve(runtime, this::slots);
+    heap.relieve(runtime, this::slots, setup.partitions().localBytes());
   }
 
   private void admitIfDue() {
-    if (isAdmitted || runtime.refusal.isDone()) {
+    if (isAdmitted || runtime.refusal.isDone() || !setup.mayRun().getAsBoolean()) {
       return;
     }
     long age = runtime.now() - startNanos;
@@ -194,7 +207,8 @@ final class ShardHost implements ShardNode.Host {
             .map(Member::id)
             .filter(id -> !id.equals(runtime.system.node()))
             .toList();
-    boolean looks = others.isEmpty() && setup.hasSeeds() && age < ADMIT_ALONE_NANOS;
+    boolean looks =
+        memory.isEmpty() && others.isEmpty() && setup.hasSeeds() && age < ADMIT_ALONE_NANOS;
     if (age >= ADMIT_NANOS_MAX
         || (age >= ADMIT_NANOS && !looks && links.heard.containsAll(others))) {
       isAdmitted = true;
@@ -205,7 +219,7 @@ final class ShardHost implements ShardNode.Host {
   /** During an outage and once after it, every worker that waits for the store is woken. */
   private void watchStore() {
     Optional<String> before = outage;
-    Optional<String> problem = store.problem();
+    Optional<String> problem = problem();
     outage =
         problem.isPresent() || node.isStoreAway()
             ? Optional.of("the store cannot be reached: " + problem.orElse("no recent answer"))
@@ -223,6 +237,11 @@ final class ShardHost implements ShardNode.Host {
       Optional<CallFailure> failure = outage.map(CallFailure.NotSent::new);
       slots().forEach(slot -> slot.expire(failure));
     }
+  }
+
+  /** The memory store fails for a moment with every node, which is no outage. */
+  Optional<String> problem() {
+    return memory.isPresent() ? memory.get().problem() : store.problem();
   }
 
   private void watchStanding() {
@@ -257,7 +276,10 @@ final class ShardHost implements ShardNode.Host {
 
   /** See {@link ChangeGate#refuseChange}. */
   Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
-    return freeze.refusal();
+    Optional<String> frozen = freeze.refusal();
+    return frozen.isEmpty() && bytesAfter > bytesBefore
+        ? memory.flatMap(MemoryHost::refuseGrowth)
+        : frozen;
   }
 
   static boolean isDue(long deadlineNanos) {
@@ -318,6 +340,21 @@ final class ShardHost implements ShardNode.Host {
   @Override
   public long nowMicros() {
     return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+  }
+
+  @Override
+  public Optional<NodeTable.Side> sideOfStore() {
+    return memory.map(MemoryHost::side);
+  }
+
+  @Override
+  public boolean isRebalancing() {
+    return memory.isPresent() && setup.partitions().isRebalancing();
+  }
+
+  @Override
+  public NodeTable nodeTable() {
+    return setup.database().orElseThrow().nodes();
   }
 
   @Override
@@ -399,7 +436,7 @@ final class ShardHost implements ShardNode.Host {
 
   @Override
   public StoreClient store() {
-    return store;
+    return memory.isPresent() ? memory.get() : store;
   }
 
   /** Outside the sender's process, which would become the worker's parent. */

@@ -11,9 +11,13 @@ import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.wire.FleetWire;
 import io.roster.node.fleet.internal.wire.ShardWire;
+import io.roster.node.names.internal.WorkerNames;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +28,8 @@ import org.slf4j.LoggerFactory;
 final class ShardLinks {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardLinks.class);
+
+  private static final String MEMORY = "memory";
 
   /** The linked nodes that have the same store. */
   final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
@@ -50,7 +56,11 @@ final class ShardLinks {
 
   private void onLinkUp(NodeId peer) {
     host.freeze.tell(peer);
-    runtime.send(peer.name(), new FleetMessage.Store(host.setup.database().id()));
+    runtime.send(peer.name(), new FleetMessage.Store(storeId()));
+  }
+
+  private String storeId() {
+    return host.setup.database().map(Database::id).orElse(MEMORY);
   }
 
   private void onLinkDown(NodeId peer) {
@@ -64,7 +74,7 @@ final class ShardLinks {
   }
 
   private void onStore(NodeId peer, String id) {
-    if (id.equals(host.setup.database().id())) {
+    if (id.equals(storeId())) {
       peers.add(peer);
       host.execute(
           () -> {
@@ -72,8 +82,10 @@ final class ShardLinks {
             host.names.onLinkUp(peer);
           });
     } else if (!heard.contains(peer)) {
+      Optional<String> own = host.setup.database().map(Database::location);
+      String database = own.isEmpty() ? "a database" : "another database";
       runtime.onOtherStore(
-          peer, host.setup.database().location(), id.isEmpty() ? "memory" : "another database");
+          peer, own.orElse(MEMORY), id.isEmpty() || id.equals(MEMORY) ? MEMORY : database);
     }
     heard.add(peer);
   }
@@ -111,15 +123,28 @@ final class ShardLinks {
       case ShardTraffic.Marker marker -> send(from, new ShardTraffic.Marker(marker.lease(), true));
       case ShardTraffic.Names(boolean isFirst, boolean isLast, var updates) -> {
         // Not on the part: a reply may follow, and its receiver may look the name up.
-        host.names.table.onReport(from, isFirst, isLast, updates);
+        host.names.table.onReport(from, isFirst, isLast, heeded(from, updates));
         host.names.table.announceEvents();
       }
       case ShardTraffic.FirstStart start ->
           host.execute(() -> host.starts.onFirstStart(from, start));
       case ShardTraffic.NewKept(var worker) -> host.addresses.slotOf(worker).ifPresent(Slot::load);
       case ShardTraffic.Frozen frozen -> host.freeze.onFrozen(from, frozen);
+      case ShardMessage.Resend message ->
+          host.execute(
+              () -> {
+                host.node.onMessage(from, message);
+                host.names.onLinkUp(from);
+              });
       case ShardMessage message -> host.execute(() -> host.node.onMessage(from, message));
     }
+  }
+
+  /** The end of a worker counts on any side. */
+  private List<WorkerNames.Update> heeded(NodeId from, List<WorkerNames.Update> updates) {
+    return updates.isEmpty() || host.node.heeds(from)
+        ? updates
+        : updates.stream().filter(update -> update.serial() == 0).toList();
   }
 
   // Sending

@@ -2,21 +2,28 @@ package io.roster.node.fleet.internal;
 
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
+import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.store.Database;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
  * What workers on shards need besides their {@link FleetPorts}.
  *
- * @param threads creates a thread with this name, which may block on the database
+ * @param partitions the store, if there is no database
+ * @param threads creates a thread with this name, which may block on the store
  * @param beforeMonitors reports a node's failure before monitors of its processes fire
  * @param hasSeeds whether the node should look for others before it runs workers alone
+ * @param mayRun no shard is opened before it is true
  */
 public record ShardSetup(
-    Database database,
+    Optional<Database> database,
+    Partitions partitions,
     Function<String, Executor> threads,
     Membership beforeMonitors,
     Nodes.Network network,
     boolean hasSeeds,
-    int processesMax) {}
+    int processesMax,
+    BooleanSupplier mayRun) {}

@@ -46,12 +46,14 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   private static final Logger LOG = LoggerFactory.getLogger(ShardWorker.class);
 
   /** The row of a worker that stores no state. It records that the worker has run. */
-  private static final ByteString NO_STATE_BYTES = ByteString.copyFromUtf8("\0never");
+  static final ByteString NO_STATE_BYTES = ByteString.copyFromUtf8("\0never");
 
   private static final Snapshot NO_STATE = StateSnapshot.of(NO_STATE_BYTES).encoded;
 
   private static final ExitReason NOT_STORED =
       new ExitReason.Shutdown("replaced after its handler had run, before its state was stored");
+
+  private static final Duration RELOAD_DELAY = Duration.ofSeconds(1);
 
   private enum Control {
     NUDGE,
@@ -59,6 +61,8 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     IDLE,
     /** The heap is tight. */
     EVICT,
+    /** A lost state may be back. */
+    RELOAD,
     /** Follows all messages that the slot has delivered. */
     LAST
   }
@@ -72,6 +76,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   /** Whether the store had no state for it. */
   private boolean isNew;
+
+  /** Whether it refuses all messages, because its state is lost. */
+  private boolean isUnreachable;
 
   /** Whether {@code init} has succeeded. */
   private boolean isPublished;
@@ -220,6 +227,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       }
       case Control.IDLE -> onIdleTimer();
       case Control.EVICT -> passivate();
+      case Control.RELOAD -> slot.load();
       case Control.LAST -> leave(requireNonNull(last));
       case StopRequest(ExitReason reason) -> stopRequest = reason;
       default -> {}
@@ -238,6 +246,13 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       }
       switch (slot.next(needsRestart || held.size() > 0)) {
         case Cue.Wait() when Slot.STOPPED.equals(stopRequest) -> stopOnRequest(Slot.STOPPED);
+        case Cue.Wait() when isUnreachable -> {
+          held.drain(0).forEach(call -> self.refuse(call, new ExitReason.StateUnreachable(name)));
+          if (!passivate()) {
+            return false;
+          }
+          isUnreachable = false;
+        }
         case Cue.Wait() -> {
           return true;
         }
@@ -336,8 +351,13 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   private void start(Row row) {
     args = isDeclared() ? row.args() : host.emptyArgs;
-    isNew = row.state().isEmpty();
+    isNew = row.state().isEmpty() && !row.isLost();
     startMicros = host.nowMicros();
+    if (row.isLost() && (needsState() || row.equals(Row.LOST_WITH_ARGS))) {
+      awaitState();
+      return;
+    }
+    isUnreachable = false;
     if (!isNew && !slot.hasMoved() && type.restart() == Restart.TEMPORARY) {
       slot.stop(Slot.STOPPED, true); // it has had its one run
       return;
@@ -372,6 +392,22 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       type.idleTimeout().filter(_ -> !isDeclared()).ifPresent(this::setIdleTimer);
     }
     onStart(init);
+  }
+
+  /** The others start without their latest state after a crash anyway. */
+  private boolean needsState() {
+    return type.durability().holdsAnswers() || type.durability() instanceof Durability.Interval;
+  }
+
+  /** A declared worker takes its name meanwhile, so that its callers learn the reason. */
+  private void awaitState() {
+    if (!isUnreachable && isDeclared()) {
+      LOG.warn("worker {}: its state cannot be reached", name);
+      host.names.add(new WorkerNames.Update(name, pid().serial(), 0, startMicros));
+    }
+    isUnreachable = true;
+    idleTimer = system.timers().after(RELOAD_DELAY, () -> send(Control.RELOAD));
+    slot.unreachable();
   }
 
   private void onStart(Init<S> init) {
@@ -432,7 +468,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
         continue; // read before the write that deletes it
       }
       try {
-        if (merged.isEmpty() && server.isStarted() && other.baseHash() == slot.stateHash()) {
+        if (other.state().equals(NO_STATE_BYTES)) {
+          merged.add(other.id());
+        } else if (merged.isEmpty() && server.isStarted() && other.baseHash() == slot.stateHash()) {
           server.adopt(other.state());
           merged.add(other.id());
         } else if (server.merge(other.state())) {

@@ -31,7 +31,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Reads workers and kept states from the database, on the caller's thread. Thread-safe. */
+/** Reads workers and kept states from the store, on the caller's thread. Thread-safe. */
 final class StoredWorkers implements KeptStates {
 
   private static final int PAGE_MAX = 10_000;
@@ -46,7 +46,6 @@ final class StoredWorkers implements KeptStates {
   private record Reading(Map<String, Long> ids, List<String> warnings, long kept) {}
 
   private final ShardHost host;
-  private final Database database;
 
   /** Readers leave the other connections to the workers. */
   private final Semaphore readers = new Semaphore(1, true);
@@ -57,7 +56,6 @@ final class StoredWorkers implements KeptStates {
 
   StoredWorkers(ShardHost host) {
     this.host = host;
-    database = host.setup.database();
   }
 
   /** An interrupt would close the connection, so it is put aside. */
@@ -68,7 +66,7 @@ final class StoredWorkers implements KeptStates {
       if (host.node.isStoreAway() && host.store.problem().isPresent()) {
         throw new IllegalStateException(host.outage().orElse("the store cannot be reached"));
       }
-      return query.on(database);
+      return query.on(host.workers);
     } catch (StoreException e) {
       throw new IllegalStateException("cannot read the store: " + e.getMessage(), e);
     } finally {
@@ -152,7 +150,7 @@ final class StoredWorkers implements KeptStates {
                   header.generation(),
                   pid,
                   placeOf(header.shard()),
-                  false,
+                  host.names.table.isUnreachable(name),
                   false);
             });
   }
@@ -170,13 +168,13 @@ final class StoredWorkers implements KeptStates {
   }
 
   /** Reads the counts and warnings again, unless they are recent or the store is away. */
-  void refresh() {
+  void refresh(Database database) {
     if (host.store.problem().isEmpty()) {
-      var _ = Waits.await(startReading(), STATUS_WAIT, false);
+      var _ = Waits.await(startReading(database), STATUS_WAIT, false);
     }
   }
 
-  private synchronized CompletableFuture<Boolean> startReading() {
+  private synchronized CompletableFuture<Boolean> startReading(Database database) {
     if (refreshed.isDone() && System.nanoTime() - readNanos >= STATUS_NANOS) {
       refreshed =
           host.store
@@ -194,7 +192,7 @@ final class StoredWorkers implements KeptStates {
   }
 
   /** Does not block. */
-  NodeFleet.StoreStatus status() {
+  NodeFleet.StoreStatus status(Database database) {
     Reading last = reading;
     return new NodeFleet.StoreStatus(
         database.location(),

@@ -80,6 +80,12 @@ public final class WorkerNames {
         .map(entry -> claimOf(name, entry));
   }
 
+  /** Whether the process only refuses calls. Such a process has epoch zero. */
+  public boolean isUnreachable(ProcessName name) {
+    Entry entry = entries.get(name);
+    return entry != null && entry.source.isUp && entry.epoch == 0;
+  }
+
   public Stream<ProcessName> names() {
     return entries.keySet().stream();
   }

@@ -9,6 +9,7 @@ import io.roster.node.fleet.internal.record.RecordAnswer.Outdated;
 import io.roster.node.fleet.internal.record.RecordAnswer.Stored;
 import io.roster.node.fleet.internal.record.RecordAnswer.Superseded;
 import io.roster.node.fleet.internal.record.WorkerRecord.Status;
+import io.roster.node.fleet.internal.store.StateChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -36,6 +36,7 @@ public final class Directory {
   private final SequencedMap<ShardId, Long> buried = new LinkedHashMap<>();
 
   private long lastEpoch;
+  private long declarations;
 
   public Optional<Header> find(ShardId shard) {
     return Optional.ofNullable(headers.get(shard));
@@ -43,6 +44,11 @@ public final class Directory {
 
   public Collection<Header> all() {
     return Collections.unmodifiableCollection(headers.values());
+  }
+
+  /** Grows when a worker is declared or stopped. */
+  public long declarations() {
+    return declarations;
   }
 
   /** An epoch above all known ones. The clock keeps it so after a restore of the store. */
@@ -56,7 +62,11 @@ public final class Directory {
     if (isBuried(header)) {
       return;
     }
-    headers.put(header.shard(), header);
+    Header before = headers.put(header.shard(), header);
+    if (header.shard().isDeclared()
+        && (before == null || before.generation() != header.generation())) {
+      declarations++;
+    }
     lastEpoch = Math.max(lastEpoch, header.epoch());
     touch(header.shard());
   }
@@ -93,7 +103,7 @@ public final class Directory {
   }
 
   void remove(ShardId shard) {
-    headers.remove(shard);
+    declarations += headers.remove(shard) != null && shard.isDeclared() ? 1 : 0;
     touch(shard);
   }
 

@@ -97,6 +97,25 @@ public final class Router {
     }
   }
 
+  /**
+   * Leaves an owner whose epoch the store does not have, as after a split or a restore. Returns
+   * whether there was one.
+   */
+  boolean rewind(Header stored) {
+    Route route = routes.get(stored.shard());
+    if (route == null) {
+      return false;
+    }
+    synchronized (route) {
+      boolean isAhead = route.epoch > stored.epoch();
+      if (isAhead) {
+        route.epoch = 0;
+        route.target = null;
+      }
+      return isAhead;
+    }
+  }
+
   /** Holds the next parcels for a shard, until an owner is announced. */
   public void suspend(ShardId shard) {
     withRoute(

@@ -138,6 +138,10 @@ public final class Shard {
     return new CallFailure.NotSent("worker " + worker + " cannot start: " + reason);
   }
 
+  public static CallFailure unreachable(ProcessName worker) {
+    return new CallFailure.ServerDown(null, new ExitReason.StateUnreachable(worker));
+  }
+
   private Slot add(ProcessName worker, boolean hasMoved) {
     var slot = new Slot(this, worker, hasMoved);
     slots.put(worker, slot);

@@ -23,6 +23,9 @@ public sealed interface ShardMessage extends ShardTraffic {
   /** The sender has stored another working side. */
   record SideChanged() implements ShardMessage {}
 
+  /** The sender has dropped some of the receiver's messages, or has changed the store. */
+  record Resend() implements ShardMessage {}
+
   /** A step of the hand-over of the shard that its source has opened under {@code lease}. */
   sealed interface Handover extends ShardMessage {
     Header lease();

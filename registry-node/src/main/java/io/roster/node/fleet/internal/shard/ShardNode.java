@@ -79,6 +79,22 @@ public final class ShardNode {
     /** The wall clock. */
     long nowMicros();
 
+    /**
+     * Empty with a database. The memory store splits with the cluster, and each side works. Its
+     * side has the meaning of {@code Partitions.side}.
+     */
+    default Optional<NodeTable.Side> sideOfStore() {
+      return Optional.empty();
+    }
+
+    /** Whether moves would be slow now. */
+    default boolean isRebalancing() {
+      return false;
+    }
+
+    /** That of the database. Only queries use it. */
+    NodeTable nodeTable();
+
     /** This node's row. */
     NodeTable.Presence presence(Set<NodeId> reaches, long beats);
 
@@ -141,6 +157,9 @@ public final class ShardNode {
   /** The other nodes that are up. */
   private final Set<NodeId> reached = new HashSet<>();
 
+  /** The nodes of other sides whose announcements this one has dropped. */
+  private final Set<NodeId> unheeded = ConcurrentHashMap.newKeySet();
+
   private final List<Header> toAnnounce = new ArrayList<>();
   private final List<Header> toShare = new ArrayList<>();
   private final List<Header> toBury = new ArrayList<>();
@@ -149,6 +168,11 @@ public final class ShardNode {
   private volatile boolean isStoreAway;
   private volatile boolean hasStrangers = true;
   private volatile Set<NodeId> side = Set.of();
+  private long sideVersion;
+
+  /** Whether this node has left its side of a split, and has not joined the other yet. */
+  private boolean isReturning;
+
   private boolean isAdmitted;
   private boolean hasRead;
   private boolean isReadDue = true;
@@ -227,6 +251,19 @@ public final class ShardNode {
     return isStoreAway;
   }
 
+  /**
+   * Whether to believe what a node announces. Until the memory store has merged, the epochs of
+   * another side mean nothing here. Thread-safe.
+   */
+  public boolean heeds(NodeId peer) {
+    Set<NodeId> own = side;
+    if (own.isEmpty() || own.contains(peer) || host.sideOfStore().isEmpty()) {
+      return true;
+    }
+    unheeded.add(peer);
+    return false;
+  }
+
   public List<Moving> moves() {
     return handovers.moves();
   }
@@ -283,6 +320,7 @@ public final class ShardNode {
   }
 
   public void onLinkDown(NodeId peer) {
+    unheeded.remove(peer);
     router.onLinkDown(peer);
     handovers.onLinkDown(peer);
   }
@@ -290,6 +328,11 @@ public final class ShardNode {
   public void onMessage(NodeId from, ShardMessage message) {
     switch (message) {
       case ShardMessage.Types(var aliases) -> onRings(placement.onTypes(from, aliases));
+      case ShardMessage.Owns _, ShardMessage.Learned _ when !heeds(from) -> {}
+      case ShardMessage.Offer offer when !heeds(from) -> {
+        var _ = host.send(from, new ShardMessage.Declined(offer.lease()));
+      }
+      case ShardMessage.Resend() -> onLinkUp(from);
       case ShardMessage.Owns(var leases) -> {
         leases.forEach(this::learn);
         leases.stream().filter(it -> !directory.isBuried(it)).forEach(router::onOwner);
@@ -399,10 +442,7 @@ public final class ShardNode {
   /** Does what is due. Returns whether the next tick should follow soon. */
   public boolean tick() {
     long now = host.nowNanos();
-    if (isAdmitted && !isBeating && now - beatNanos >= 0) {
-      beat();
-    }
-    updateStanding();
+    host.sideOfStore().ifPresentOrElse(this::follow, this::witness);
     handovers.tick();
     lingering.keySet().removeIf(shard -> shard.size() == 0);
     lingering.forEach(
@@ -436,12 +476,50 @@ public final class ShardNode {
 
   // The working side
 
+  private void follow(NodeTable.Side now) {
+    if (now.version() != sideVersion) {
+      sideVersion = now.version();
+      isReturning = true;
+      abandon(Slot.REPLACED);
+    }
+    Set<NodeId> nodes = isAdmitted ? now.nodes() : Set.of();
+    if (!nodes.equals(side)) {
+      enter(nodes);
+    }
+    standing = nodes.contains(self) ? Standing.WORKING : Standing.JOINING;
+    if (isReturning && standing == Standing.WORKING) {
+      isReturning = false;
+      hasRead = false;
+      isReadDue = true;
+      unheeded.addAll(host.peers()); // its copies may have changed their shards
+    }
+    for (NodeId peer : unheeded) {
+      if ((nodes.isEmpty() || nodes.contains(peer)) && unheeded.remove(peer)) {
+        var _ = host.send(peer, new ShardMessage.Resend());
+      }
+    }
+  }
+
+  private void enter(Set<NodeId> nodes) {
+    side = nodes;
+    isReadDue = true;
+    var _ = placement.onSide(nodes);
+    onRings(true);
+  }
+
+  private void witness() {
+    if (isAdmitted && !isBeating && host.nowNanos() - beatNanos >= 0) {
+      beat();
+    }
+    updateStanding();
+  }
+
   private void beat() {
     isBeating = true;
     beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
     NodeTable.Presence own = host.presence(Set.copyOf(reached), ++beats);
     ask(
-        store -> store.nodes().beat(own),
+        _ -> host.nodeTable().beat(own),
         roll -> {
           awaitsRoll = false;
           witness.onRoll(roll, reached, host.nowNanos()).ifPresent(this::propose);
@@ -454,7 +532,7 @@ public final class ShardNode {
   private void propose(NodeTable.Side next) {
     isBeating = true;
     ask(
-        store -> store.nodes().choose(next),
+        _ -> host.nodeTable().choose(next),
         stored -> {
           witness.onSide(stored);
           broadcast(new ShardMessage.SideChanged());
@@ -484,10 +562,7 @@ public final class ShardNode {
   private void updateStanding() {
     Set<NodeId> stored = witness.side().nodes();
     if (!stored.equals(side)) {
-      side = stored;
-      isReadDue = true;
-      var _ = placement.onSide(stored);
-      onRings(true);
+      enter(stored);
       if (!stored.contains(self)) {
         abandon(Slot.REPLACED);
       }
@@ -567,7 +642,9 @@ public final class ShardNode {
     }
     boolean isCalm =
         isLeaving
-            || (host.nowNanos() - changedNanos >= MOVE_DELAY_NANOS && !placement.hasSuspect());
+            || (host.nowNanos() - changedNanos >= MOVE_DELAY_NANOS
+                && !placement.hasSuspect()
+                && !host.isRebalancing());
     return isCalm
         && !isStoreAway
         && handovers.hasRoom()
@@ -759,6 +836,9 @@ public final class ShardNode {
     hasRead = true;
     readNanos = host.nowNanos();
     directory.endReading(stored).forEach(this::onHeader);
+    if (directory.all().stream().filter(router::rewind).count() > 0) {
+      broadcast(new ShardMessage.Resend());
+    }
   }
 
   void learn(Header header) {

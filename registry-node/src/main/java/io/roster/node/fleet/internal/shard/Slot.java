@@ -95,6 +95,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
   private boolean isLoaded;
 
+  /** Whether the process refuses all messages, because its state is lost. */
+  private boolean isUnreachable;
+
   /** Whether the process runs the server's code. */
   private boolean isBusy;
 
@@ -102,6 +105,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private boolean isDenied;
 
   private boolean isFlushDue;
+  private boolean isCheckDue;
 
   /** Why the process exits, once the store is up to date. */
   private @Nullable ExitReason ending;
@@ -152,14 +156,16 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   }
 
   boolean isArriving() {
-    return hasMoved && latest == null && ending == null;
+    return hasMoved && latest == null && ending == null && !isUnreachable;
   }
 
   // The shard's side
 
   void take(Parcel parcel) {
     boolean isOver = ending != null || stop != null || !body.isAlive();
-    if (isOver || (isWake(parcel) && !isUp())) {
+    if (!isOver && isUnreachable && isWake(parcel)) {
+      parcel.fail(Shard.unreachable(name));
+    } else if (isOver || (isWake(parcel) && !isUp())) {
       addWaiting(parcel);
     } else if (parcel.kind() == Parcel.Kind.STOP) {
       stop = parcel;
@@ -280,9 +286,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private void onLoaded(Row result) {
     List<Parcel> unwanted;
     synchronized (shard) {
-      if (!isLoaded) {
+      if (!isLoaded || (isUnreachable && ending == null)) {
         isLoaded = true;
-        version = result.version();
+        version = Math.max(0, result.version());
         stored = result.state().map(Stored::new).orElse(null);
         row = result;
       } else if (row == null && latest != null && !result.kept().isEmpty()) {
@@ -321,7 +327,11 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
         isDenied = true;
         return Cue.WAIT;
       }
+      if (due == null && isUnreachable) {
+        return Cue.WAIT;
+      }
       isBusy = true;
+      isUnreachable = false;
       if (due == null) {
         return Cue.SERVE;
       }
@@ -430,6 +440,26 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     }
   }
 
+  /** The process does not start, because its row is lost. It may {@link #load} again. */
+  public void unreachable() {
+    synchronized (shard) {
+      isBusy = false;
+      isUnreachable = true;
+      if (ending == null && stop == null) {
+        takeWaiting().forEach(wake -> wake.fail(Shard.unreachable(name)));
+      }
+      advance();
+    }
+  }
+
+  /** Lets the store get the row back, in case it has lost it. */
+  public void check() {
+    synchronized (shard) {
+      isCheckDue = true;
+      advance();
+    }
+  }
+
   /** Ends an idle worker. {@code isIdle} runs while no parcel can arrive. */
   public boolean passivate(BooleanSupplier isIdle) {
     synchronized (shard) {
@@ -535,13 +565,15 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     if (state == null) {
       return;
     }
-    boolean isAwaited = (shard.holdsAnswers && handled > released) || !merged.isEmpty();
+    boolean isAwaited =
+        (shard.holdsAnswers && handled > released) || !merged.isEmpty() || isCheckDue;
     boolean isDue =
         isFlushDue || ending != null || !shard.isRunning() || (stored == null && waiting != null);
     if (!isAwaited && !isDue) {
       return;
     }
     isFlushDue = false;
+    isCheckDue = false;
     if (stored != null && stored != state && stored.bytes().equals(state.bytes())) {
       stored = state;
     }
@@ -555,7 +587,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private void begin(Change.Kind kind, Snapshot state) {
     boolean isPut = kind == Change.Kind.PUT;
     ByteString bytes = isPut ? state.bytes() : ByteString.EMPTY;
-    write = new Change(shard.lease(), name, kind, version, bytes, isPut ? merged : List.of());
+    var before = Optional.ofNullable(stored).map(Snapshot::bytes);
+    List<String> ids = isPut ? merged : List.of();
+    write = new Change(shard.lease(), name, kind, version, bytes, ids, before, false);
     writing = state;
     covered = handled;
     merged = List.of();
@@ -632,6 +666,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
       if (failure.mayHaveApplied() && write.kind() != Change.Kind.CONFIRM) {
         isUncertain = true;
         shard.onUncertainWrite();
+        write = write.repeated();
       }
       if (!isCutOff) {
         if (deletes && write.kind() == Change.Kind.DELETE) {

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.store;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A write to one worker's row. It applies only while the store's header has the epoch and the owner
@@ -11,9 +12,27 @@ import java.util.List;
  * @param base the version that it builds on; zero if there is no row
  * @param state empty unless the kind is {@code PUT}
  * @param merged the ids of kept states that are deleted with a {@code PUT}
+ * @param before the state of version {@code base}, which a store may use to send less
+ * @param isRepeat whether an earlier attempt may have applied
  */
 public record Change(
-    Header lease, ProcessName name, Kind kind, long base, ByteString state, List<String> merged) {
+    Header lease,
+    ProcessName name,
+    Kind kind,
+    long base,
+    ByteString state,
+    List<String> merged,
+    Optional<ByteString> before,
+    boolean isRepeat) {
+
+  public Change(
+      Header lease, ProcessName name, Kind kind, long base, ByteString state, List<String> merged) {
+    this(lease, name, kind, base, state, merged, Optional.empty(), false);
+  }
+
+  public Change repeated() {
+    return new Change(lease, name, kind, base, state, merged, before, true);
+  }
 
   /** What happens to the row. */
   public enum Kind {

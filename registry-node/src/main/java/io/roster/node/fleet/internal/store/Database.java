@@ -17,6 +17,9 @@ public interface Database extends WorkerStore, AutoCloseable {
   /** Settings that weaken the guarantees, such as asynchronous commits, one line each. */
   List<String> warnings() throws StoreException;
 
+  /** The nodes that use it. */
+  NodeTable nodes();
+
   /** Ends the calls that block, and closes what the node has opened. */
   @Override
   void close();

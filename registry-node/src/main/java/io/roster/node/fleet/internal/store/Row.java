@@ -7,9 +7,23 @@ import java.util.Optional;
 /**
  * What a worker starts with.
  *
- * @param version zero if there is no row
+ * @param version zero if there is no row; negative if it is lost
  * @param state absent if the worker is new; it may have no bytes
  * @param args those of a declared worker; otherwise empty
  * @param kept oldest first; empty unless they were asked for
  */
-public record Row(long version, Optional<ByteString> state, ByteString args, List<Kept> kept) {}
+public record Row(long version, Optional<ByteString> state, ByteString args, List<Kept> kept) {
+
+  /** The store cannot tell whether the worker has had a state. */
+  public static Row lost(ByteString args) {
+    return new Row(-1, Optional.empty(), args, List.of());
+  }
+
+  /** Like {@link #lost}, for a declared worker whose arguments are missing too. */
+  public static final Row LOST_WITH_ARGS =
+      new Row(-2, Optional.empty(), ByteString.EMPTY, List.of());
+
+  public boolean isLost() {
+    return version < 0;
+  }
+}

@@ -96,7 +96,4 @@ public interface WorkerStore {
 
   /** Returns whether it existed. */
   boolean discard(ProcessName name, String id) throws StoreException;
-
-  /** The nodes that use this store. */
-  NodeTable nodes();
 }

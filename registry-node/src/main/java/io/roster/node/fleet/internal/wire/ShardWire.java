@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
+import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
@@ -59,6 +61,7 @@ public final class ShardWire {
       case ShardMessage.Owns(var leases) -> frame.setOwns(write(leases));
       case ShardMessage.Learned(var headers) -> frame.setLearned(write(headers));
       case ShardMessage.Gone(var headers) -> frame.setGone(write(headers));
+      case ShardMessage.Resend() -> frame.setResend(true);
       case ShardMessage.SideChanged() -> frame.setSideChanged(true);
       case ShardMessage.Offer(Header lease, var workers) ->
           frame
@@ -108,6 +111,7 @@ public final class ShardWire {
       case OWNS -> new ShardMessage.Owns(read(frame.getOwns(), true));
       case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));
       case GONE -> new ShardMessage.Gone(read(frame.getGone(), false));
+      case RESEND -> new ShardMessage.Resend();
       case SIDE_CHANGED -> new ShardMessage.SideChanged();
       case OFFER -> {
         var workers = new ArrayList<ProcessName>();
@@ -180,6 +184,8 @@ public final class ShardWire {
       case CallFailure.Overloaded(_, long queued) -> out.setOverloaded(queued);
       case CallFailure.NotEncodable(String detail) -> out.setNotEncodable(detail);
       case CallFailure.NotSent(String detail) -> out.setNotSent(detail);
+      case CallFailure.ServerDown(_, ExitReason.StateUnreachable _) ->
+          out.setStateUnreachable(true);
       default -> out.setNotSent(refusal.failure().toString());
     }
     return out.build();
@@ -192,6 +198,7 @@ public final class ShardWire {
         switch (refusal.getWhyCase()) {
           case OVERLOADED -> new CallFailure.Overloaded(null, refusal.getOverloaded());
           case NOT_ENCODABLE -> new CallFailure.NotEncodable(refusal.getNotEncodable());
+          case STATE_UNREACHABLE -> Shard.unreachable(processName(refusal.getWorker()));
           case NOT_SENT, WHY_NOT_SET -> new CallFailure.NotSent(refusal.getNotSent());
         });
   }
@@ -240,7 +247,7 @@ public final class ShardWire {
     return all;
   }
 
-  private static ShardHeader write(Header header) {
+  public static ShardHeader write(Header header) {
     var out =
         ShardHeader.newBuilder()
             .setName(header.shard().name())
@@ -259,7 +266,7 @@ public final class ShardWire {
     return read(header);
   }
 
-  private static Header read(ShardHeader header) throws WireException {
+  public static Header read(ShardHeader header) throws WireException {
     ShardId shard = shard(header.getName(), header.getIndex());
     var _ = processName(shard.toString());
     return new Header(

@@ -8,6 +8,7 @@ import static io.roster.node.fleet.internal.record.Records.state;
 import static io.roster.node.fleet.internal.record.Records.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.node.fleet.internal.store.StateChange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

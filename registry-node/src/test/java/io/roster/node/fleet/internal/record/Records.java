@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.store.StateChange;
 import java.util.List;
 import java.util.Optional;
 

@@ -6,6 +6,7 @@ import static io.roster.node.fleet.internal.record.Records.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.roster.node.fleet.internal.store.StateChange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

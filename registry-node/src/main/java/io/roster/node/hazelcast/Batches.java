@@ -1,40 +1,35 @@
 package io.roster.node.hazelcast;
 
+import com.google.common.collect.Lists;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import io.roster.core.identity.ProcessName;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits operations to one Hazelcast map with group commit. Thread-safe.
+ * Submits operations to Hazelcast's partitions with group commit. Thread-safe.
  *
  * <p>Each partition has at most one batch in flight; operations that arrive meanwhile form the
  * next. A single operation is sent immediately, operations on one entry stay in order, and a
  * stalled partition delays no other.
  */
-final class BatchedMap<V, O, A> {
+abstract class Batches<O, A> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(BatchedMap.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Batches.class);
   private static final long BATCH_BYTES_MAX = 4 << 20;
 
   /** How long an operation may wait for its partition. */
@@ -46,26 +41,43 @@ final class BatchedMap<V, O, A> {
   /** A batch that takes longer counts as slow, and after a failure as lost. */
   private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private final Schema<V, O, A> schema;
   private final String name;
   private final Supplier<@Nullable String> guard;
   private final Map<Integer, PartitionQueue<O, A>> queues = new ConcurrentHashMap<>();
-  private final List<Consumer<Predicate<ProcessName>>> repairListeners =
-      new CopyOnWriteArrayList<>();
   private volatile @Nullable HazelcastInternals hazelcast;
 
   /** When a connection between members was last lost. */
   private volatile long cutNanos = System.nanoTime();
 
   /**
-   * Creates a map that is unavailable until {@link #use}.
+   * Operations are unavailable until {@link #use}.
    *
    * @param guard returns why this member's results are unreliable, or null
    */
-  BatchedMap(Schema<V, O, A> schema, String name, Supplier<@Nullable String> guard) {
-    this.schema = schema;
+  Batches(String name, Supplier<@Nullable String> guard) {
     this.name = name;
     this.guard = guard;
+  }
+
+  abstract int partition(HazelcastInternals member, O operation);
+
+  /** Estimates the bytes of a large operation. */
+  abstract long size(O operation);
+
+  /** Returns one result for each operation, in their order. */
+  abstract CompletionStage<List<A>> run(HazelcastInternals member, int partition, List<O> batch);
+
+  /** The result of an operation that had no effect. */
+  abstract A unavailable(String reason);
+
+  /** The result of an operation that may have had an effect. */
+  abstract A indeterminate(String reason);
+
+  /** These partitions may have lost writes. That is only possible, unless {@code isLikely}. */
+  abstract void partitionsLost(Set<Integer> partitions, boolean isLikely);
+
+  @Nullable HazelcastInternals member() {
+    return hazelcast;
   }
 
   void use(@Nullable HazelcastInstance instance) {
@@ -77,14 +89,14 @@ final class BatchedMap<V, O, A> {
     var one = new Waiting<>(operation, done, System.nanoTime());
     var current = hazelcast;
     if (current == null) {
-      one.complete(schema.unavailable().apply("Hazelcast has not joined yet"));
+      one.complete(unavailable("Hazelcast has not joined yet"));
       return;
     }
     int partition;
     try {
-      partition = current.partition(schema.key().apply(one.operation).value());
+      partition = partition(current, operation);
     } catch (RuntimeException e) {
-      one.complete(schema.unavailable().apply("Hazelcast: " + e));
+      one.complete(unavailable("Hazelcast: " + e));
       return;
     }
     PartitionQueue<O, A> queue = queues.computeIfAbsent(partition, _ -> new PartitionQueue<>());
@@ -94,26 +106,24 @@ final class BatchedMap<V, O, A> {
   }
 
   private void sendNext(int partition, PartitionQueue<O, A> queue) {
-    List<Waiting<O, A>> sent = queue.next(schema);
+    List<Waiting<O, A>> sent = queue.next(this::size);
     if (sent.isEmpty()) {
       return;
     }
     var current = hazelcast;
     String reason = current == null ? "Hazelcast is being restarted" : guard.get();
     if (current == null || reason != null) {
-      sent.forEach(one -> one.complete(schema.unavailable().apply(String.valueOf(reason))));
+      sent.forEach(one -> one.complete(unavailable(String.valueOf(reason))));
       sendNext(partition, queue);
       return;
     }
-    var batch = new Batch<>(schema);
 
     var flight =
         new Flight<>(sent, current.version(partition), System.nanoTime(), new AtomicBoolean());
     queue.flight = flight;
-    CompletionStage<Map<String, byte[]>> running;
+    CompletionStage<List<A>> running;
     try {
-      sent.forEach(one -> batch.add(one.operation));
-      running = current.run(name, partition, batch);
+      running = run(current, partition, Lists.transform(sent, Waiting::operation));
     } catch (RuntimeException e) {
       running = CompletableFuture.failedFuture(e);
     }
@@ -131,66 +141,16 @@ final class BatchedMap<V, O, A> {
   }
 
   private void returned(
-      List<Waiting<O, A>> sent,
-      @Nullable Map<String, byte[]> answers,
-      @Nullable Throwable failure) {
+      List<Waiting<O, A>> sent, @Nullable List<A> answers, @Nullable Throwable failure) {
     String reason = guard.get();
-    if (answers == null || reason != null) {
+    if (answers == null || answers.size() != sent.size() || reason != null) {
       LOG.debug("{}: {} operations failed: {}", name, sent.size(), reason, failure);
       String detail = reason == null ? "Hazelcast: " + failure : reason;
-      sent.forEach(one -> one.complete(schema.indeterminate().apply(detail)));
+      sent.forEach(one -> one.complete(indeterminate(detail)));
       return;
     }
-    // The results for one entry are in the order of its operations.
-    var byKey = new HashMap<String, Iterator<byte[]>>();
-    answers.forEach((key, joined) -> byKey.put(key, split(joined)));
-    for (var one : sent) {
-      one.complete(decode(byKey.get(schema.key().apply(one.operation).value())));
-    }
-  }
-
-  /** Does not throw, because every operation must complete. */
-  private Iterator<byte[]> split(byte[] joined) {
-    try {
-      return Batch.split(joined).iterator();
-    } catch (IllegalArgumentException e) {
-      LOG.warn("{}: expected answers of a batch, got: {}", name, e.getMessage());
-      return List.<byte[]>of().iterator();
-    }
-  }
-
-  private A decode(@Nullable Iterator<byte[]> rest) {
-    if (rest == null || !rest.hasNext()) {
-      return schema.indeterminate().apply("Hazelcast returned no result for the entry");
-    }
-    try {
-      return schema.answers().decode(rest.next());
-    } catch (IOException e) {
-      return schema.indeterminate().apply("Hazelcast: " + e);
-    }
-  }
-
-  /** Adds a listener that receives a filter for the entries that may have been lost. */
-  void onRepair(Consumer<Predicate<ProcessName>> listener) {
-    repairListeners.add(listener);
-  }
-
-  /** Reports that any entry may have been lost or merged. */
-  void repaired() {
-    repairListeners.forEach(listener -> listener.accept(_ -> true));
-  }
-
-  /** Reports that the entries of these partitions may have been lost. */
-  void partitionsLost(Set<Integer> partitions) {
-    repairListeners.forEach(listener -> listener.accept(key -> mayBeIn(partitions, key)));
-  }
-
-  private boolean mayBeIn(Set<Integer> partitions, ProcessName key) {
-    var current = hazelcast;
-    try {
-      return current == null || partitions.contains(current.partition(key.value()));
-    } catch (HazelcastInstanceNotActiveException e) {
-      return true;
+    for (int i = 0; i < sent.size(); i++) {
+      sent.get(i).complete(answers.get(i));
     }
   }
 
@@ -200,9 +160,7 @@ final class BatchedMap<V, O, A> {
     for (var queue : queues.values()) {
       queue
           .overdue(now)
-          .forEach(
-              one ->
-                  one.complete(schema.unavailable().apply("a Hazelcast partition does not reply")));
+          .forEach(one -> one.complete(unavailable("a Hazelcast partition does not reply")));
     }
   }
 
@@ -231,8 +189,7 @@ final class BatchedMap<V, O, A> {
           if (now - flight.sinceNanos > (mayBeLost ? ACKNOWLEDGED_NANOS : LOST_NANOS)
               && flight.end()) {
             queue.onBatch(flight.sent.size(), false);
-            flight.sent.forEach(
-                one -> one.complete(schema.indeterminate().apply("a member has failed")));
+            flight.sent.forEach(one -> one.complete(indeterminate("a member has failed")));
             sendNext(partition, queue);
           }
         });
@@ -274,12 +231,12 @@ final class BatchedMap<V, O, A> {
     }
 
     /** Takes the next batch. If it is empty, the partition becomes idle. */
-    synchronized List<Waiting<O, A>> next(Schema<?, O, A> schema) {
+    synchronized List<Waiting<O, A>> next(ToLongFunction<O> size) {
       var batch = new ArrayList<Waiting<O, A>>();
       long bytes = 0;
       while (!waiting.isEmpty() && batch.size() < limit.get() && bytes < BATCH_BYTES_MAX) {
         var one = waiting.remove();
-        bytes += schema.size().applyAsLong(one.operation);
+        bytes += size.applyAsLong(one.operation);
         batch.add(one);
       }
       isBusy = !batch.isEmpty();

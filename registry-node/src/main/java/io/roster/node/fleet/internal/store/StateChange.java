@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.record;
+package io.roster.node.fleet.internal.store;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -142,7 +142,7 @@ public record StateChange(List<Range> ranges) {
     return bytes;
   }
 
-  boolean fits(ByteString before) {
+  public boolean fits(ByteString before) {
     return ranges.getLast().end() <= before.size();
   }
 

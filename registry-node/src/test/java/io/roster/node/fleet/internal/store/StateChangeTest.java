@@ -1,12 +1,11 @@
-package io.roster.node.fleet.internal.record;
+package io.roster.node.fleet.internal.store;
 
-import static io.roster.node.fleet.internal.record.Records.state;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.roster.node.fleet.internal.record.StateChange.Range;
+import io.roster.node.fleet.internal.store.StateChange.Range;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -32,26 +31,34 @@ class StateChangeTest {
   void unchanged_bytes_are_not_part_of_it() {
     ByteString before = ByteString.copyFrom(new byte[LARGE]);
     ByteString after =
-        before.substring(0, 3_000).concat(state("new")).concat(before.substring(3_001));
+        before
+            .substring(0, 3_000)
+            .concat(ByteString.copyFromUtf8("new"))
+            .concat(before.substring(3_001));
 
     assertThat(StateChange.between(before, after).ranges())
-        .containsExactly(new Range(3_000, 1, state("new")));
+        .containsExactly(new Range(3_000, 1, ByteString.copyFromUtf8("new")));
     assertThat(StateChange.between(before, before).ranges())
         .containsExactly(new Range(LARGE, 0, ByteString.EMPTY));
   }
 
   @Test
   void bytes_between_two_changes_are_not_part_of_it() {
-    ByteString before = state("count 9;" + entries(0, 10_000));
-    ByteString after = state("count 10;" + entries(0, 10_000) + "last");
+    ByteString before = ByteString.copyFromUtf8("count 9;" + entries(0, 10_000));
+    ByteString after = ByteString.copyFromUtf8("count 10;" + entries(0, 10_000) + "last");
 
     assertThat(StateChange.between(before, after).ranges())
-        .containsExactly(new Range(6, 1, state("10")), new Range(before.size(), 0, state("last")));
+        .containsExactly(
+            new Range(6, 1, ByteString.copyFromUtf8("10")),
+            new Range(before.size(), 0, ByteString.copyFromUtf8("last")));
   }
 
   @Test
   void a_queue_that_moves_on_sends_only_its_new_entry() {
-    var change = StateChange.between(state(entries(0, 10_000)), state(entries(1, 10_001)));
+    var change =
+        StateChange.between(
+            ByteString.copyFromUtf8(entries(0, 10_000)),
+            ByteString.copyFromUtf8(entries(1, 10_001)));
 
     assertThat(change.insertedBytes()).isLessThan(20);
   }
@@ -59,12 +66,16 @@ class StateChangeTest {
   @Test
   void scattered_changes_stay_small() {
     var random = new SplittableRandom(1);
-    ByteString before = state(entries(0, 10_000));
+    ByteString before = ByteString.copyFromUtf8(entries(0, 10_000));
     for (int i = 0; i < 100; i++) {
       ByteString after = before;
       for (int edit = 0; edit < 5; edit++) {
         int at = random.nextInt(after.size());
-        after = after.substring(0, at).concat(state("new")).concat(after.substring(at + 1));
+        after =
+            after
+                .substring(0, at)
+                .concat(ByteString.copyFromUtf8("new"))
+                .concat(after.substring(at + 1));
       }
 
       var change = StateChange.between(before, after);
@@ -76,7 +87,10 @@ class StateChangeTest {
 
   @Test
   void it_refuses_ranges_that_overlap() {
-    var ranges = List.of(new Range(0, 2, state("a")), new Range(1, 1, state("b")));
+    var ranges =
+        List.of(
+            new Range(0, 2, ByteString.copyFromUtf8("a")),
+            new Range(1, 1, ByteString.copyFromUtf8("b")));
 
     assertThatThrownBy(() -> new StateChange(ranges))
         .hasMessage("expected a range from 2 on, got: 1");
@@ -86,7 +100,7 @@ class StateChangeTest {
   void it_refuses_a_state_that_is_too_short() {
     var change = new StateChange(List.of(new Range(3, Integer.MAX_VALUE, ByteString.EMPTY)));
 
-    assertThatThrownBy(() -> change.applyTo(state("short")))
+    assertThatThrownBy(() -> change.applyTo(ByteString.copyFromUtf8("short")))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -1,0 +1,252 @@
+package io.roster.node.fleet.internal;
+
+import com.google.common.util.concurrent.RateLimiter;
+import io.roster.node.fleet.internal.memory.Census;
+import io.roster.node.fleet.internal.memory.Keys;
+import io.roster.node.fleet.internal.memory.MemoryStore;
+import io.roster.node.fleet.internal.memory.Partitions;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.shard.StoreClient;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the memory store to a node. Loads and commits go straight to their partitions, so that a
+ * slow partition delays no other. Surveys keep the node's picture of the store current.
+ * Thread-safe, except for {@link #tick}.
+ */
+final class MemoryHost implements StoreClient {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemoryHost.class);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(30);
+
+  /** How often the store is surveyed: at least, at most, and until a survey succeeds. */
+  private static final long SURVEY_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private static final long SURVEY_SOON_NANOS = Duration.ofMillis(500).toNanos();
+  private static final long SURVEY_AGAIN_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** Longer than a failover. */
+  private static final long OUTAGE_NANOS = Duration.ofSeconds(4).toNanos();
+
+  private static final int WAKES_MAX = 10_000;
+
+  private static final Optional<String> FULL =
+      Optional.of(
+          "the memory store is full: delete workers, give the nodes more heap, or use a database");
+
+  final MemoryStore store;
+
+  private final ShardHost host;
+  private final Partitions partitions;
+  private final Optional<WorkersFile> file;
+  private final RateLimiter notices = RateLimiter.create(0.1);
+  private volatile Optional<String> problem = Optional.empty();
+  private volatile NodeTable.Side side = NodeTable.Side.NONE;
+
+  // Confined to the part.
+  private boolean isSurveying;
+  private boolean isOutdated;
+  private long surveyNanos;
+  private long declarations;
+  private OptionalLong failingSince = OptionalLong.empty();
+  private long kept;
+  private int lost;
+
+  MemoryHost(ShardHost host, FleetOptions options) {
+    this.host = host;
+    partitions = host.setup.partitions();
+    store = new MemoryStore(partitions, () -> host.node.directory.all());
+    file = options.dataDirectory().map(directory -> new WorkersFile(directory, host.runtime.self));
+    surveyNanos = host.nowNanos() - SURVEY_NANOS;
+  }
+
+  void start() {
+    partitions.onLoss(which -> host.execute(() -> restore(which)));
+  }
+
+  /** Running workers have their states, which these partitions may have lost. */
+  private void restore(IntPredicate partition) {
+    isOutdated = true;
+    host.node.shards().stream()
+        .filter(shard -> partition.test(Keys.partition(shard.lease().shard())))
+        .forEach(shard -> shard.slots().forEach(Slot::check));
+  }
+
+  /** As of the last tick. */
+  NodeTable.Side side() {
+    return side;
+  }
+
+  Optional<String> problem() {
+    return problem;
+  }
+
+  Optional<String> refuseGrowth() {
+    if (!store.census.isFull()) {
+      return Optional.empty();
+    }
+    if (notices.tryAcquire()) {
+      LOG.warn("{}: {}", host.runtime.self, FULL.orElseThrow());
+    }
+    return FULL;
+  }
+
+  Optional<NodeFleet.MemoryStatus> status() {
+    return store
+        .census
+        .report()
+        .map(
+            it ->
+                new NodeFleet.MemoryStatus(
+                    store.census.fill(),
+                    it.bytes(),
+                    it.ids(),
+                    Math.ceilDiv(100 * it.lost(), Partitions.COUNT),
+                    it.lostAtStop(),
+                    it.kept()));
+  }
+
+  void acceptLoss() {
+    try {
+      store.census.acceptLoss();
+      var _ = store.census.survey(host.nowMicros());
+    } catch (StoreException e) {
+      throw new IllegalStateException("cannot reach the store: " + e.getMessage(), e);
+    }
+  }
+
+  void close() {
+    file.ifPresent(WorkersFile::close);
+  }
+
+  // Surveys
+
+  /** Runs on the part. */
+  void tick() {
+    NodeTable.Side now = partitions.side();
+    boolean isUsable = !now.nodes().isEmpty();
+    now = store.census.report().isPresent() ? now : new NodeTable.Side(now.version(), Set.of());
+    isOutdated |= !now.equals(side) || declarations != host.node.directory.declarations();
+    side = now;
+    declarations = host.node.directory.declarations();
+    long interval =
+        (failingSince.isPresent() || now.nodes().isEmpty()) && isUsable
+            ? SURVEY_AGAIN_NANOS
+            : isOutdated ? SURVEY_SOON_NANOS : SURVEY_NANOS;
+    if (!isSurveying && host.nowNanos() - surveyNanos >= interval) {
+      survey();
+    }
+  }
+
+  private void survey() {
+    isSurveying = true;
+    isOutdated = false;
+    surveyNanos = host.nowNanos();
+    boolean mayRun = host.setup.mayRun().getAsBoolean();
+    host.store.submitUrgent(
+        _ -> {
+          Census.Report report = store.census.survey(host.nowMicros());
+          return mayRun
+              && file.isPresent()
+              && file.get().update(store.census, report, host.nowMicros());
+        },
+        new Reply<Boolean>() {
+          @Override
+          public void onResult(Boolean hasRestored) {
+            isSurveying = false;
+            failingSince = OptionalLong.empty();
+            problem = Optional.empty();
+            if (hasRestored) {
+              host.node.notice(file.orElseThrow().names());
+            }
+            onReport(store.census.report().orElseThrow());
+          }
+
+          @Override
+          public void onFailure(StoreException failure) {
+            isSurveying = false;
+            isOutdated = true;
+            failingSince = OptionalLong.of(failingSince.orElse(surveyNanos));
+            boolean isOutage = host.nowNanos() - failingSince.getAsLong() >= OUTAGE_NANOS;
+            boolean hasWorked = store.census.report().isPresent();
+            problem = Optional.ofNullable(failure.getMessage()).filter(_ -> isOutage && hasWorked);
+          }
+        });
+  }
+
+  private void onReport(Census.Report report) {
+    if (report.lost() > lost) {
+      LOG.warn(
+          "{}: {} of {} partitions of the memory store have no copy on the nodes that it reaches",
+          host.runtime.self,
+          report.lost(),
+          Partitions.COUNT);
+      restore(_ -> true);
+    }
+    if (report.kept() != kept && report.kept() > 0) {
+      var _ =
+          host.store
+              .ask(from -> from.kept(WAKES_MAX))
+              .thenAccept(all -> all.forEach(this::wakeToMerge));
+    }
+    lost = report.lost();
+    kept = report.kept();
+  }
+
+  /** Otherwise an idle worker would show a conflict that needs no operator. */
+  private void wakeToMerge(Kept.Summary state) {
+    WorkerType<?, ?, ?> type = host.runtime.types.get(state.type());
+    if (type != null && type.merge().isPresent() && type.idOf(state.name()).isPresent()) {
+      ShardId shard = host.addresses.shardOf(state.type(), state.name());
+      if (host.node
+          .placement
+          .place(state.type(), shard)
+          .equals(Optional.of(host.runtime.system.node()))) {
+        var _ =
+            new RoutedRef<>(host, new Parcels.Address(shard, state.name(), ""))
+                .wake(Duration.ofSeconds(10));
+      }
+    }
+  }
+
+  // The store
+
+  @Override
+  public void load(WorkerStore.Load load, Reply<Row> reply) {
+    store.load(load, reply::onResult, failure -> failLater(reply, failure));
+  }
+
+  @Override
+  public void commit(Change change, Reply<Change.Result> reply) {
+    store.commit(change, reply::onResult, failure -> failLater(reply, failure));
+  }
+
+  private void failLater(Reply<?> reply, StoreException failure) {
+    var _ = host.runtime.part.after(RETRY_DELAY, () -> reply.onFailure(failure));
+  }
+
+  @Override
+  public <T> void submit(Query<T> query, Reply<T> reply) {
+    host.store.submit(query, reply);
+  }
+
+  @Override
+  public <T> void submitUrgent(Query<T> query, Reply<T> reply) {
+    host.store.submitUrgent(query, reply);
+  }
+}

@@ -1,0 +1,257 @@
+package io.roster.node.fleet.internal.memory;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.memory.Partitions.Request;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
+import io.roster.proto.memory.wire.MemoryDeclaration;
+import io.roster.proto.memory.wire.MemoryFact;
+import io.roster.proto.memory.wire.MemoryMark;
+import io.roster.proto.memory.wire.MemoryOutcome;
+import io.roster.proto.memory.wire.MemoryOutcome.Result;
+import io.roster.proto.memory.wire.MemorySurvey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node knows of the whole memory store: since when it exists, how full it is, what is lost,
+ * and which workers are declared. Thread-safe.
+ *
+ * <p>Each partition carries a mark from the founding. A partition without one is new only to a
+ * store that is being founded. Afterwards it is lost, and an id without a row does not count as
+ * new.
+ */
+public final class Census {
+
+  /** A founder marks all partitions within this time, unless it has failed. */
+  private static final long FOUNDING_MICROS = 5_000_000;
+
+  /**
+   * The result of a survey.
+   *
+   * @param born when the store was founded, in microseconds since 1970
+   * @param states how many there are, with those of declared workers
+   * @param lost the number of partitions that are not whole
+   * @param declared the same list until the declarations change
+   */
+  public record Report(
+      long born,
+      long bytes,
+      long states,
+      Map<String, Long> ids,
+      int lost,
+      long lostAtStop,
+      long kept,
+      List<MemoryDeclaration> declared) {}
+
+  private record Listing(long hash, List<MemoryFact> facts) {}
+
+  private final Partitions partitions;
+  private volatile long born;
+  private volatile @Nullable Report report;
+
+  /** By what the copies of a node grow if another node dies, and the share that it then has. */
+  private volatile double growth = 1;
+
+  private volatile double share = 1;
+  private volatile long bytesMax = Long.MAX_VALUE;
+
+  // Guarded by this.
+  private final Map<Integer, Listing> listings = new TreeMap<>();
+  private long founding;
+  private long waitingSinceMicros;
+
+  Census(Partitions partitions) {
+    this.partitions = partitions;
+  }
+
+  /** Empty until a survey has found the store. No other command works before that. */
+  public Optional<Report> report() {
+    return Optional.ofNullable(report);
+  }
+
+  /** The share of its limit that the fullest node would use after the death of another. */
+  public double fill() {
+    Report last = report;
+    return Math.max(last == null ? 0 : last.bytes * share, partitions.localBytes() * growth)
+        / bytesMax;
+  }
+
+  public boolean isFull() {
+    return fill() >= 1;
+  }
+
+  /** Reads all partitions, and founds the store if there is none. Blocks. */
+  public synchronized Report survey(long nowMicros) throws StoreException {
+    List<MemoryOutcome> outcomes = callAnyway(toAll(command(Kind.SURVEY)));
+    if (born == 0) {
+      outcomes = find(outcomes, nowMicros);
+    }
+    List<MemorySurvey> all = Lists.transform(outcomes, MemoryOutcome::getSurvey);
+    born = all.stream().mapToLong(it -> it.getMark().getBorn()).min().orElseThrow();
+    int nodes = Math.max(1, partitions.side().nodes().size());
+    share = shareOf(Math.max(1, nodes - 1));
+    growth = share / shareOf(nodes);
+    bytesMax = partitions.bytesMax();
+    Report last = report;
+    var next =
+        new Report(
+            born,
+            all.stream().mapToLong(MemorySurvey::getBytes).sum(),
+            all.stream().flatMap(it -> it.getStatesMap().values().stream()).reduce(0L, Long::sum),
+            idsOf(outcomes),
+            (int) outcomes.stream().filter(MemoryOutcome::getLost).count(),
+            all.getFirst().getMark().getLostStates(),
+            all.stream().mapToLong(MemorySurvey::getKept).sum(),
+            list(outcomes) || last == null ? declared() : last.declared);
+    report = next;
+    return next;
+  }
+
+  private static double shareOf(int nodes) {
+    return Math.min(1, (double) Partitions.COPIES / nodes);
+  }
+
+  /** Returns a survey in which every partition has a mark. */
+  private List<MemoryOutcome> find(List<MemoryOutcome> outcomes, long nowMicros)
+      throws StoreException {
+    long[] marks =
+        outcomes.stream()
+            .mapToLong(it -> it.getSurvey().getMark().getBorn())
+            .filter(it -> it != 0)
+            .toArray();
+    if (marks.length == Partitions.COUNT) {
+      return outcomes;
+    }
+    if (marks.length == 0 && partitions.isFounder()) {
+      founding = founding == 0 ? nowMicros : founding;
+    }
+    if (founding != 0 && Arrays.stream(marks).allMatch(it -> it == founding)) {
+      return callAnyway(toAll(command(Kind.FOUND).setBorn(founding)));
+    }
+    waitingSinceMicros =
+        marks.length == 0 || waitingSinceMicros == 0 ? nowMicros : waitingSinceMicros;
+    if (nowMicros - waitingSinceMicros < FOUNDING_MICROS) {
+      throw notFound();
+    }
+    return callAnyway(toAll(command(Kind.SURVEY).setBorn(marks[0])));
+  }
+
+  /** Reads the declarations that have changed. A lost partition first gets its own back. */
+  private boolean list(List<MemoryOutcome> outcomes) throws StoreException {
+    var revivals = new ArrayList<Request>();
+    var readings = new ArrayList<Request>();
+    for (int i = 0; i < Partitions.COUNT; i++) {
+      Listing known = listings.getOrDefault(i, new Listing(0, List.of()));
+      if (known.hash != outcomes.get(i).getSurvey().getDeclaredHash()) {
+        readings.add(new Request(i, command(Kind.DECLARATIONS).build()));
+        if (outcomes.get(i).getLost()) {
+          revivals.add(new Request(i, command(Kind.REVIVE).addAllFacts(known.facts).build()));
+        }
+      }
+    }
+    var _ = call(revivals);
+    Iterator<MemoryOutcome> read = call(readings).iterator();
+    for (Request reading : readings) {
+      MemoryOutcome outcome = read.next();
+      boolean isJustLost = outcome.getLost() && !outcomes.get(reading.partition()).getLost();
+      if (!isJustLost) {
+        long hash = outcome.getSurvey().getDeclaredHash();
+        listings.put(reading.partition(), new Listing(hash, outcome.getFactsList()));
+      }
+    }
+    return !readings.isEmpty();
+  }
+
+  private List<MemoryDeclaration> declared() {
+    return listings.values().stream()
+        .flatMap(listing -> listing.facts.stream())
+        .map(MemoryFact::getDeclaration)
+        .toList();
+  }
+
+  /**
+   * Declares the workers that a node has saved, unless the store knows them or their end.
+   *
+   * @param state what they start with, if anything
+   */
+  public void revive(List<MemoryDeclaration> workers, Optional<ByteString> state)
+      throws StoreException {
+    var requests = new ArrayList<Request>();
+    for (MemoryDeclaration worker : workers) {
+      var command = command(Kind.REVIVE).addFacts(Facts.of(worker));
+      state.ifPresent(command.getValueBuilder()::setState);
+      requests.add(new Request(Keys.partition(new ProcessName(worker.getName())), command.build()));
+    }
+    var _ = call(requests);
+  }
+
+  /** Records what an earlier store has had. The latest count wins. */
+  public void reportLoss(long states, long countedMicros) throws StoreException {
+    var loss = MemoryMark.newBuilder().setLostStates(states).setLostMicros(countedMicros).build();
+    var _ =
+        call(List.of(new Request(0, command(Kind.REPORT_LOSS).addFacts(Facts.of(loss)).build())));
+  }
+
+  public void acceptLoss() throws StoreException {
+    var _ = call(toAll(command(Kind.ACCEPT_LOSS)));
+  }
+
+  static Map<String, Long> idsOf(List<MemoryOutcome> surveys) {
+    var ids = new HashMap<String, Long>();
+    surveys.forEach(
+        it ->
+            it.getSurvey()
+                .getStatesMap()
+                .forEach((type, count) -> ids.merge(type, count, Long::sum)));
+    ids.remove("");
+    return Map.copyOf(ids);
+  }
+
+  MemoryCommand.Builder command(Kind kind) {
+    return MemoryCommand.newBuilder().setKind(kind).setBorn(born);
+  }
+
+  static List<Request> toAll(MemoryCommand.Builder command) {
+    MemoryCommand built = command.build();
+    return IntStream.range(0, Partitions.COUNT).mapToObj(it -> new Request(it, built)).toList();
+  }
+
+  /** Blocks, and throws unless all have succeeded. */
+  List<MemoryOutcome> call(List<Request> requests) throws StoreException {
+    if (!requests.isEmpty() && requests.getFirst().command().getBorn() == 0) {
+      throw notFound();
+    }
+    return callAnyway(requests);
+  }
+
+  private List<MemoryOutcome> callAnyway(List<Request> requests) throws StoreException {
+    List<MemoryOutcome> outcomes = partitions.call(requests);
+    for (MemoryOutcome outcome : outcomes) {
+      if (hasFailed(outcome)) {
+        boolean mayHaveRun = outcomes.stream().anyMatch(it -> it.getResult() != Result.UNAVAILABLE);
+        throw new StoreException(outcome.getDetail(), mayHaveRun, null);
+      }
+    }
+    return outcomes;
+  }
+
+  static boolean hasFailed(MemoryOutcome outcome) {
+    return outcome.getResult() == Result.UNAVAILABLE || outcome.getResult() == Result.UNKNOWN;
+  }
+
+  private static StoreException notFound() {
+    return new StoreException("the memory store has not been founded yet", false, null);
+  }
+}

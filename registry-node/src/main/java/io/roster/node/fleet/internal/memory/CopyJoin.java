@@ -1,0 +1,201 @@
+package io.roster.node.fleet.internal.memory;
+
+import com.google.common.hash.Hashing;
+import io.roster.node.fleet.internal.memory.PartitionCopy.Entry;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryDeclaration;
+import io.roster.proto.memory.wire.MemoryFact;
+import io.roster.proto.memory.wire.MemoryKept;
+import io.roster.proto.memory.wire.MemoryMark;
+import io.roster.proto.memory.wire.MemoryValue;
+import io.roster.proto.shards.wire.ShardHeader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins the copy of a node that returns from a split into the primary copy.
+ *
+ * <p>A state survives if both copies have it, or if the other copy has never seen it. If two rows
+ * survive, ours stays and theirs is kept beside it. A shard whose states have changed loses its
+ * owner, so that its workers load them.
+ */
+final class CopyJoin {
+
+  /** Not the hash of any state, so that a worker merges the kept state. */
+  private static final long NO_BASE = Long.MIN_VALUE;
+
+  private final PartitionCopy ours;
+  private final PartitionCopy theirs = new PartitionCopy(() -> 0);
+  private final String node;
+  private final Consumer<MemoryFact> record;
+  private final Set<ShardId> changed = new LinkedHashSet<>();
+
+  CopyJoin(PartitionCopy ours, MemoryCommand command, Consumer<MemoryFact> record) {
+    this.ours = ours;
+    this.record = record;
+    node = command.getText();
+    theirs.apply(command.getFactsList());
+  }
+
+  void run() {
+    joinHeaders();
+    var keys = new LinkedHashSet<>(ours.rows.keySet());
+    keys.addAll(theirs.rows.keySet());
+    keys.addAll(ours.kept.keySet());
+    keys.addAll(theirs.kept.keySet());
+    keys.stream().filter(key -> !hasStoppedTheirs(key)).forEach(this::joinStates);
+    for (ShardId shard : changed) {
+      ShardHeader own = ours.headers.get(shard);
+      if (own != null) {
+        long epoch = Math.max(own.getEpoch(), theirs.headers.getOrDefault(shard, own).getEpoch());
+        record.accept(Facts.of(own.toBuilder().clearOwner().setEpoch(epoch + 1).build()));
+      }
+    }
+    theirs.seen.forEach((writer, last) -> record.accept(Facts.seen(writer, 0, last)));
+    theirs.repeats.forEach(hash -> record.accept(Facts.repeat(hash)));
+    record.accept(Facts.of(join(ours.mark, theirs.mark)));
+  }
+
+  /** A store that was founded later knows nothing of what the first one has lost. */
+  private static MemoryMark join(MemoryMark one, MemoryMark other) {
+    if (one.getBorn() != other.getBorn()) {
+      boolean isFirst = one.getBorn() != 0 && one.getBorn() < other.getBorn();
+      return isFirst || other.getBorn() == 0 ? one : other;
+    }
+    MemoryMark later = one.getLostMicros() >= other.getLostMicros() ? one : other;
+    return later.toBuilder().setWhole(one.getWhole() || other.getWhole()).build();
+  }
+
+  private void joinHeaders() {
+    theirs.stopped.values().stream()
+        .filter(stop -> !ours.isStopped(stop.getName(), stop.getGeneration()))
+        .forEach(stop -> record.accept(Facts.of(stop)));
+    theirs.headers.forEach(
+        (shard, header) -> {
+          if (shard.isDeclared() && ours.isStopped(shard.name(), header.getGeneration())) {
+            return;
+          }
+          ShardHeader own = ours.headers.getOrDefault(shard, header);
+          if (!ours.headers.containsKey(shard)) {
+            record.accept(Facts.of(header.toBuilder().clearOwner().build()));
+          }
+          MemoryDeclaration worker = shard.isDeclared() ? theirs.declared.get(shard.name()) : null;
+          if (worker != null && !ours.declared.containsKey(shard.name())) {
+            record.accept(Facts.of(worker.toBuilder().setGeneration(own.getGeneration()).build()));
+          }
+        });
+  }
+
+  private boolean hasStoppedTheirs(String key) {
+    ShardHeader header = Keys.isDeclared(key) ? theirs.headers.get(Keys.shard(key)) : null;
+    return header != null && ours.isStopped(header.getName(), header.getGeneration());
+  }
+
+  private void joinStates(String key) {
+    Entry ownRow = ours.rows.get(key);
+    if (Objects.equals(ownRow, theirs.rows.get(key))
+        && ours.keptOf(key).equals(theirs.keptOf(key))) {
+      return;
+    }
+    List<MemoryValue> own = statesOf(ours, key);
+    List<MemoryValue> other = statesOf(theirs, key);
+    var survivors = new ArrayList<MemoryValue>();
+    own.stream().filter(it -> has(other, it) || !hasSeen(theirs, it)).forEach(survivors::add);
+    other.stream().filter(it -> !has(own, it) && !hasSeen(ours, it)).forEach(survivors::add);
+    // Each side has kept the row of the other, or each has seen the other's and lacks it.
+    MemoryValue row =
+        survivors.stream()
+            .filter(it -> !it.hasKept())
+            .findFirst()
+            .or(() -> standIn(key))
+            .orElse(null);
+
+    var facts = new ArrayList<MemoryFact>();
+    if (row == null && ownRow != null && ownRow.state() != null) {
+      facts.add(Facts.delete(key));
+    } else if (row != null && (ownRow == null || !ownRow.toValue(key).build().equals(row))) {
+      facts.add(Facts.put(row.toBuilder()));
+    }
+    ours.keptOf(key).stream()
+        .filter(it -> !survivors.contains(it))
+        .forEach(it -> facts.add(Facts.discard(key, it.getKept().getId())));
+    survivors.stream()
+        .filter(it -> !it.equals(row) && !own.contains(it))
+        .forEach(it -> facts.add(Facts.put(asKept(it))));
+    facts.forEach(record);
+    if (!facts.isEmpty()) {
+      changed.add(Keys.shard(key));
+    }
+  }
+
+  /** The row, unless it only stands in, and then the kept states. */
+  private static List<MemoryValue> statesOf(PartitionCopy copy, String key) {
+    Entry row = copy.rows.get(key);
+    var states = new ArrayList<MemoryValue>();
+    if (row != null && row.state() != null && row.writer() != 0) {
+      states.add(row.toValue(key).build());
+    }
+    states.addAll(copy.keptOf(key));
+    return states;
+  }
+
+  /** The row to keep if none has survived: none only if a whole copy has deleted the worker. */
+  private Optional<MemoryValue> standIn(String key) {
+    Entry own = ours.rows.get(key);
+    Entry other = theirs.rows.get(key);
+    if (hasDeleted(ours, own, other) || hasDeleted(theirs, other, own)) {
+      return Optional.empty();
+    }
+    return Stream.of(own, other)
+        .filter(Objects::nonNull)
+        .max(Comparator.comparingLong(Entry::version))
+        .map(row -> row.toValue(key).build());
+  }
+
+  private static boolean hasDeleted(
+      PartitionCopy copy, @Nullable Entry own, @Nullable Entry other) {
+    boolean isGone = own == null || own.state() == null;
+    return isGone && copy.mark.getWhole() && other != null;
+  }
+
+  private static boolean has(List<MemoryValue> states, MemoryValue state) {
+    return states.stream()
+        .anyMatch(it -> it.getWriter() == state.getWriter() && it.getSeq() == state.getSeq());
+  }
+
+  private static boolean hasSeen(PartitionCopy copy, MemoryValue state) {
+    return copy.seen.getOrDefault(state.getWriter(), 0L) >= state.getSeq()
+        || (!copy.repeats.isEmpty()
+            && LongStream.of(0, state.getEpoch())
+                .map(it -> Facts.hash(state.getKey(), it, state.getVersion(), state.getState()))
+                .anyMatch(copy.repeats::contains));
+  }
+
+  private MemoryValue.Builder asKept(MemoryValue state) {
+    if (state.hasKept()) {
+      return state.toBuilder();
+    }
+    ShardId shard = Keys.shard(state.getKey());
+    ShardHeader header = theirs.headers.getOrDefault(shard, ShardHeader.getDefaultInstance());
+    var about =
+        MemoryKept.newBuilder()
+            .setId(
+                Hashing.murmur3_32_fixed().hashLong(state.getWriter() + state.getSeq()).toString())
+            .setType(shard.isDeclared() ? header.getType() : shard.name())
+            .setNode(header.hasOwner() ? header.getOwner().getName() : node)
+            .setSinceMillis(state.getEpoch() / 1_000)
+            .setBaseHash(NO_BASE)
+            .setBytes(state.getState().size());
+    return state.toBuilder().setKept(about);
+  }
+}

@@ -1,0 +1,370 @@
+package io.roster.node.fleet.internal.memory;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.memory.Partitions.Request;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StateChange;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.wire.ShardWire;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
+import io.roster.proto.memory.wire.MemoryDeclaration;
+import io.roster.proto.memory.wire.MemoryFact;
+import io.roster.proto.memory.wire.MemoryOutcome;
+import io.roster.proto.memory.wire.MemoryOutcome.Result;
+import io.roster.proto.memory.wire.MemoryValue;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The store in the nodes' memory, as one node uses it. Thread-safe. A shard's header and rows are
+ * in one partition, so one command checks the epoch and writes.
+ */
+public final class MemoryStore implements WorkerStore {
+
+  /** A smaller state is sent whole. */
+  private static final int RANGES_BYTES_MIN = 512;
+
+  public final Census census;
+
+  private final Partitions partitions;
+  private final Supplier<Collection<Header>> known;
+
+  /** {@code known} returns the headers that this node has heard of, which outlast a partition. */
+  public MemoryStore(Partitions partitions, Supplier<Collection<Header>> known) {
+    this.partitions = partitions;
+    this.known = known;
+    census = new Census(partitions);
+  }
+
+  @Override
+  public int shardsPerType() {
+    return Keys.SHARDS;
+  }
+
+  // Headers
+
+  @Override
+  public List<Header> headers() throws StoreException {
+    return headersOf(Census.toAll(command(Kind.HEADERS)), _ -> true);
+  }
+
+  @Override
+  public List<Header> headers(List<ShardId> shards) throws StoreException {
+    var headers = shards.stream().distinct().map(Header::unopened);
+    return headersOf(headers.map(header -> on(header, command(Kind.HEADER))).toList());
+  }
+
+  @Override
+  public List<Header> declare(List<Declaration> workers) throws StoreException {
+    Set<ShardId> taken = known.get().stream().map(Header::shard).collect(Collectors.toSet());
+    var requests = new ArrayList<Request>();
+    for (Declaration worker : workers) {
+      var command = command(Kind.DECLARE).addFacts(declaration(worker.header(), worker.args()));
+      requests.add(on(worker.header(), command.setAgain(taken.contains(worker.header().shard()))));
+    }
+    return headersOf(requests);
+  }
+
+  private static MemoryFact declaration(Header header, ByteString args) {
+    var worker = MemoryDeclaration.newBuilder().setName(header.shard().name()).setArgs(args);
+    return Facts.of(worker.setType(header.type()).setGeneration(header.generation()).build());
+  }
+
+  @Override
+  public void remove(List<Header> workers) throws StoreException {
+    var _ = census.call(Lists.transform(workers, worker -> on(worker, command(Kind.REMOVE))));
+  }
+
+  @Override
+  public List<Header> open(List<Opening> openings) throws StoreException {
+    return headersOf(
+        openings.stream()
+            .map(it -> on(it.next(), command(Kind.OPEN).setNumber(it.over())))
+            .toList());
+  }
+
+  @Override
+  public void release(List<Header> leases) throws StoreException {
+    var _ = census.call(Lists.transform(leases, lease -> on(lease, command(Kind.RELEASE))));
+  }
+
+  private List<Header> headersOf(List<Request> requests) throws StoreException {
+    Set<ShardId> asked =
+        requests.stream()
+            .map(it -> Keys.shard(it.command().getHeader()))
+            .collect(Collectors.toSet());
+    return headersOf(requests, asked::contains);
+  }
+
+  /** A header that is missing from a lost partition stays as this node knows it. */
+  private List<Header> headersOf(List<Request> requests, Predicate<ShardId> isAsked)
+      throws StoreException {
+    List<MemoryOutcome> outcomes = census.call(requests);
+    var headers = new LinkedHashMap<ShardId, Header>();
+    var lost = new BitSet();
+    for (int i = 0; i < requests.size(); i++) {
+      if (outcomes.get(i).getLost()) {
+        lost.set(requests.get(i).partition());
+      }
+      for (MemoryFact fact : outcomes.get(i).getFactsList()) {
+        headers.put(Keys.shard(fact.getHeader()), Facts.read(fact.getHeader()));
+      }
+    }
+    if (!lost.isEmpty()) {
+      known.get().stream()
+          .filter(it -> isAsked.test(it.shard()) && lost.get(Keys.partition(it.shard())))
+          .forEach(header -> headers.putIfAbsent(header.shard(), header));
+    }
+    return List.copyOf(headers.values());
+  }
+
+  // Rows
+
+  @Override
+  public List<Row> load(List<Load> loads) throws StoreException {
+    return census.call(Lists.transform(loads, this::request)).stream().map(Facts::readRow).toList();
+  }
+
+  /** Does not block. Calls one of the two later, on any thread. */
+  public void load(Load load, Consumer<Row> done, Consumer<StoreException> failed) {
+    submit(request(load), outcome -> done.accept(Facts.readRow(outcome)), failed);
+  }
+
+  private Request request(Load load) {
+    ShardId shard = load.lease().shard();
+    var command = command(Kind.LOAD);
+    command.getValueBuilder().setKey(Keys.of(shard, load.name()));
+    return new Request(Keys.partition(shard), command.build());
+  }
+
+  @Override
+  public List<Change.Result> commit(List<Change> changes) throws StoreException {
+    var outcomes = census.call(Lists.transform(changes, change -> request(change, false)));
+    var results = new ArrayList<Change.Result>();
+    for (MemoryOutcome outcome : outcomes) {
+      Change change = changes.get(results.size());
+      boolean isBehind = outcome.getResult() == Result.BEHIND;
+      results.add(resultOf(isBehind ? call(request(change, true)) : outcome));
+    }
+    return results;
+  }
+
+  /** Does not block. Calls one of the two later, on any thread. */
+  public void commit(Change change, Consumer<Change.Result> done, Consumer<StoreException> failed) {
+    submit(
+        request(change, false),
+        outcome -> {
+          if (outcome.getResult() == Result.BEHIND) {
+            submit(request(change, true), again -> done.accept(resultOf(again)), failed);
+          } else {
+            done.accept(resultOf(outcome));
+          }
+        },
+        failed);
+  }
+
+  /** If it {@code restores}, it includes what the partition has lost. */
+  private Request request(Change change, boolean restores) {
+    Header lease = change.lease();
+    String key = Keys.of(lease.shard(), change.name());
+    var command =
+        command(
+            switch (change.kind()) {
+              case CONFIRM -> Kind.CONFIRM;
+              case PUT -> Kind.PUT;
+              case DELETE -> Kind.DELETE;
+              case ERASE -> Kind.ERASE;
+            });
+    var value = MemoryValue.newBuilder().setKey(key).setEpoch(lease.epoch());
+    value.setVersion(change.base());
+    if (restores) {
+      var base = value.clone();
+      change.before().ifPresent(base::setState);
+      command.setHeader(ShardWire.write(lease)).addFacts(Facts.put(base));
+    }
+    if (change.kind() == Change.Kind.PUT) {
+      ByteString before = change.before().orElse(ByteString.EMPTY);
+      if (before.size() < RANGES_BYTES_MIN) {
+        value.setState(change.state());
+      } else {
+        Facts.setRanges(value, StateChange.between(before, change.state()));
+      }
+    }
+    command.setValue(value).setAgain(change.isRepeat()).addAllMerged(change.merged());
+    return new Request(Keys.partition(lease.shard()), command.build());
+  }
+
+  private static Change.Result resultOf(MemoryOutcome outcome) {
+    return switch (outcome.getResult()) {
+      case DONE -> Change.Result.COMMITTED;
+      case FENCED -> Change.Result.FENCED;
+      default -> Change.Result.CONFLICT;
+    };
+  }
+
+  @Override
+  public List<Imported.Result> insert(List<Imported> workers) throws StoreException {
+    return insert(workers, census.isFull());
+  }
+
+  /** Like {@link #insert}, also if the store is full: these states are in the heap already. */
+  public List<Imported.Result> adopt(List<Imported> workers) throws StoreException {
+    return insert(workers, false);
+  }
+
+  private List<Imported.Result> insert(List<Imported> workers, boolean isFull)
+      throws StoreException {
+    var requests = new ArrayList<Request>();
+    for (Imported worker : workers) {
+      ShardId shard = worker.shard(Keys.SHARDS);
+      var command = command(Kind.INSERT).setAgain(isFull);
+      var value = command.getValueBuilder().setKey(Keys.of(shard, worker.name()));
+      worker.state().ifPresent(value::setState);
+      worker.args().ifPresent(args -> command.addFacts(declaration(worker.newHeader(), args)));
+      worker.kept().forEach(state -> command.addFacts(Facts.put(Facts.write(state))));
+      requests.add(new Request(Keys.partition(shard), command.build()));
+    }
+    return census.call(requests).stream()
+        .map(
+            outcome ->
+                switch (outcome.getResult()) {
+                  case DONE -> Imported.Result.CREATED;
+                  case SAME -> Imported.Result.SAME;
+                  case CONFLICT -> Imported.Result.REFUSED;
+                  default -> Imported.Result.DIFFERENT;
+                })
+        .toList();
+  }
+
+  /** Asks each partition for twice its share of a page, and for more only if that is needed. */
+  @Override
+  public List<Listed> scan(String type, String after, int limit) throws StoreException {
+    for (long share = Math.min(limit, 16 + 2L * limit / Partitions.COUNT); ; share *= 4) {
+      var command = command(Kind.SCAN).setText(type).setNumber(share);
+      command.getValueBuilder().setKey(after);
+      var outcomes = census.call(Census.toAll(command));
+      List<MemoryValue> page =
+          valuesOf(outcomes)
+              .sorted(Comparator.comparing(MemoryValue::getKey, Keys.ORDER))
+              .limit(limit)
+              .toList();
+      long asked = share;
+      boolean isComplete =
+          outcomes.stream()
+              .filter(it -> it.getFactsCount() == asked && asked < limit)
+              .map(it -> it.getFactsList().getLast().getPut().getKey())
+              .allMatch(
+                  last ->
+                      Keys.ORDER.compare(last, page.getLast().getKey()) >= 0
+                          && page.size() == limit);
+      if (isComplete) {
+        return Lists.transform(
+            page, it -> new Listed(Keys.worker(it.getKey()), it.getGeneration()));
+      }
+    }
+  }
+
+  private static Stream<MemoryValue> valuesOf(List<MemoryOutcome> outcomes) {
+    return outcomes.stream().flatMap(it -> it.getFactsList().stream()).map(MemoryFact::getPut);
+  }
+
+  @Override
+  public boolean exists(String type, ProcessName name) throws StoreException {
+    return call(name, "", command(Kind.EXISTS).setText(type)).getResult() == Result.DONE;
+  }
+
+  @Override
+  public Map<String, Long> counts() throws StoreException {
+    return Census.idsOf(census.call(Census.toAll(command(Kind.SURVEY))));
+  }
+
+  // Kept states
+
+  @Override
+  public void keep(Kept state) throws StoreException {
+    var _ = call(state.name(), state.id(), command(Kind.KEEP).setValue(Facts.write(state)));
+  }
+
+  @Override
+  public List<Kept.Summary> kept(int limit) throws StoreException {
+    return valuesOf(census.call(Census.toAll(command(Kind.LIST_KEPT).setNumber(limit))))
+        .sorted(Comparator.comparingLong(it -> it.getKept().getSinceMillis()))
+        .limit(limit)
+        .map(
+            value -> {
+              Kept it = Facts.readKept(value);
+              int bytes = value.getKept().getBytes();
+              return new Kept.Summary(
+                  it.type(), it.name(), it.id(), it.node(), it.sinceMillis(), bytes);
+            })
+        .toList();
+  }
+
+  @Override
+  public Optional<Kept> findKept(ProcessName name, String id) throws StoreException {
+    return valuesOf(List.of(call(name, id, command(Kind.FIND_KEPT))))
+        .findAny()
+        .map(Facts::readKept);
+  }
+
+  @Override
+  public boolean discard(ProcessName name, String id) throws StoreException {
+    return call(name, id, command(Kind.DISCARD)).getResult() == Result.DONE;
+  }
+
+  // Commands
+
+  private MemoryCommand.Builder command(Kind kind) {
+    return census.command(kind);
+  }
+
+  private static Request on(Header header, MemoryCommand.Builder command) {
+    command.setHeader(ShardWire.write(header));
+    return new Request(Keys.partition(header.shard()), command.build());
+  }
+
+  private MemoryOutcome call(ProcessName name, String keptId, MemoryCommand.Builder command)
+      throws StoreException {
+    command.getValueBuilder().setKey(name.value()).getKeptBuilder().setId(keptId);
+    return call(new Request(Keys.partition(name), command.build()));
+  }
+
+  private MemoryOutcome call(Request request) throws StoreException {
+    return census.call(List.of(request)).getFirst();
+  }
+
+  private void submit(
+      Request request, Consumer<MemoryOutcome> done, Consumer<StoreException> failed) {
+    partitions.submit(
+        request,
+        outcome -> {
+          if (Census.hasFailed(outcome)) {
+            boolean mayHaveRun = outcome.getResult() == Result.UNKNOWN;
+            failed.accept(new StoreException(outcome.getDetail(), mayHaveRun, null));
+          } else {
+            done.accept(outcome);
+          }
+        });
+  }
+}

@@ -1,0 +1,130 @@
+package io.roster.node.fleet.internal.memory;
+
+import com.google.protobuf.ByteString;
+import io.roster.node.fleet.internal.memory.PartitionCopy.Entry;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
+import io.roster.proto.memory.wire.MemoryDeclaration;
+import io.roster.proto.memory.wire.MemoryFact;
+import io.roster.proto.memory.wire.MemoryOutcome.Result;
+import io.roster.proto.memory.wire.MemoryValue;
+import io.roster.proto.shards.wire.ShardHeader;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The commands of a lease holder. See {@link Change} for their meaning. */
+record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros) {
+
+  /** Whether a header that is missing may have been lost. */
+  boolean mayRestore(ShardHeader header) {
+    return !copy.mark.getWhole()
+        && !(Keys.shard(header).isDeclared()
+            && copy.isStopped(header.getName(), header.getGeneration()));
+  }
+
+  /** Ends a declared worker, unless another generation has replaced it. */
+  void stop(ShardHeader worker) {
+    ShardHeader stored = copy.headers.get(Keys.shard(worker));
+    if (stored == null || stored.getGeneration() == worker.getGeneration()) {
+      var stop = MemoryDeclaration.newBuilder().setName(worker.getName()).setType(worker.getType());
+      stop.setGeneration(worker.getGeneration()).setStoppedMillis(Math.max(1, nowMicros / 1_000));
+      record.accept(Facts.of(stop.build()));
+    }
+  }
+
+  /**
+   * After {@code BEHIND}, the writer adds its lease and the version that it builds on, which
+   * restores what this copy has missed.
+   */
+  Result write(MemoryCommand command) {
+    MemoryValue value = command.getValue();
+    String key = value.getKey();
+    ShardHeader header = copy.headers.get(Keys.shard(key));
+    if (!copy.mark.getWhole() && (header == null || header.getEpoch() < value.getEpoch())) {
+      if (!command.hasHeader()) {
+        return Result.BEHIND;
+      }
+      if (mayRestore(command.getHeader())) {
+        header = command.getHeader();
+        record.accept(Facts.of(header));
+      }
+    }
+    if (header == null || header.getEpoch() != value.getEpoch() || !header.hasOwner()) {
+      return Result.FENCED;
+    }
+    Entry row = copy.rows.get(key);
+    if (command.getKind() == Kind.DELETE || command.getKind() == Kind.ERASE) {
+      return delete(command, header, row);
+    }
+    if (versionOf(row) < value.getVersion()) {
+      command.getFactsList().forEach(record);
+      row = copy.rows.get(key);
+    }
+    if (versionOf(row) < value.getVersion()) {
+      return Result.BEHIND;
+    }
+    if (command.getKind() == Kind.CONFIRM) {
+      return versionOf(row) == value.getVersion() ? Result.DONE : Result.CONFLICT;
+    }
+    return put(command, row);
+  }
+
+  private static long versionOf(@Nullable Entry row) {
+    return row == null ? 0 : row.version();
+  }
+
+  private Result put(MemoryCommand command, @Nullable Entry row) {
+    MemoryValue value = command.getValue();
+    String key = value.getKey();
+    long version = value.getVersion() + 1;
+    if (row != null && row.version() >= version) {
+      if (row.version() > version) {
+        return Result.CONFLICT;
+      }
+      record.accept(Facts.put(row.toValue(key)));
+    } else {
+      ByteString before = row == null ? null : row.state();
+      var next = copy.stamp(value.toBuilder().setVersion(version));
+      if (row == null || before == null) {
+        next.setGeneration(copy.nextGeneration(nowMicros));
+      } else {
+        next.setGeneration(row.generation()).setBaseSeq(row.seq());
+        if (row.writer() == 0) { // the copy that it stands in for must not count as concurrent
+          record.accept(Facts.repeat(Facts.hash(key, 0, row.version(), before)));
+        }
+      }
+      record.accept(Facts.put(next));
+    }
+    if (command.getAgain() || value.getRangesCount() > 0) {
+      Entry written = copy.rows.get(key);
+      if (written == null || written.state() == null || written.version() != version) {
+        return Result.CONFLICT; // its ranges do not fit
+      }
+      if (command.getAgain()) { // a former primary may have taken it as well
+        record.accept(Facts.repeat(Facts.hash(key, value.getEpoch(), version, written.state())));
+      }
+    }
+    command.getMergedList().forEach(id -> record.accept(Facts.discard(key, id)));
+    return Result.DONE;
+  }
+
+  private Result delete(MemoryCommand command, ShardHeader header, @Nullable Entry row) {
+    MemoryValue value = command.getValue();
+    String key = value.getKey();
+    if (Keys.isDeclared(key)) {
+      stop(header);
+      return Result.DONE;
+    }
+    // In a partition that is not whole, only a row tells that the id has no state.
+    boolean leavesRow = command.getKind() == Kind.ERASE || !copy.mark.getWhole();
+    boolean isRepeated = row != null && row.state() == null && leavesRow;
+    if (versionOf(row) > value.getVersion() + (isRepeated ? 1 : 0)) {
+      return Result.CONFLICT;
+    }
+    var erased = MemoryValue.newBuilder().setKey(key).setVersion(value.getVersion() + 1);
+    record.accept(leavesRow ? Facts.put(erased) : Facts.delete(key));
+    copy.keptOf(key).forEach(it -> record.accept(Facts.discard(key, it.getKept().getId())));
+    return Result.DONE;
+  }
+}
