@@ -78,6 +78,8 @@ public final class Request {
   @SuppressWarnings("unused") // through OUTCOME
   private volatile @Nullable Outcome outcome;
 
+  private volatile boolean wasHandled;
+
   /** The next four fields are written before the request is sent. */
   private long deadlineNanos = Signal.Message.NO_DEADLINE;
 
@@ -252,6 +254,27 @@ public final class Request {
       cell.removeWatcher(this);
     }
     system.gateway.forgetMonitor(alias());
+  }
+
+  /** A handler has run it, without a trace in its state. No later failure says "not run". */
+  public void markHandled() {
+    wasHandled = true;
+  }
+
+  private Outcome afterHandler(Outcome result) {
+    boolean saysNotRun =
+        switch (result) {
+          case Outcome.NotSent _ -> true;
+          case Outcome.Refused(SendResult why) -> !(why instanceof SendResult.ConnectionLost);
+          case Outcome.ServerEnded(_, ExitReason.NoProcess _),
+              Outcome.ServerEnded(_, ExitReason.StateUnreachable _) ->
+              true;
+          default -> false;
+        };
+    String detail = "replaced after its handler had run, before its state was stored";
+    return saysNotRun
+        ? new Outcome.ServerEnded(system.outside, new ExitReason.Shutdown(detail))
+        : result;
   }
 
   /** Completes a request that has not run. */
@@ -573,7 +596,8 @@ public final class Request {
     return outcome != null;
   }
 
-  boolean complete(Outcome result) {
+  boolean complete(Outcome given) {
+    Outcome result = wasHandled ? afterHandler(given) : given;
     if (!OUTCOME.compareAndSet(this, (Outcome) null, result)) {
       return false;
     }

@@ -84,7 +84,10 @@ final class Declarations {
         .orElseGet(
             () ->
                 new WorkerStart.Pending(
-                    host.refusal(name).orElseGet(() -> host.obstacle(ShardId.declared(name)))));
+                    host.refusal(name)
+                        .or(host::outage)
+                        .or(() -> host.unplaced(ShardId.declared(name)))
+                        .orElseGet(() -> host.obstacle(ShardId.declared(name)))));
   }
 
   void onFirstStart(NodeId node, ShardTraffic.FirstStart start) {

@@ -36,7 +36,7 @@ final class Freeze {
 
   Freeze(ShardHost host) {
     this.host = host;
-    own = new ShardTraffic.Frozen(host.setup.database().id(), 0, false, true);
+    own = new ShardTraffic.Frozen(host.setup.storeId(), 0, false, true);
   }
 
   /** Present while the cluster is frozen. */

@@ -143,8 +143,8 @@ final class Parcels implements Router.Host {
     }
   }
 
-  /** Detaches a message from a process that exits without having run it. */
-  Optional<Parcel> takeBack(Slot slot, Signal.Message message) {
+  /** Detaches a message from a process that exits before the message has had a stored effect. */
+  Optional<Parcel> takeBack(Slot slot, Signal.Message message, boolean wasHandled) {
     var to = new Address(slot.lease().shard(), slot.name(), slot.lease().type());
     Ref monitor = message.monitor();
     if (monitor == null) {
@@ -152,16 +152,24 @@ final class Parcels implements Router.Host {
     }
     Alias call = OpenCalls.addressOf(monitor);
     if (call.node().equals(system.node())) {
-      return gateway.request(call).map(request -> recall(to, Parcel.Kind.MESSAGE, request));
+      return gateway
+          .request(call)
+          .map(request -> recall(to, Parcel.Kind.MESSAGE, request, wasHandled));
     }
     var letter =
         new Letter(to.shard, 0, to.worker, Parcel.Kind.MESSAGE, to.type, call.id(), Contents.NONE);
-    return gateway.endMonitor(call)
-        ? Optional.of(new Incoming(call.node(), letter, message))
-        : Optional.empty();
+    if (!gateway.endMonitor(call)) {
+      return Optional.empty();
+    }
+    var parcel = new Incoming(call.node(), letter, message);
+    parcel.wasHandled = wasHandled;
+    return Optional.of(parcel);
   }
 
-  private Parcel recall(Address to, Parcel.Kind kind, Request request) {
+  private Parcel recall(Address to, Parcel.Kind kind, Request request, boolean wasHandled) {
+    if (wasHandled) {
+      request.markHandled();
+    }
     request.recall();
     return new Outgoing(to, kind, request, request.message());
   }
@@ -184,7 +192,7 @@ final class Parcels implements Router.Host {
             .withMonitor(letter.call() == 0 ? null : new Ref(from, letter.call()))
             .withTrace(contents.traceparent());
     if (!offer(letter.shard(), letter.epoch(), new Incoming(from, letter, message))) {
-      giveBack(from, letter, letter.epoch());
+      giveBack(from, letter, letter.epoch(), false);
     }
   }
 
@@ -194,7 +202,7 @@ final class Parcels implements Router.Host {
         : types.decode(contents.type(), contents.value(), replies);
   }
 
-  private void giveBack(NodeId to, Letter letter, long epoch) {
+  private void giveBack(NodeId to, Letter letter, long epoch, boolean wasHandled) {
     Contents contents = letter.call() == 0 ? letter.contents() : Contents.NONE;
     var back =
         new Letter(
@@ -205,7 +213,7 @@ final class Parcels implements Router.Host {
             letter.type(),
             letter.call(),
             contents);
-    var _ = host.send(to, new ShardTraffic.Returned(back));
+    var _ = host.send(to, new ShardTraffic.Returned(back, wasHandled));
   }
 
   /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
@@ -215,11 +223,12 @@ final class Parcels implements Router.Host {
         letter.call() == 0 ? host.links.offer(to, Lane.data(0), refusal) : host.send(to, refusal);
   }
 
-  void onReturned(Letter letter) {
+  void onReturned(Letter letter, boolean wasHandled) {
     var to = new Address(letter.shard(), letter.worker(), letter.type());
     Optional<Parcel> parcel;
     if (letter.call() != 0) {
-      parcel = request(letter.call()).map(request -> recall(to, letter.kind(), request));
+      parcel =
+          request(letter.call()).map(request -> recall(to, letter.kind(), request, wasHandled));
     } else {
       parcel = reread(to, letter);
     }
@@ -269,6 +278,8 @@ final class Parcels implements Router.Host {
           case CallFailure.NotEncodable(String detail) ->
               new Outcome.Refused(new SendResult.NotEncodable(detail));
           case CallFailure.NotSent(String detail) -> new Outcome.NotSent(detail);
+          case CallFailure.ServerDown(_, ExitReason reason) ->
+              new Outcome.ServerEnded(name, reason);
           default -> new Outcome.NotSent(failure.toString());
         });
   }
@@ -426,6 +437,9 @@ final class Parcels implements Router.Host {
     private final Letter letter;
     private final Signal.Message message;
 
+    /** A process that has handled it has lost its shard, so it can only be given back. */
+    private boolean wasHandled;
+
     Incoming(NodeId from, Letter letter, Signal.Message message) {
       this.from = from;
       this.letter = letter;
@@ -474,7 +488,7 @@ final class Parcels implements Router.Host {
 
     @Override
     public void giveBack(Header lease) {
-      Parcels.this.giveBack(from, letter, lease.epoch());
+      Parcels.this.giveBack(from, letter, lease.epoch(), wasHandled);
     }
 
     @Override

@@ -402,11 +402,15 @@ final class ShardHost implements ShardNode.Host {
 
   @Override
   public String obstacle(ShardId shard) {
+    return outage
+        .or(() -> unplaced(shard).map(why -> "no node can run it: " + why))
+        .orElseGet(() -> "shard " + shard + " did not run on a connected node in time");
+  }
+
+  /** Why the ring has no node for a shard, if it has none. */
+  Optional<String> unplaced(ShardId shard) {
     String type =
         shard.isDeclared() ? node.directory.find(shard).map(Header::type).orElse("") : shard.name();
-    if (outage.isPresent()) {
-      return outage.orElseThrow();
-    }
     if (!type.isEmpty() && node.placement.place(type, shard).isEmpty()) {
       String role =
           Optional.ofNullable(runtime.types.get(type))
@@ -418,10 +422,10 @@ final class ShardHost implements ShardNode.Host {
               .filter(Member::isUp)
               .map(member -> member.id().name() + " " + member.metadata().roles())
               .collect(Collectors.joining(", "));
-      return "no node can run it: expected a node with worker type %s%s, got: %s"
-          .formatted(type, role, roles);
+      return Optional.of(
+          "expected a node with worker type %s%s, got: %s".formatted(type, role, roles));
     }
-    return "shard " + shard + " did not run on a connected node in time";
+    return Optional.empty();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static io.roster.node.fleet.internal.ShardSetup.MEMORY;
+
 import io.roster.core.identity.NodeId;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
@@ -29,8 +31,6 @@ final class ShardLinks {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardLinks.class);
 
-  private static final String MEMORY = "memory";
-
   /** The linked nodes that have the same store. */
   final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
 
@@ -56,11 +56,7 @@ final class ShardLinks {
 
   private void onLinkUp(NodeId peer) {
     host.freeze.tell(peer);
-    runtime.send(peer.name(), new FleetMessage.Store(storeId()));
-  }
-
-  private String storeId() {
-    return host.setup.database().map(Database::id).orElse(MEMORY);
+    runtime.send(peer.name(), new FleetMessage.Store(host.setup.storeId()));
   }
 
   private void onLinkDown(NodeId peer) {
@@ -74,7 +70,7 @@ final class ShardLinks {
   }
 
   private void onStore(NodeId peer, String id) {
-    if (id.equals(storeId())) {
+    if (id.equals(host.setup.storeId())) {
       peers.add(peer);
       host.execute(
           () -> {
@@ -116,7 +112,8 @@ final class ShardLinks {
   void onTraffic(NodeId from, ShardTraffic traffic) {
     switch (traffic) {
       case ShardTraffic.Letter letter -> host.parcels.onLetter(from, letter);
-      case ShardTraffic.Returned(var letter) -> host.parcels.onReturned(letter);
+      case ShardTraffic.Returned(var letter, boolean wasHandled) ->
+          host.parcels.onReturned(letter, wasHandled);
       case ShardTraffic.Refusal refusal -> host.parcels.onRefusal(refusal);
       case ShardTraffic.Marker(Header lease, boolean isBack) when isBack ->
           host.router.onMarker(lease.shard(), lease.epoch());
@@ -160,7 +157,7 @@ final class ShardLinks {
   Sent send(NodeId to, ShardTraffic traffic) {
     Lane lane =
         switch (traffic) {
-          case ShardTraffic.Returned(var letter) -> Parcels.laneOf(letter.shard());
+          case ShardTraffic.Returned(var letter, _) -> Parcels.laneOf(letter.shard());
           case ShardTraffic.Marker marker -> Parcels.laneOf(marker.lease().shard());
           case ShardMessage.Forwarded(Header lease) -> Parcels.laneOf(lease.shard());
           default -> Lane.control();

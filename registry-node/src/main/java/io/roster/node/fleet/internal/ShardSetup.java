@@ -26,4 +26,12 @@ public record ShardSetup(
     Nodes.Network network,
     boolean hasSeeds,
     int processesMax,
-    BooleanSupplier mayRun) {}
+    BooleanSupplier mayRun) {
+
+  static final String MEMORY = "memory";
+
+  /** Nodes with different ones must not form a cluster. */
+  String storeId() {
+    return database.map(Database::id).orElse(MEMORY);
+  }
+}

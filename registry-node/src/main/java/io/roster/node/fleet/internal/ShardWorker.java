@@ -50,9 +50,6 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   private static final Snapshot NO_STATE = StateSnapshot.of(NO_STATE_BYTES).encoded;
 
-  private static final ExitReason NOT_STORED =
-      new ExitReason.Shutdown("replaced after its handler had run, before its state was stored");
-
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(1);
 
   private enum Control {
@@ -539,18 +536,24 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       slot.exited(exitReason, false, List.of());
     } else if (end instanceof Cue.Exit exit) {
       output.forget(exit.uncertain()).forEach(call -> self.refuse(call, WRITE_UNCERTAIN));
-      var messages = new ArrayList<>(output.drop(0));
-      messages.forEach(call -> self.refuse(call, NOT_STORED));
-      messages.removeIf(message -> message.monitor() != null || message.hasDeadline());
+      var parcels = new ArrayList<Parcel>();
+      for (Signal.Message done : output.drop(0)) {
+        boolean isCall = done.monitor() != null || done.hasDeadline();
+        if (isCall && (done.monitor() == null || slot.takesParcels())) {
+          self.refuse(done, WRITE_UNCERTAIN);
+        } else {
+          passOn(done, exit, true).ifPresent(parcels::add);
+        }
+      }
       var _ = held.keepOnlyOthers();
-      messages.addAll(held.drain(0));
-      unhandled = messages.stream().flatMap(it -> passOn(it, exit).stream()).toList();
+      held.drain(0).forEach(message -> passOn(message, exit, false).ifPresent(parcels::add));
+      unhandled = parcels;
       exitReason = exit.reason();
     }
   }
 
   /** As in OTP, a process that has stopped itself loses its casts. */
-  private Optional<Parcel> passOn(Signal.Message message, Cue.Exit exit) {
+  private Optional<Parcel> passOn(Signal.Message message, Cue.Exit exit, boolean wasHandled) {
     String why = refusal;
     if (why != null && (message.monitor() != null || message.hasDeadline())) {
       calls.callerOf(message).ifPresent(call -> fleet.probes.refuse(call, why));
@@ -558,7 +561,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     }
     boolean keepsCasts = exit.isReplaced() || exit.reason().equals(Slot.PASSIVATED);
     return message.monitor() != null || keepsCasts
-        ? host.parcels.takeBack(slot, message)
+        ? host.parcels.takeBack(slot, message, wasHandled)
         : Optional.empty();
   }
 

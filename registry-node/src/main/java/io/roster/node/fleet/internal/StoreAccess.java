@@ -33,7 +33,7 @@ public final class StoreAccess {
   }
 
   public WorkerStore store() {
-    return host.setup.database();
+    return host.workers;
   }
 
   public boolean isFrozen() {

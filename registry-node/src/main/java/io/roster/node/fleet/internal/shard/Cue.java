@@ -29,8 +29,7 @@ public sealed interface Cue {
 
   /**
    * Exits, and passes the messages that it has not handled to {@link Slot#exited}. So it does with
-   * the casts whose output was not released, which have left no trace in the store. Such calls fail
-   * as "may have run", because their handlers have.
+   * those whose output was not released, which have left no trace in the store.
    *
    * @param uncertain the messages up to this number may have been stored, and must not run again
    * @param isReplaced whether another process may run already, so that this one must send nothing

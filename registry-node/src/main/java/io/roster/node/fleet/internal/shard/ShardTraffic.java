@@ -41,8 +41,12 @@ public sealed interface ShardTraffic
     public static final Contents NONE = new Contents("", ByteString.EMPTY, false, 0, "");
   }
 
-  /** Its epoch is closed. The router still has the message of a call. */
-  record Returned(Letter letter) implements ShardTraffic {}
+  /**
+   * Its epoch is closed. The router still has the message of a call.
+   *
+   * @param wasHandled whether a handler has run it, without a trace in the store
+   */
+  record Returned(Letter letter, boolean wasHandled) implements ShardTraffic {}
 
   /** A letter has not run. */
   record Refusal(ProcessName worker, long call, CallFailure failure) implements ShardTraffic {}

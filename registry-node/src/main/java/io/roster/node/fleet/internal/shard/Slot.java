@@ -142,6 +142,11 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     return shard.lease();
   }
 
+  /** Whether the parcels that this slot leaves go to a process in the same shard. */
+  public boolean takesParcels() {
+    return shard.takesParcels();
+  }
+
   public Body body() {
     return body;
   }

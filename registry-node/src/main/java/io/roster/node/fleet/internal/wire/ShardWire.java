@@ -40,7 +40,8 @@ public final class ShardWire {
     var frame = ShardFrame.newBuilder();
     switch (message) {
       case Letter letter -> frame.setLetter(write(letter));
-      case ShardTraffic.Returned(Letter letter) -> frame.setReturned(write(letter));
+      case ShardTraffic.Returned(Letter letter, boolean wasHandled) ->
+          frame.setReturned(write(letter).toBuilder().setHandled(wasHandled));
       case ShardTraffic.Refusal refusal -> frame.setRefusal(write(refusal));
       case ShardTraffic.Marker marker when marker.isBack() ->
           frame.setMarkerBack(write(marker.lease()));
@@ -89,7 +90,8 @@ public final class ShardWire {
   private static @Nullable ShardTraffic read(ShardFrame frame) throws WireException {
     return switch (frame.getKindCase()) {
       case LETTER -> read(frame.getLetter());
-      case RETURNED -> new ShardTraffic.Returned(read(frame.getReturned()));
+      case RETURNED ->
+          new ShardTraffic.Returned(read(frame.getReturned()), frame.getReturned().getHandled());
       case REFUSAL -> read(frame.getRefusal());
       case MARKER -> new ShardTraffic.Marker(lease(frame.getMarker()), false);
       case MARKER_BACK -> new ShardTraffic.Marker(lease(frame.getMarkerBack()), true);

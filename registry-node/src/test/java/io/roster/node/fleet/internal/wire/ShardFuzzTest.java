@@ -11,6 +11,7 @@ import io.roster.fuzz.Fuzz;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
@@ -40,7 +41,7 @@ class ShardFuzzTest {
           new Letter(SHARD, 12, CART, Parcel.Kind.MESSAGE, "", 9, ADD),
           new Letter(DECLARED.shard(), 4, JOB, Parcel.Kind.WAKE, "jobs", 9, Contents.NONE),
           new ShardTraffic.Returned(
-              new Letter(SHARD, 12, CART, Parcel.Kind.STOP, "", 0, Contents.NONE)),
+              new Letter(SHARD, 12, CART, Parcel.Kind.STOP, "", 0, Contents.NONE), true),
           new ShardTraffic.Refusal(CART, 9, new CallFailure.NotSent("no")),
           new ShardTraffic.Refusal(CART, 9, new CallFailure.NotEncodable("no")),
           new ShardTraffic.Refusal(CART, 0, new CallFailure.Overloaded(null, 3)),
@@ -49,6 +50,8 @@ class ShardFuzzTest {
           new ShardTraffic.Names(true, false, List.of(new WorkerNames.Update(CART, 5, 12, 99))),
           new ShardTraffic.FirstStart(JOB, 3, 0, "failed"),
           new ShardTraffic.NewKept(CART),
+          new ShardTraffic.Refusal(CART, 9, Shard.unreachable(CART)),
+          new ShardMessage.Resend(),
           new ShardTraffic.Frozen("store", 7, true, false),
           new ShardMessage.Types(Set.of("cart", "jobs")),
           new ShardMessage.Owns(List.of(LEASE)),
