@@ -80,6 +80,7 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
    */
   public void open(Consumer<List<InetSocketAddress>> onAddresses) {
     transport.open();
+    part.execute(new CutLinks(part, transport, membership)::watch);
     part.onRestart(
         () ->
             membership.members().stream()

@@ -14,6 +14,7 @@ final class Contacts {
   private static final class Contact {
     long receivedAtNanos = NEVER;
     long answeredAtNanos = NEVER;
+    long answeredIndirectlyAtNanos = NEVER;
     long roundTripNanos;
   }
 
@@ -42,6 +43,17 @@ final class Contacts {
   boolean answeredSince(NodeName name, long sinceNanos) {
     var contact = byName.get(name);
     return contact != null && contact.answeredAtNanos >= sinceNanos;
+  }
+
+  void answeredIndirectly(NodeName name, long nowNanos) {
+    of(name).answeredIndirectlyAtNanos = nowNanos;
+  }
+
+  /** Whether it has answered through a helper since then, and no packet of its own has followed. */
+  boolean answeredOnlyIndirectlySince(NodeName name, long sinceNanos) {
+    var contact = byName.get(name);
+    return contact != null
+        && contact.answeredIndirectlyAtNanos > Math.max(sinceNanos, contact.receivedAtNanos);
   }
 
   boolean hasAnswerToProbeAfter(long nanos) {

@@ -308,6 +308,8 @@ final class Prober {
       if (direct) {
         long sentAtNanos = repeat == null ? probe.startNanos : repeat.atNanos();
         context.contacts.answered(who.name(), context.nowNanos, context.nowNanos - sentAtNanos);
+      } else {
+        context.contacts.answeredIndirectly(who.name(), context.nowNanos);
       }
       succeed(id, probe);
     }

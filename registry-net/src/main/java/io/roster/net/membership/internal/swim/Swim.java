@@ -146,6 +146,11 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     return context.contacts.roundTrip(name);
   }
 
+  /** Whether the last sign of life of this member is recent, and came through another member. */
+  public boolean answersOnlyIndirectly(NodeName name, Duration recent) {
+    return context.contacts.answeredOnlyIndirectlySince(name, context.nowNanos - recent.toNanos());
+  }
+
   /** Includes this node. */
   public int upCount() {
     return context.table.upCount();

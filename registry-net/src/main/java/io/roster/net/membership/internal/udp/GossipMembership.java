@@ -187,6 +187,19 @@ public final class GossipMembership implements Membership, AutoCloseable {
     host.send(new GossipInput.Check(name));
   }
 
+  /**
+   * Runs {@code action} if the member has recently answered a probe through another member, and has
+   * sent nothing directly since. The action runs on the gossip thread and must not block.
+   */
+  public void ifOnlyIndirect(NodeName name, Duration recent, Runnable action) {
+    scheduler.execute(
+        () -> {
+          if (swim.answersOnlyIndirectly(name, recent)) {
+            action.run();
+          }
+        });
+  }
+
   /** Tries once to join the cluster of the node at a gossip address. */
   public void meet(InetSocketAddress address) {
     host.send(new GossipInput.Meet(address));

@@ -21,6 +21,9 @@ public sealed interface LinkInput {
   /** Gossip has declared {@code peer} dead: abort its link, and redial without relays. */
   record Disconnect(NodeId peer, String reason) implements LinkInput {}
 
+  /** Only other nodes reach {@code peer}: abort its direct link, and dial it through a relay. */
+  record Reroute(NodeId peer) implements LinkInput {}
+
   /** Neither dial nor accept new links. */
   record StopLinking() implements LinkInput {}
 

@@ -75,6 +75,7 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
       case LinkInput.Connect target -> connect(target);
       case LinkInput.Forget(var peer) -> forget(peer);
       case LinkInput.Disconnect(var peer, var reason) -> disconnect(peer, reason);
+      case LinkInput.Reroute(var peer) -> reroute(peer);
       case LinkInput.StopLinking() -> allowsNewLinks = false;
       case LinkInput.Shutdown() -> {
         allowsNewLinks = false;
@@ -173,6 +174,18 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
     }
     if (slot.link != null && slot.link.peer.incarnation() <= peer.incarnation()) {
       close(slot.link, reason, true);
+    }
+  }
+
+  private void reroute(NodeId peer) {
+    var slot = slot(peer);
+    var link = slot.link;
+    if (link != null
+        && link.state == State.UP
+        && link.peer.equals(peer)
+        && link.relay().isEmpty()) {
+      close(link, "the peer answers only through other nodes", true);
+      slot.relays.addAll(relayCandidates());
     }
   }
 

@@ -62,6 +62,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   private final CompletableFuture<Boolean> switched = new CompletableFuture<>();
 
   private final AtomicBoolean hasActivity = new AtomicBoolean(true);
+  private volatile long readNanos = System.nanoTime();
   private final Queue<Data> early = new ArrayDeque<>();
   private Reading reading = Reading.WAITING;
   private Consumer<Data> onData = _ -> {};
@@ -191,6 +192,10 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     return hasActivity.getAndSet(false);
   }
 
+  boolean isSilentFor(Duration time) {
+    return System.nanoTime() - readNanos > time.toNanos();
+  }
+
   void sendHeartbeat() {
     buffer.add(LinkWire.encode(new Heartbeat()));
   }
@@ -308,6 +313,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     // A shortcut that never opens must count as silent.
     if (reading == Reading.OPEN) {
       hasActivity.set(true);
+      readNanos = System.nanoTime();
     }
   }
 

@@ -19,6 +19,7 @@ import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -154,6 +155,20 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
       links.send(new LinkInput.Broken(open.link(), "disconnected on request"));
     }
     return open != null;
+  }
+
+  /** The peers with a direct link on which no lane has received anything for this long. */
+  public Set<NodeId> silentPeers(Duration time) {
+    return links.open.values().stream()
+        .filter(open -> open.relay().isEmpty())
+        .filter(open -> open.lanes().stream().allMatch(lane -> lane.isSilentFor(time)))
+        .map(open -> open.link().peer())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Aborts the direct link to {@code peer}, and dials it through a relay at once. */
+  public void reroute(NodeId peer) {
+    links.send(new LinkInput.Reroute(peer));
   }
 
   /** Stops dialling and accepting nodes. Existing links stay up. */

@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,32 @@ class RelayIT {
     c.close();
     assertThat(List.of(a.next(), b.next())).containsOnly("down c#1");
     exchange(a, b);
+  }
+
+  @Test
+  void a_silent_link_is_rerouted_without_waiting_for_its_timeout() throws Exception {
+    var times = options.times();
+    options =
+        options.withTimes(
+            new LinkTimes(
+                times.heartbeat(),
+                10_000,
+                times.handshake(),
+                times.redialMin(),
+                times.redialMax()));
+    var a = node("a");
+    var b = node("b");
+    var c = node("c");
+    connect(a, c, false);
+    connect(c, b, false);
+    connect(a, b, false).cut();
+    var silence = Duration.ofSeconds(1);
+    await().atMost(TIMEOUT).until(() -> a.transport.silentPeers(silence).equals(Set.of(b.id())));
+
+    a.transport.reroute(b.id());
+
+    assertThat(List.of(a.next(), a.next())).containsExactly("down b#1", "up b#1");
+    assertThat(a.transport.relays()).isEqualTo(Map.of(b.id().name(), c.id().name()));
   }
 
   @Test
