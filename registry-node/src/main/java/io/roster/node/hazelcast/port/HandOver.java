@@ -8,6 +8,9 @@ import com.hazelcast.internal.server.tcp.TcpServerConnectionManager;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,12 +19,34 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandOver {
 
-  private static final Method NEW_CHANNEL =
-      method("newChannel", SocketChannel.class, boolean.class);
-  private static final Method NEW_CONNECTION =
-      method("newConnection", Channel.class, Address.class, boolean.class);
+  private static final Hidden NEW_CHANNEL =
+      Hidden.find("newChannel", SocketChannel.class, boolean.class);
+  private static final Hidden NEW_CONNECTION =
+      Hidden.find("newConnection", Channel.class, Address.class, boolean.class);
+
+  /** A method of the connection manager; null if this version lacks it. */
+  private record Hidden(String name, @Nullable Method method) {
+
+    static Hidden find(String name, Class<?>... parameters) {
+      String qualified = "TcpServerConnectionManager." + name;
+      try {
+        var method = TcpServerConnectionManager.class.getDeclaredMethod(name, parameters);
+        method.setAccessible(true);
+        return new Hidden(qualified, method);
+      } catch (NoSuchMethodException e) {
+        return new Hidden(qualified, null);
+      }
+    }
+  }
 
   private HandOver() {}
+
+  static List<String> missingMethods() {
+    return Stream.of(NEW_CHANNEL, NEW_CONNECTION)
+        .filter(hidden -> hidden.method == null)
+        .map(Hidden::name)
+        .toList();
+  }
 
   /** Returns false while the server is stopped, for example during a merge. */
   static boolean to(TcpServer server, SocketChannel peer) throws IOException {
@@ -43,22 +68,12 @@ final class HandOver {
   }
 
   private static Object call(
-      Method method, TcpServerConnectionManager manager, @Nullable Object... arguments)
+      Hidden hidden, TcpServerConnectionManager manager, @Nullable Object... arguments)
       throws IOException {
     try {
-      return method.invoke(manager, arguments);
+      return Objects.requireNonNull(hidden.method, hidden.name).invoke(manager, arguments);
     } catch (ReflectiveOperationException e) {
       throw new IOException("Hazelcast did not take a connection", e);
-    }
-  }
-
-  private static Method method(String name, Class<?>... parameters) {
-    try {
-      var method = TcpServerConnectionManager.class.getDeclaredMethod(name, parameters);
-      method.setAccessible(true);
-      return method;
-    } catch (NoSuchMethodException e) {
-      throw new IllegalStateException("expected Hazelcast 5.7.0, got: another version", e);
     }
   }
 }

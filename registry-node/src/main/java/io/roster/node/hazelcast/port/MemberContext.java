@@ -6,6 +6,8 @@ import com.hazelcast.instance.impl.DefaultNodeContext;
 import com.hazelcast.instance.impl.DefaultNodeExtension;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
+import com.hazelcast.internal.cluster.impl.JoinMessage;
+import com.hazelcast.internal.cluster.impl.VersionMismatchException;
 import com.hazelcast.internal.networking.Channel;
 import com.hazelcast.internal.networking.ChannelInitializer;
 import com.hazelcast.internal.server.Server;
@@ -66,6 +68,20 @@ final class MemberContext extends DefaultNodeContext {
     Extension(Node node, MemberPort members) {
       super(node);
       this.members = members;
+    }
+
+    /** Logs the reason, because a node of an older release announces no version. */
+    @Override
+    public void validateJoinRequest(JoinMessage request) {
+      try {
+        super.validateJoinRequest(request);
+      } catch (VersionMismatchException e) {
+        String reason =
+            "expected Hazelcast %s, got: %s"
+                .formatted(node.getVersion().asVersion(), request.getMemberVersion());
+        members.refused(request.getAddress().getHost(), PeerRefusedException.of(reason));
+        throw e;
+      }
     }
 
     @Override

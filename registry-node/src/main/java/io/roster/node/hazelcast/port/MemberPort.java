@@ -10,6 +10,7 @@ import io.roster.net.transport.RefusalLog;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
@@ -39,6 +40,11 @@ public final class MemberPort {
     this.self = self;
     this.handshake = new MemberHandshake(security);
     this.ticker = ticker;
+  }
+
+  /** The methods that the port calls by reflection and that this version of Hazelcast lacks. */
+  public static List<String> missingInternals() {
+    return HandOver.missingMethods();
   }
 
   /** Blocks until the member has joined. */
