@@ -11,6 +11,7 @@ import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.options.Cookie;
 import io.roster.net.tls.Certificates;
+import io.roster.net.transport.Transport;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.config.NodeOptions;
@@ -19,6 +20,7 @@ import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastOptions;
+import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.MemberSecurity;
 import io.roster.node.internal.Databases;
 import io.roster.node.internal.NodeParts;
@@ -42,6 +44,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
   RosterNode start() throws IOException, StoreException {
     startJdkTimer();
+    HazelcastVersion.requireUsable(NodeStarter.class);
     // With an unusable certificate, the node would become a member that no other can link to.
     options.security().certificates().ifPresent(Certificates::requireNode);
     var database = Databases.open(options).map(opened -> stops.push("store", opened));
@@ -61,6 +64,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     // names, groups and workers
     var arbiter = stops.push("arbiter", arbiter(gossip));
     arbiter.relayed(peer -> transport.relays().containsKey(peer));
+    transport.onLinks(Transport.LinkListener.of(arbiter::linked, _ -> {}));
     arbiter.looking(database::isPresent);
     var store = ForwardingNameStore.start(arbiter.store(), transport);
     var ports =

@@ -40,6 +40,7 @@ import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -355,12 +356,21 @@ public final class RosterNode implements Workers, AutoCloseable {
 
   /**
    * Moves the workers to other nodes, leaves the cluster and stops. Blocks for at most the drain
-   * and stop timeouts of {@link NodeOptions}. Later calls wait for the first and return the same
-   * report. An interrupt does not shorten it, and the thread stays interrupted.
+   * and stop timeouts of {@link NodeOptions}, and for as long as its copies of the states keep
+   * moving to other nodes: see {@link #leaveFailure}. Later calls wait for the first and return the
+   * same report. An interrupt does not shorten it, and the thread stays interrupted.
    */
   public LeaveReport leave() {
     stopOnce(leave);
     return stopped.join();
+  }
+
+  /**
+   * Why {@link #leave} gave up handing over this node's copies of the states, if it did. For the
+   * other nodes that is like a crash. Always empty with a database.
+   */
+  public Optional<String> leaveFailure() {
+    return network == null ? Optional.empty() : network.stopper.leaveFailure();
   }
 
   /** Same as {@link #leave}. */

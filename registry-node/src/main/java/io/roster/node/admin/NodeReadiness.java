@@ -8,6 +8,7 @@ import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
 import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +105,22 @@ final class NodeReadiness {
   }
 
   private Check arbiter() {
+    boolean hasDatabase = parts.fleet().storeStatus().isPresent();
+    // Before isReady, because this wait ends after the member has joined.
+    if (parts.arbiter().isWaitingForVersion()) {
+      // With a database, workers do not need Hazelcast, and other nodes register the names.
+      return new Check(
+          "arbiter",
+          hasDatabase,
+          "waiting until no other version runs: "
+              + HazelcastVersion.describe(parts.membership().members()));
+    }
     boolean ready = parts.arbiter().isReady();
+    // Only a node that has just joined waits for the copies. That holds a rolling restart, while
+    // the survivors of a crash stay ready.
+    if (ready && !hasDatabase && !parts.arbiter().hasReceivedCopies()) {
+      return new Check("arbiter", false, "waiting for its copies of the states");
+    }
     return new Check(
         "arbiter",
         ready,

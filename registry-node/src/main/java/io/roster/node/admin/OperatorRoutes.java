@@ -56,6 +56,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
 
   private Object examine(LiveView view, NodeScans scans) {
     var checks = new ArrayList<>(Doctor.examine(view.suspects()));
+    checks.addAll(new HazelcastChecks(parts).examine());
     scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
     if (parts.fleet().storeStatus().isEmpty()) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description = {
-      "Checks names, workers, membership, protocol versions, certificate and store.",
+      "Checks names, workers, membership, versions, copies, certificate and store.",
       "Exits with 1 if a check fails. --with also compares the names of several nodes."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call

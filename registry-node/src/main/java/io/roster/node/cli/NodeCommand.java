@@ -131,6 +131,9 @@ final class NodeCommand implements RosterCommand {
     } else {
       println("node " + node.id().name() + " has left: " + report);
     }
+    if (node.leaveFailure().isPresent()) {
+      throw CommandFailure.failed(node.leaveFailure().get());
+    }
     return OK;
   }
 

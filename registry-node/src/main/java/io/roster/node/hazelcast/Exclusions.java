@@ -14,7 +14,7 @@ final class Exclusions {
 
   /**
    * Hazelcast excludes a silent member after three seconds at the earliest; links are relayed after
-   * eight.
+   * eight at the latest.
    */
   static final Duration WAIT = Duration.ofSeconds(6);
 

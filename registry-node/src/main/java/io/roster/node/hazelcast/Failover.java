@@ -21,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,6 +69,9 @@ final class Failover {
    * messages on it, which can cost more.
    */
   private static final long SILENT_MILLIS = 700;
+
+  /** When to look for a cut after a link has moved to a relay. */
+  private static final List<Long> CUT_MILLIS = List.of(0L, 300L, 600L, 1_000L, 1_500L);
 
   private final Membership membership;
   private final Ticker ticker;
@@ -143,6 +147,31 @@ final class Failover {
             withMember(HazelcastInternals::resumeMigration);
             failStalled(_ -> true);
           });
+    }
+  }
+
+  /** Excludes one end of a connection that has failed, after its link has moved to a relay. */
+  void linkRelayed(Predicate<NodeName> isRelayed) {
+    for (long millis : CUT_MILLIS) {
+      later(millis, () -> ifRunning(internals -> resolveCut(internals, isRelayed, millis > 0)));
+    }
+  }
+
+  private void resolveCut(
+      HazelcastInternals internals, Predicate<NodeName> isRelayed, boolean hasWaited) {
+    var members = internals.members();
+    var silent =
+        members.stream()
+            .filter(node -> !node.equals(self.toString()))
+            .filter(node -> !internals.hasReceived(node, CutConnections.SILENCE))
+            .toList();
+    var suspects =
+        new CutConnections(self.toString(), members, silent)
+            .toSuspect(node -> isRelayed.test(Views.nameOf(node)), hasWaited);
+    if (!suspects.isEmpty()) {
+      LOG.info(
+          "name store: {} has no direct connection to {}, dropping {}", self, silent, suspects);
+      internals.suspect(suspects);
     }
   }
 

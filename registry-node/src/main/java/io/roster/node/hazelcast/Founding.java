@@ -2,6 +2,7 @@ package io.roster.node.hazelcast;
 
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
+import io.roster.node.hazelcast.internal.HazelcastVersion;
 import java.util.Comparator;
 import java.util.List;
 
@@ -18,15 +19,19 @@ enum Founding {
   OFFER,
   /** No member has joined, and this node is the first candidate by name. */
   FOUND,
-  JOIN;
+  JOIN,
+  /** All running members have another version of Hazelcast, so this node waits for their end. */
+  OTHER_VERSION;
 
-  static Founding decide(NodeId self, List<Member> members) {
+  static Founding decide(NodeId self, HazelcastVersion version, List<Member> members) {
     var up = members.stream().filter(Member::isUp).toList();
-    boolean joined =
+    var joined =
         up.stream()
-            .anyMatch(member -> member.metadata().arbiterReady() && !member.id().equals(self));
-    if (joined) {
-      return JOIN;
+            .filter(member -> member.metadata().arbiterReady() && !member.id().equals(self))
+            .map(HazelcastVersion::of)
+            .toList();
+    if (!joined.isEmpty()) {
+      return joined.contains(version) ? JOIN : OTHER_VERSION;
     }
     return up.stream()
         .filter(member -> member.metadata().arbiterAddress().isPresent())

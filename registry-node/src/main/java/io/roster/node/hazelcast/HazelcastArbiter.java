@@ -14,6 +14,7 @@ import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.record.RecordStore;
+import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.MemberPort;
 import io.roster.node.names.internal.NameStore;
 import java.io.IOException;
@@ -53,7 +54,6 @@ public final class HazelcastArbiter implements AutoCloseable {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long FOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LOOKING_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
-  private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(5);
 
   private final HazelcastOptions options;
   private final Membership membership;
@@ -70,16 +70,22 @@ public final class HazelcastArbiter implements AutoCloseable {
   private final MemberPort port;
   private final ScheduledExecutorService thread;
   private final Failover failover;
+  private final Copies copies;
+  private final HazelcastVersion version = HazelcastVersion.local();
+  private final MixedVersions mixedVersions = new MixedVersions();
   private final AtomicLong rebuilds = new AtomicLong();
   private volatile @Nullable HazelcastInstance instance;
   private volatile boolean isLeaving;
   private volatile boolean closed;
+  private volatile @Nullable String leaveFailure;
   private volatile Predicate<NodeName> isRelayed = _ -> false;
 
   // Only the arbiter thread writes the following fields.
   private volatile InetSocketAddress address;
 
   private volatile ViewRepair repair;
+
+  private volatile boolean isWaitingForVersion;
 
   private @Nullable Thread search;
 
@@ -114,6 +120,7 @@ public final class HazelcastArbiter implements AutoCloseable {
         new HazelcastPartitions(membership, this::recordsUnavailableReason, records.migrations());
     this.maps = List.of(names.map(), records.map(), partitions.batches);
     this.port = new MemberPort(self.name(), options.security(), ticker);
+    this.copies = new Copies(self.name());
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("arbiter@" + self.name()).factory());
@@ -141,6 +148,13 @@ public final class HazelcastArbiter implements AutoCloseable {
    */
   public void relayed(Predicate<NodeName> isRelayed) {
     this.isRelayed = isRelayed;
+  }
+
+  /** Tells the arbiter that a link is up. If it is relayed, Hazelcast's connection may be cut. */
+  public void linked(NodeId peer) {
+    if (isRelayed.test(peer.name())) {
+      failover.linkRelayed(isRelayed);
+    }
   }
 
   /** Delays the founding of a Hazelcast cluster while this node may have others to meet. */
@@ -215,6 +229,11 @@ public final class HazelcastArbiter implements AutoCloseable {
     return running().isPresent();
   }
 
+  /** Whether the member has not joined since it found members with another version running. */
+  public boolean isWaitingForVersion() {
+    return isWaitingForVersion;
+  }
+
   private Optional<HazelcastInternals> running() {
     return Optional.ofNullable(instance)
         .filter(member -> member.getLifecycleService().isRunning())
@@ -229,6 +248,12 @@ public final class HazelcastArbiter implements AutoCloseable {
         && disagreement().isZero()
         && new HazelcastInternals(current).silentMembers().isEmpty()
         && current.getPartitionService().isClusterSafe();
+  }
+
+  /** Whether every entry has had its backups at some time since this member joined. */
+  public boolean hasReceivedCopies() {
+    var current = instance;
+    return current != null && copies.wereComplete(current);
   }
 
   /** The node ids of Hazelcast's members; empty until this member has joined. */
@@ -252,17 +277,24 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   /**
-   * Migrates this member's entries, then closes. Call it before leaving gossip, or the other
-   * members drop this one with its entries.
+   * Migrates this member's entries, then closes. Waits for as long as that makes progress. Call it
+   * before leaving gossip, or the other members drop this one with its entries.
    */
   public void leave() {
     isLeaving = true;
     membership.updateMetadata(metadata -> metadata.withArbiterReady(false));
     var current = instance;
     if (current != null) {
-      shutDown(current); // failures of other members are still handled meanwhile
+      // Failures of other members are still handled meanwhile.
+      leaveFailure = Departure.shutDown(current, ticker).orElse(null);
+      instance = null;
     }
     close();
+  }
+
+  /** Why {@link #leave} has not migrated all entries, if it has not. */
+  public Optional<String> leaveFailure() {
+    return Optional.ofNullable(leaveFailure);
   }
 
   @Override
@@ -331,6 +363,7 @@ public final class HazelcastArbiter implements AutoCloseable {
         return;
       }
       port.logRefusals();
+      mixedVersions.log(membership.members());
       maps.forEach(Batches::refuseOverdue);
       records.tick();
       partitions.tick();
@@ -355,7 +388,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     if (ticker.nowNanos() - notBeforeNanos < 0) {
       return;
     }
-    switch (Founding.decide(self, membership.members())) {
+    switch (Founding.decide(self, version, membership.members())) {
       case WAIT -> {}
       case OFFER -> {
         offeredNanos = ticker.nowNanos();
@@ -369,6 +402,11 @@ public final class HazelcastArbiter implements AutoCloseable {
         }
       }
       case JOIN -> startMember("joining");
+      case OTHER_VERSION -> {
+        isWaitingForVersion = true;
+        offeredNanos = ticker.nowNanos();
+        repair = ViewRepair.within(options.rebuildAfter());
+      }
     }
   }
 
@@ -394,8 +432,10 @@ public final class HazelcastArbiter implements AutoCloseable {
     }
     search = null;
     instance = started;
+    isWaitingForVersion = false;
     use(started);
     membership.updateMetadata(current -> announced(current, true));
+    failover.later(0, this::check);
   }
 
   private void membersChanged() {
@@ -490,6 +530,9 @@ public final class HazelcastArbiter implements AutoCloseable {
       internals.connect(readyAddresses());
       startMergeSearch(internals);
     }
+    if (views.missing().isEmpty() || !workingWithout().isEmpty()) {
+      copies.watch(current); // otherwise this member may be about to merge
+    }
     resumeHeartbeats(internals, views);
     var step = repair.compare(views, ticker.nowNanos());
     repair = step.next();
@@ -543,13 +586,18 @@ public final class HazelcastArbiter implements AutoCloseable {
     return membership.members().stream()
         .filter(member -> member.isUp() && !member.id().equals(self))
         .filter(member -> member.metadata().arbiterReady())
+        .filter(member -> HazelcastVersion.of(member).equals(version))
         .map(member -> member.metadata().arbiterAddress())
         .flatMap(Optional::stream)
         .toList();
   }
 
   private NodeMetadata announced(NodeMetadata metadata, boolean ready) {
-    return metadata.withArbiter(address).withArbiterReady(ready).withArbiterOutnumbered(false);
+    return version
+        .announcedIn(metadata)
+        .withArbiter(address)
+        .withArbiterReady(ready)
+        .withArbiterOutnumbered(false);
   }
 
   /** Chooses the port before the member starts, because gossip announces it. */
@@ -563,21 +611,8 @@ public final class HazelcastArbiter implements AutoCloseable {
     }
   }
 
-  /** Shuts down gracefully, or terminates after a timeout. */
-  private static void shutDown(HazelcastInstance instance) {
-    var graceful =
-        Thread.ofPlatform()
-            .daemon()
-            .name("arbiter-end")
-            .start(() -> instance.getLifecycleService().shutdown());
-    try {
-      if (!graceful.join(SHUTDOWN_MAX)) {
-        instance.getLifecycleService().terminate();
-      }
-    } catch (InterruptedException e) {
-      instance.getLifecycleService().terminate();
-      Thread.currentThread().interrupt();
-    }
+  private void shutDown(HazelcastInstance member) {
+    var _ = Departure.shutDown(member, ticker);
   }
 
   private record OnMembershipChange(Runnable action) implements MembershipListener {

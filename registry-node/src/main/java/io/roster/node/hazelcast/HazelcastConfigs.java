@@ -13,6 +13,7 @@ import com.hazelcast.spi.discovery.integration.DiscoveryService;
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.memory.Partitions;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 
 /** The configuration of the embedded member. */
@@ -34,6 +35,15 @@ final class HazelcastConfigs {
    * version that has no {@link CopyService}.
    */
   static final String SHARDS_ATTRIBUTE = "roster.shards";
+
+  /**
+   * Hazelcast rejects a partition that takes longer to arrive, and would do so at every attempt. A
+   * partition can take 0.7 % of the heap and two move at once, so two seconds for each GiB need a
+   * network of 8 MB/s. It is no longer, because a partition takes no writes while a lost migration
+   * is awaited.
+   */
+  static final Duration MIGRATION_TIMEOUT =
+      Duration.ofSeconds(Math.clamp(Runtime.getRuntime().maxMemory() >> 29, 2, 60));
 
   private static final String LOGGING = "hazelcast.logging.type";
 
@@ -69,7 +79,11 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.operation.backup.timeout.millis", "2000"),
           Map.entry("hazelcast.operation.fail.on.indeterminate.state", "true"),
           Map.entry("hazelcast.invocation.retry.pause.millis", "100"),
-          Map.entry("hazelcast.partition.migration.timeout", "2"),
+          Map.entry(
+              "hazelcast.partition.migration.timeout",
+              String.valueOf(MIGRATION_TIMEOUT.toSeconds())),
+          // Departure ends the wait sooner, and reports it.
+          Map.entry("hazelcast.graceful.shutdown.max.wait", "3600"),
           Map.entry("hazelcast.slow.operation.detector.enabled", "false"),
           Map.entry("hazelcast.health.monitoring.level", "OFF"),
           Map.entry("hazelcast.operation.thread.count", "2"),

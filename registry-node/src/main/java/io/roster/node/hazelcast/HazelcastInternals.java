@@ -112,6 +112,10 @@ record HazelcastInternals(HazelcastInstance instance) {
     }
   }
 
+  ReplicaTable replicaTable() {
+    return new ReplicaTable(node());
+  }
+
   int partition(String key) {
     return engine().getPartitionService().getPartitionId(key);
   }

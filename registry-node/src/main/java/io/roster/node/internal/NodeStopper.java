@@ -2,7 +2,9 @@ package io.roster.node.internal;
 
 import io.roster.core.identity.Pid;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.hazelcast.internal.HazelcastVersion;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -11,10 +13,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * The steps that stop a node. They block, within the timeouts of the options, and ignore
- * interrupts.
+ * The steps that stop a node. They block, within the timeouts of the options plus the time to hand
+ * over the node's copies, and ignore interrupts.
  */
 public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStopper.class);
@@ -79,12 +82,14 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   /** Processes get half of the timeout, which leaves time for the parts. */
   private void stop(Set<Pid> callers, Runnable afterProcesses) {
     var timeout = options.stopTimeout();
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long startNanos = System.nanoTime();
+    var rest = timeout.dividedBy(2);
     try {
       parts.services().stopProcesses(timeout.dividedBy(2), callers);
-      afterProcesses.run();
+      rest = timeout.minusNanos(System.nanoTime() - startNanos);
+      afterProcesses.run(); // has its own limits, and may take longer than the timeout
     } finally {
-      stopParts(Duration.ofNanos(deadline - System.nanoTime()));
+      stopParts(rest);
     }
   }
 
@@ -101,8 +106,25 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
     }
   }
 
-  private void announceLeave() {
+  /** Why states may have been lost by the leave, if that is so. A database loses none. */
+  public Optional<String> leaveFailure() {
+    return parts.arbiter().leaveFailure().filter(_ -> parts.fleet().storeStatus().isEmpty());
+  }
+
+  private void handOverCopies() {
+    var node = parts.system().node();
+    if (parts.fleet().storeStatus().isEmpty()
+        && parts.arbiter().members().size() == 1
+        && HazelcastVersion.areMixed(parts.membership().members())) {
+      LOG.error("{}: its states are lost, because no other node has its Hazelcast version", node);
+    }
     parts.arbiter().leave();
+    var level = leaveFailure().isPresent() ? Level.ERROR : Level.WARN;
+    parts.arbiter().leaveFailure().ifPresent(why -> LOG.atLevel(level).log("{}: {}", node, why));
+  }
+
+  private void announceLeave() {
+    handOverCopies();
     // The other nodes close their links now. Reconnecting would look like a rejoin.
     parts.transport().stopLinking();
     try {

@@ -10,6 +10,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import java.lang.reflect.Proxy;
@@ -23,6 +24,8 @@ class GossipDrivenTest {
 
   private static final InetSocketAddress ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+
+  private static final HazelcastVersion VERSION = new HazelcastVersion("5.7");
 
   private static NodeId id(String name) {
     return new NodeId(new NodeName(name), 1);
@@ -45,8 +48,17 @@ class GossipDrivenTest {
       var members =
           List.of(member("a", MemberState.ALIVE, false), member("b", MemberState.ALIVE, false));
 
-      assertThat(Founding.decide(id("a"), members)).isEqualTo(Founding.FOUND);
-      assertThat(Founding.decide(id("b"), members)).isEqualTo(Founding.WAIT);
+      assertThat(Founding.decide(id("a"), VERSION, members)).isEqualTo(Founding.FOUND);
+      assertThat(Founding.decide(id("b"), VERSION, members)).isEqualTo(Founding.WAIT);
+    }
+
+    @Test
+    void a_node_waits_while_only_members_of_another_version_run() {
+      var members =
+          List.of(member("a", MemberState.ALIVE, false), member("b", MemberState.ALIVE, true));
+
+      assertThat(Founding.decide(id("a"), new HazelcastVersion("5.8"), members))
+          .isEqualTo(Founding.OTHER_VERSION);
     }
 
     @Test
@@ -54,7 +66,7 @@ class GossipDrivenTest {
       var members =
           List.of(member("a", MemberState.ALIVE, false), member("b", MemberState.ALIVE, true));
 
-      assertThat(Founding.decide(id("a"), members)).isEqualTo(Founding.JOIN);
+      assertThat(Founding.decide(id("a"), VERSION, members)).isEqualTo(Founding.JOIN);
     }
 
     @Test
@@ -62,23 +74,23 @@ class GossipDrivenTest {
       var members =
           List.of(member("a", MemberState.DEAD, true), member("b", MemberState.ALIVE, false));
 
-      assertThat(Founding.decide(id("b"), members)).isEqualTo(Founding.FOUND);
+      assertThat(Founding.decide(id("b"), VERSION, members)).isEqualTo(Founding.FOUND);
     }
 
     @Test
     void a_node_that_withdrew_waits_for_the_next_candidate() {
       var members = List.of(withdrawn("a"), member("b", MemberState.ALIVE, false));
 
-      assertThat(Founding.decide(id("b"), members)).isEqualTo(Founding.FOUND);
-      assertThat(Founding.decide(id("a"), members)).isEqualTo(Founding.WAIT);
+      assertThat(Founding.decide(id("b"), VERSION, members)).isEqualTo(Founding.FOUND);
+      assertThat(Founding.decide(id("a"), VERSION, members)).isEqualTo(Founding.WAIT);
     }
 
     @Test
     void all_nodes_offer_again_if_no_candidate_is_left() {
       var members = List.of(withdrawn("a"), withdrawn("b"), member("c", MemberState.DEAD, false));
 
-      assertThat(Founding.decide(id("a"), members)).isEqualTo(Founding.OFFER);
-      assertThat(Founding.decide(id("b"), members)).isEqualTo(Founding.OFFER);
+      assertThat(Founding.decide(id("a"), VERSION, members)).isEqualTo(Founding.OFFER);
+      assertThat(Founding.decide(id("b"), VERSION, members)).isEqualTo(Founding.OFFER);
     }
 
     private static Member withdrawn(String name) {

@@ -133,7 +133,8 @@ class WorkerCheckerTest {
     "ROLLING, 1000, true", "ROLLING, 1001, false",
     "STORE_CUT, 5000, true", "STORE_CUT, 5001, false",
     "KILL_ALL, 60000, true", "STORE_KILL, 60000, true",
-    "LINK, 60000, true",
+    "LINK, 5000, true", "LINK, 5001, false",
+    "LINK_HEAL, 5000, true", "LINK_HEAL, 5001, false",
   })
   void a_reply_may_take_as_long_as_its_fault_allows(Kind kind, int millis, boolean passes) {
     steps.add(step(kind, 10_000));

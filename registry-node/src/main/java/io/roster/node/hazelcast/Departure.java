@@ -1,0 +1,85 @@
+package io.roster.node.hazelcast;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.roster.core.time.Ticker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Shuts a member down, and waits for as long as its partitions keep moving to other members. */
+final class Departure {
+
+  /** Covers a migration that times out, Hazelcast's pause after it, and the next attempt. */
+  static final Duration STALL_MAX = HazelcastConfigs.MIGRATION_TIMEOUT.plusSeconds(8);
+
+  static final Duration TOTAL_MAX = Duration.ofMinutes(10);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration STOP_MAX = Duration.ofSeconds(5);
+
+  private Departure() {}
+
+  /** Blocks, and ignores interrupts. Returns why copies were not handed over, if any were not. */
+  static Optional<String> shutDown(HazelcastInstance member, Ticker ticker) {
+    ReplicaTable partitions;
+    try {
+      partitions = new HazelcastInternals(member).replicaTable();
+    } catch (HazelcastInstanceNotActiveException e) {
+      return Optional.empty();
+    }
+    var thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name("arbiter-end")
+            .start(() -> member.getLifecycleService().shutdown());
+    // A member that shuts down gets no migration events, so progress is read from its table.
+    var stall = await(() -> hasEnded(thread, POLL), partitions::replicas, ticker);
+    if (stall.isEmpty()) {
+      return stall;
+    }
+    int held = partitions.held();
+    // Not terminate(), which would wait for the lock that the running shutdown holds.
+    partitions.abandonHandOver();
+    var _ = hasEnded(thread, STOP_MAX);
+    return Optional.of(
+        "gave up handing over this node's copies of %d partitions: %s"
+            .formatted(held, stall.get()));
+  }
+
+  /**
+   * Waits until {@code isOver}, which may block briefly. Returns why it has stopped waiting before.
+   *
+   * @param replicas changes with each migration that succeeds
+   */
+  static Optional<String> await(BooleanSupplier isOver, Supplier<List<?>> replicas, Ticker ticker) {
+    long startNanos = ticker.nowNanos();
+    long progressNanos = startNanos;
+    List<?> before = replicas.get();
+    while (!isOver.getAsBoolean()) {
+      long now = ticker.nowNanos();
+      List<?> current = replicas.get();
+      if (!current.equals(before)) {
+        before = current;
+        progressNanos = now;
+      }
+      if (now - progressNanos >= STALL_MAX.toNanos()) {
+        return Optional.of(
+            "no partition has moved for %d s"
+                .formatted(Duration.ofNanos(now - progressNanos).toSeconds()));
+      }
+      if (now - startNanos >= TOTAL_MAX.toNanos()) {
+        return Optional.of("not done after %d minutes".formatted(TOTAL_MAX.toMinutes()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean hasEnded(Thread thread, Duration within) {
+    Uninterruptibles.joinUninterruptibly(thread, within);
+    return !thread.isAlive();
+  }
+}

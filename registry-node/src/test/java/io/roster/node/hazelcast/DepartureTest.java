@@ -1,0 +1,43 @@
+package io.roster.node.hazelcast;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class DepartureTest {
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final AtomicLong seconds = new AtomicLong();
+
+  @Test
+  void it_waits_for_as_long_as_partitions_move() {
+    assertThat(await(300, 300)).isEmpty();
+    assertThat(seconds).hasValue(300);
+  }
+
+  @Test
+  void it_gives_up_when_they_have_stopped_moving() {
+    long stall = Departure.STALL_MAX.toSeconds();
+
+    assertThat(await(60, NEVER)).contains("no partition has moved for " + stall + " s");
+    assertThat(seconds).hasValue(60 + stall);
+  }
+
+  @Test
+  void it_gives_up_if_they_move_without_end() {
+    assertThat(await(NEVER, NEVER)).contains("not done after 10 minutes");
+  }
+
+  /** A partition moves every five seconds until {@code lastMove}. */
+  private Optional<String> await(long lastMove, long end) {
+    return Departure.await(
+        () -> seconds.incrementAndGet() >= end,
+        () -> List.of(Math.min(seconds.get(), lastMove) / 5),
+        () -> Duration.ofSeconds(seconds.get()).toNanos());
+  }
+}
