@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Shuts a member down, and waits for as long as its partitions keep moving to other members. */
@@ -22,6 +23,24 @@ final class Departure {
   private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
   private Departure() {}
+
+  /** Waits until the member has passed on what it saved in a merge. Returns why it has not. */
+  static Optional<String> awaitMerge(IntSupplier unjoined, Ticker ticker) {
+    BooleanSupplier isOver =
+        () -> {
+          if (unjoined.getAsInt() > 0) {
+            Uninterruptibles.sleepUninterruptibly(POLL);
+          }
+          return unjoined.getAsInt() == 0;
+        };
+    return await(isOver, () -> List.of(unjoined.getAsInt()), ticker)
+        .map(why -> gaveUp(unjoined.getAsInt(), why));
+  }
+
+  private static String gaveUp(int partitions, String why) {
+    return "gave up handing over this node's copies of %d partitions: %s"
+        .formatted(partitions, why);
+  }
 
   /** Blocks, and ignores interrupts. Returns why copies were not handed over, if any were not. */
   static Optional<String> shutDown(HazelcastInstance member, Ticker ticker) {
@@ -45,9 +64,7 @@ final class Departure {
     // Not terminate(), which would wait for the lock that the running shutdown holds.
     partitions.abandonHandOver();
     var _ = hasEnded(thread, STOP_MAX);
-    return Optional.of(
-        "gave up handing over this node's copies of %d partitions: %s"
-            .formatted(held, stall.get()));
+    return Optional.of(gaveUp(held, stall.get()));
   }
 
   /**

@@ -246,6 +246,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     return current != null
         && current.getLifecycleService().isRunning()
         && disagreement().isZero()
+        && partitions.unjoined() == 0
         && new HazelcastInternals(current).silentMembers().isEmpty()
         && current.getPartitionService().isClusterSafe();
   }
@@ -253,7 +254,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   /** Whether every entry has had its backups at some time since this member joined. */
   public boolean hasReceivedCopies() {
     var current = instance;
-    return current != null && copies.wereComplete(current);
+    return current != null && copies.wereComplete(current) && partitions.unjoined() == 0;
   }
 
   /** The node ids of Hazelcast's members; empty until this member has joined. */
@@ -281,12 +282,13 @@ public final class HazelcastArbiter implements AutoCloseable {
    * before leaving gossip, or the other members drop this one with its entries.
    */
   public void leave() {
+    leaveFailure = Departure.awaitMerge(partitions::unjoined, ticker).orElse(null);
     isLeaving = true;
     membership.updateMetadata(metadata -> metadata.withArbiterReady(false));
     var current = instance;
     if (current != null) {
       // Failures of other members are still handled meanwhile.
-      leaveFailure = Departure.shutDown(current, ticker).orElse(null);
+      leaveFailure = Departure.shutDown(current, ticker).orElse(leaveFailure);
       instance = null;
     }
     close();

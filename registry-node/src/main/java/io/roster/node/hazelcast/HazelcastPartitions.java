@@ -105,6 +105,11 @@ final class HazelcastPartitions implements Partitions {
     later.shutdown();
   }
 
+  /** The number of copies from before a merge that only this node has. */
+  int unjoined() {
+    return copies.saved.size();
+  }
+
   /** Goes on joining the saved copies. */
   void tick() {
     for (CopyService.Saved next : copies.saved) {

@@ -2,6 +2,7 @@ package io.roster.node.hazelcast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.time.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,14 @@ class DepartureTest {
   @Test
   void it_gives_up_if_they_move_without_end() {
     assertThat(await(NEVER, NEVER)).contains("not done after 10 minutes");
+  }
+
+  @Test
+  void it_reports_the_copies_that_a_merge_has_left_on_this_node() {
+    Ticker fast = () -> Duration.ofSeconds(seconds.addAndGet(60)).toNanos();
+
+    assertThat(Departure.awaitMerge(() -> 0, fast)).isEmpty();
+    assertThat(Departure.awaitMerge(() -> 3, fast).orElseThrow()).contains("of 3 partitions");
   }
 
   /** A partition moves every five seconds until {@code lastMove}. */
