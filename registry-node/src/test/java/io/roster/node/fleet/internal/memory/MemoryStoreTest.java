@@ -1,0 +1,260 @@
+package io.roster.node.fleet.internal.memory;
+
+import static io.roster.node.fleet.internal.memory.StoreUser.TYPE;
+import static io.roster.node.fleet.internal.memory.StoreUser.id;
+import static io.roster.node.fleet.internal.memory.StoreUser.nextMicros;
+import static io.roster.node.fleet.internal.memory.StoreUser.shardOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Change.Kind;
+import io.roster.node.fleet.internal.store.Change.Result;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.proto.memory.wire.MemoryFact;
+import io.roster.proto.memory.wire.MemoryOutcome;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemoryStoreTest {
+
+  private static final ProcessName CART = id(1);
+  private static final ProcessName JOB = new ProcessName("job");
+
+  private final LocalPartitions partitions = new LocalPartitions();
+  private final StoreUser a = StoreUser.on("a", partitions);
+  private final StoreUser b = StoreUser.on("b", partitions);
+
+  @Test
+  void only_the_latest_lease_writes_or_confirms() {
+    a.write(CART, "one");
+    Change write = a.change(CART, Kind.PUT, "two");
+    Change confirm = a.change(CART, Kind.CONFIRM, "");
+
+    assertThat(b.read(CART)).containsExactly("one");
+
+    assertThat(List.of(a.commit(write), a.commit(confirm))).containsOnly(Result.FENCED);
+    assertThat(b.read(CART)).containsExactly("one");
+  }
+
+  @Test
+  void a_repeated_write_applies_once_and_a_late_one_revives_nothing() {
+    Change first = a.change(CART, Kind.PUT, "one");
+    assertThat(List.of(a.commit(first), a.commit(first.repeated()))).containsOnly(Result.COMMITTED);
+    assertThat(a.load(CART).version()).isEqualTo(1);
+
+    assertThat(a.commit(a.change(CART, Kind.ERASE, ""))).isEqualTo(Result.COMMITTED);
+
+    assertThat(a.commit(first)).isEqualTo(Result.CONFLICT);
+    assertThat(b.read(CART)).isEmpty();
+    assertThat(partitions.bytes()).as("the next epoch needs no erased row").isZero();
+  }
+
+  @Test
+  void pages_list_each_id_once_in_the_order_of_its_bytes() throws StoreException {
+    var names = new ArrayList<>(IntStream.range(0, 3_000).mapToObj(StoreUser::id).toList());
+    // Many of one partition in a row, so that its share of a page is not enough.
+    IntStream.range(0, 20_000)
+        .mapToObj(i -> new ProcessName(TYPE + "/z" + i))
+        .filter(name -> Keys.partition(name) == 0)
+        .forEach(names::add);
+    names.addAll(List.of(new ProcessName(TYPE + "/\uFB00"), new ProcessName(TYPE + "/😀")));
+    names.forEach(name -> a.write(name, "x"));
+    a.declare(new ProcessName(TYPE + "/declared"), "");
+
+    var listed = new ArrayList<ProcessName>();
+    for (var page = a.store.scan(TYPE, "", 200);
+        !page.isEmpty();
+        page = a.store.scan(TYPE, listed.getLast().value(), 200)) {
+      page.forEach(row -> listed.add(row.name()));
+    }
+
+    names.sort(
+        Comparator.comparing(
+            name -> ByteString.copyFromUtf8(name.value()),
+            ByteString.unsignedLexicographicalComparator()));
+    assertThat(listed).isEqualTo(names);
+    assertThat(a.store.counts()).isEqualTo(Map.of(TYPE, (long) names.size()));
+  }
+
+  @Test
+  void a_lost_state_does_not_start_empty_until_it_is_deleted_or_the_loss_is_accepted()
+      throws StoreException {
+    a.write(CART, "one");
+    a.write(id(2), "two");
+
+    partitions.lose(_ -> true);
+
+    assertThat(b.load(CART).isLost()).isTrue();
+    assertThat(b.survey().lost()).isEqualTo(Partitions.COUNT);
+    assertThat(StoreUser.on("new", partitions).load(CART).isLost()).isTrue();
+    b.delete(CART);
+    assertThat(b.load(CART).isLost()).isFalse();
+    assertThat(b.load(id(2)).isLost()).isTrue();
+
+    b.store.census.acceptLoss();
+    assertThat(b.load(id(2)).isLost()).isFalse();
+    assertThat(b.survey().lost()).isZero();
+  }
+
+  @Test
+  void a_running_worker_restores_its_lost_row() {
+    a.write(CART, "x".repeat(1_000));
+    Change next = a.change(CART, Kind.PUT, "x".repeat(1_000) + "y");
+
+    partitions.lose(_ -> true);
+
+    assertThat(a.commit(next)).isEqualTo(Result.COMMITTED);
+    assertThat(b.read(CART)).containsExactly("x".repeat(1_000) + "y");
+  }
+
+  @Test
+  void a_declared_worker_outlasts_its_partition_and_is_not_new() throws StoreException {
+    Header declared = a.declare(JOB, "args");
+    a.survey();
+
+    partitions.lose(_ -> true);
+
+    assertThat(a.store.headers()).containsExactly(declared);
+    assertThat(a.declare(JOB, "other")).isEqualTo(declared);
+    a.survey();
+    assertThat(b.load(JOB)).isEqualTo(Row.lost(ByteString.copyFromUtf8("args")));
+    assertThat(b.load(b.declare(new ProcessName("next"), "").shard().key()).isLost()).isFalse();
+  }
+
+  @Test
+  void saved_declarations_return_unless_any_node_has_saved_their_end() throws StoreException {
+    a.declare(JOB, "");
+    a.declare(new ProcessName("other"), "");
+    var outdated = b.survey().declared();
+    a.delete(JOB);
+    var current = a.survey().declared();
+
+    for (var files : List.of(List.of(outdated, current), List.of(current, outdated))) {
+      StoreUser next = StoreUser.on("a", new LocalPartitions());
+      for (var file : files) {
+        next.store.census.revive(file, Optional.empty());
+      }
+      assertThat(next.store.headers()).map(it -> it.shard().name()).containsExactly("other");
+    }
+  }
+
+  @Test
+  void the_latest_count_of_a_loss_shows_until_it_is_accepted() throws StoreException {
+    long counted = nextMicros();
+    a.store.census.reportLoss(60, counted);
+    b.store.census.reportLoss(90, counted - 1);
+    assertThat(b.survey().lostAtStop()).isEqualTo(60);
+
+    a.store.census.acceptLoss();
+    b.store.census.reportLoss(60, counted);
+
+    assertThat(b.survey().lostAtStop()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 100", "3, 100", "4, 100", "7, 200"})
+  void it_is_full_when_the_survivors_of_one_death_would_be(int nodes, int states) {
+    int rowBytes = 200 + id(1_000).value().length() + 1;
+    var user = new StoreUser("a", new StoreUser.Direct(partitions, 100L * rowBytes, nodes));
+    user.survey();
+
+    IntStream.range(1, states).forEach(i -> user.write(id(1_000 + i), "x"));
+    assertThat(user.store.census.isFull()).isFalse();
+
+    user.write(id(1_000), "x");
+    user.write(id(2_000), "x");
+    assertThat(user.store.census.isFull()).isTrue();
+  }
+
+  @Test
+  void a_backup_that_applies_the_facts_equals_its_primary() {
+    var primary = new PartitionCopy(() -> 7);
+    var backup = new PartitionCopy(() -> 8);
+    var sent = new ArrayList<MemoryFact>();
+    var user = new StoreUser("a", new Replicating(primary, sent));
+    user.survey();
+    user.write(CART, "x".repeat(10_000));
+    user.declare(JOB, "args");
+    user.write(JOB, "job");
+    user.write(id(2), "two");
+    user.delete(id(2));
+    backup.apply(sent);
+    sent.clear();
+
+    user.write(CART, "x".repeat(10_000) + "y");
+    backup.apply(sent);
+
+    assertThat(sent.stream().mapToInt(MemoryFact::getSerializedSize).sum()).isLessThan(200);
+    assertThat(backup.snapshot()).isEqualTo(primary.snapshot());
+    assertThat(backup.bytes()).isEqualTo(primary.bytes());
+  }
+
+  /** One copy serves as every partition. */
+  private record Replicating(PartitionCopy primary, List<MemoryFact> sent) implements Partitions {
+
+    @Override
+    public void submit(Request request, Consumer<MemoryOutcome> done) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<MemoryOutcome> call(List<Request> requests) {
+      var executed = primary.execute(Lists.transform(requests, Request::command), nextMicros());
+      sent.addAll(executed.facts());
+      return executed.outcomes();
+    }
+
+    @Override
+    public NodeTable.Side side() {
+      return NodeTable.Side.NONE;
+    }
+
+    @Override
+    public boolean isFounder() {
+      return true;
+    }
+
+    @Override
+    public long localBytes() {
+      return 0;
+    }
+
+    @Override
+    public long bytesMax() {
+      return Long.MAX_VALUE;
+    }
+  }
+
+  @Test
+  void an_insert_never_overwrites() throws StoreException {
+    a.write(CART, "one");
+    Change running = a.change(id(2), Kind.PUT, "new");
+
+    var results = a.store.insert(List.of(row(CART, "one"), row(CART, "other"), row(id(2), "two")));
+
+    assertThat(results)
+        .containsExactly(Imported.Result.SAME, Imported.Result.DIFFERENT, Imported.Result.CREATED);
+    assertThat(a.commit(running)).isEqualTo(Result.CONFLICT);
+    assertThat(a.own(shardOf(id(2)))).isEqualTo(running.lease());
+  }
+
+  private static Imported row(ProcessName name, String state) {
+    var bytes = Optional.of(ByteString.copyFromUtf8(state));
+    return new Imported(TYPE, name, Optional.empty(), bytes, List.of());
+  }
+}
