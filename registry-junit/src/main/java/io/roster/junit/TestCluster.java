@@ -457,7 +457,7 @@ public final class TestCluster implements AutoCloseable {
     return requireNonNull(handles.get(node));
   }
 
-  private TestNode find(String name) {
+  TestNode find(String name) {
     return topology.nodes().stream()
         .filter(node -> node.name().value().equals(name))
         .findAny()

@@ -11,8 +11,8 @@ import io.roster.junit.Scripted.Message;
 import io.roster.node.RosterNode;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.StoreAccess;
 import io.roster.node.internal.export.Exporter;
 import io.roster.node.internal.export.Importer;
 import io.roster.worker.Durability;
@@ -42,11 +42,11 @@ class FreezeTest {
   }
 
   private static TestCluster start(int nodes, RosterModule... modules) {
-    return TestCluster.start(nodes, RosterCluster.DATABASE, modules);
+    return TestCluster.start(nodes, modules);
   }
 
-  private static StoreAccess access(RosterNode node) {
-    return ((NodeFleet) node.fleet()).storeAccess().orElseThrow();
+  private static ExportAccess access(RosterNode node) {
+    return ((NodeFleet) node.fleet()).exportAccess().orElseThrow();
   }
 
   private static void setFrozen(TestCluster cluster, boolean isOn) throws InterruptedException {
@@ -55,7 +55,7 @@ class FreezeTest {
   }
 
   private static Exporter exporter(TestCluster cluster) throws Exception {
-    return new Exporter((NodeFleet) cluster.node().fleet(), access(cluster.node()), true);
+    return new Exporter(access(cluster.node()), true);
   }
 
   private static Importer.Report copy(Exporter from, TestCluster to) throws Exception {
@@ -88,6 +88,7 @@ class FreezeTest {
     try (var cluster = start(2, type)) {
       var worker = cluster.worker(type, "1");
       var _ = write(worker, "before").orElseThrow();
+      cluster.settle();
       var process = cluster.node().names().whereis(type.nameOf("1"));
 
       setFrozen(cluster, true);
@@ -107,7 +108,7 @@ class FreezeTest {
   void an_export_has_the_states_that_were_not_stored_yet(Durability durability) throws Exception {
     var type = words.perId.withDurability(durability);
     List<String> ids = Stream.iterate(0, n -> n + 1).limit(20).map(String::valueOf).toList();
-    try (var from = start(2, type);
+    try (var from = TestCluster.start(2, RosterCluster.DATABASE, type);
         var to = start(1, type)) {
       ids.forEach(id -> write(from.worker(type, id), "one").orElseThrow());
       ids.forEach(id -> write(from.worker(type, id), "two").orElseThrow());
@@ -226,6 +227,18 @@ class FreezeTest {
       cluster.leave("a");
       assertRefused(write(cluster.worker(words.perId, "1"), "during"));
       assertThat(copy(exporter(cluster), cluster).same()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void an_export_fails_while_states_are_lost() throws Exception {
+    try (var cluster = start(1, words.perId)) {
+      var _ = write(cluster.worker(words.perId, "1"), "before").orElseThrow();
+      var running = new Exporter(access(cluster.node("a")), false);
+
+      cluster.find("a").stores.side.partitions.lose(partition -> partition == 7);
+
+      assertThatThrownBy(() -> copy(running, cluster)).hasMessageContaining("states are lost");
     }
   }
 

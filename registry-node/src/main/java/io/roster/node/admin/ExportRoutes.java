@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.roster.net.membership.MemberState;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
-import io.roster.node.fleet.internal.StoreAccess;
+import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.export.Exporter;
@@ -45,7 +45,7 @@ final class ExportRoutes {
     boolean needsFreeze = isSet(request, "frozen");
     return limited(
         () -> {
-          var export = new Exporter(parts.fleet(), access(), needsFreeze);
+          var export = new Exporter(access(), needsFreeze);
           try {
             export.writeTo(streams.response(), cluster);
           } catch (IOException _) {
@@ -62,7 +62,7 @@ final class ExportRoutes {
 
   private Object setFrozen(boolean isOn) throws InterruptedException {
     boolean wasFrozen = access().setFrozen(isOn);
-    StoreAccess.Agreement agreement = access().awaitAgreement();
+    ExportAccess.Agreement agreement = access().awaitAgreement();
     if (agreement.isFrozen() != isOn) {
       return Answer.conflict("another command has changed the freeze meanwhile");
     }
@@ -75,10 +75,10 @@ final class ExportRoutes {
     return Map.of("frozen", isOn, "wasFrozen", wasFrozen, "unreached", unreached);
   }
 
-  private StoreAccess access() {
+  private ExportAccess access() {
     return parts
         .fleet()
-        .storeAccess()
+        .exportAccess()
         .orElseThrow(() -> new IllegalStateException("the cluster's upgrade is not complete"));
   }
 

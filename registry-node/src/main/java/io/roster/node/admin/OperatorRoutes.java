@@ -10,7 +10,7 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
-import io.roster.node.fleet.internal.StoreAccess;
+import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.text.Words;
@@ -68,7 +68,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   }
 
   private boolean isFrozen() {
-    return parts.fleet().storeAccess().filter(StoreAccess::isFrozen).isPresent();
+    return parts.fleet().exportAccess().filter(ExportAccess::isFrozen).isPresent();
   }
 
   private Object call(Request request) {

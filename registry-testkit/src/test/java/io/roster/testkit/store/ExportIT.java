@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code roster export} and {@code roster import} between real nodes. */
 @Timeout(300)
@@ -128,7 +130,7 @@ class ExportIT {
 
   @Test
   void workers_move_between_stores_and_numbers_of_shards() throws Exception {
-    RosterNode first = start(sqlite("first"));
+    RosterNode first = start(NodeOptions.loopback("first"));
     List<String> ids = IntStream.range(0, 1_100).mapToObj(n -> "é" + n).toList();
     inParallel(ids.stream().map(id -> () -> append(first, id, id).orElseThrow()));
     var _ = append(first, "large", "x".repeat(5 << 20)).orElseThrow();
@@ -136,7 +138,7 @@ class ExportIT {
     var _ = append(first, "diary", " diary").orElseThrow();
 
     RosterNode last = first;
-    for (var options : List.of(sqlite("last").withStoreShards(7))) {
+    for (var options : List.of(sqlite("sql").withStoreShards(7), NodeOptions.loopback("last"))) {
       String file = file(options.name() + ".roster");
       assertThat(roster(last, "export", "--json", file).count("workers")).isEqualTo(1_102);
       last = start(options);
@@ -150,14 +152,14 @@ class ExportIT {
     assertThat(length(target, "large")).isEqualTo(5 << 20);
     assertThat(inParallel(ids.stream().map(id -> () -> length(target, id))))
         .isEqualTo(ids.stream().map(String::length).toList());
-    assertThatThrownBy(() -> start(sqlite("last").withStoreShards(8)))
+    assertThatThrownBy(() -> start(sqlite("sql").withStoreShards(8)))
         .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("expected 8 shards (roster.store-shards), got: 7");
   }
 
   @Test
   void a_frozen_export_has_exactly_the_acknowledged_writes() throws Exception {
-    RosterNode from = start(sqlite("from"));
+    RosterNode from = start(NodeOptions.loopback("from"));
     RosterNode to = start(sqlite("to"));
     var writes = new AtomicInteger();
     var writers = Executors.newVirtualThreadPerTaskExecutor();
@@ -174,6 +176,7 @@ class ExportIT {
       assertThat(length(to, "" + id)).isEqualTo(acknowledged.get(id).get());
     }
     assertThat(roster(from, "doctor").out()).contains("'roster unfreeze' ends that");
+    assertThat(roster(from, "members").out()).contains("frozen for an export");
     assertThat(roster(from, "workers", "stop", "notes/1").err()).contains("frozen");
     assertThat(roster(from, "unfreeze").out()).contains("takes writes again");
     assertThat(append(from, "new", "x").orElseThrow()).isEqualTo(1);
@@ -190,9 +193,10 @@ class ExportIT {
     }
   }
 
-  @Test
-  void only_replace_overwrites_a_state() throws Exception {
-    RosterNode node = start(sqlite("a"));
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void only_replace_overwrites_a_state(boolean isInMemory) throws Exception {
+    RosterNode node = start(isInMemory ? NodeOptions.loopback("a") : sqlite("a"));
     var _ = node.fleet().start("diary", DIARY, "").orElseThrow();
     Stream.of("diary", "1", "2").forEach(id -> append(node, id, "x").orElseThrow());
     assertThat(roster(node, "export", file("f")).code()).isZero();

@@ -28,7 +28,8 @@ final class Findings {
       int unreachable,
       int moving,
       int cannotStart,
-      StoredStates states) {}
+      StoredStates states,
+      boolean isFrozen) {}
 
   private record Finding(String level, String text) {}
 
@@ -104,6 +105,10 @@ final class Findings {
 
   private void addStateFailures() {
     var states = workers.states;
+    add(
+        workers.isFrozen,
+        "bad",
+        "the cluster is frozen for an export: 'roster unfreeze' ends that");
     states.lostProblem().ifPresent(text -> add(true, "bad", text));
     states.lostAtStopProblem().ifPresent(text -> add(true, "bad", text));
     states.fillProblem().ifPresent(text -> add(states.isFull(), "bad", text));

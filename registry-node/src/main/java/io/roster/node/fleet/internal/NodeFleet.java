@@ -113,8 +113,8 @@ public interface NodeFleet extends Fleet {
    */
   default void acceptLoss() {}
 
-  /** For exports and imports. Empty while the workers do not run on shards. */
-  default Optional<StoreAccess> storeAccess() {
+  /** For exports and imports. Empty while nodes of an earlier version may run the workers. */
+  default Optional<ExportAccess> exportAccess() {
     return Optional.empty();
   }
 

@@ -247,8 +247,9 @@ public final class ShardFleet implements NodeFleet {
   }
 
   @Override
-  public Optional<StoreAccess> storeAccess() {
-    return Optional.of(new StoreAccess(host, this::delete));
+  public Optional<ExportAccess> exportAccess() {
+    return Optional.of(new ExportAccess(host, this::delete))
+        .filter(_ -> host.setup.mayRun().getAsBoolean());
   }
 
   private void delete(ProcessName name) {

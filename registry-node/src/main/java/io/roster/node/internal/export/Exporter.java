@@ -1,8 +1,7 @@
 package io.roster.node.internal.export;
 
 import com.google.common.collect.Sets;
-import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.StoreAccess;
+import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.export.wire.ExportInfo;
 import io.roster.node.internal.export.wire.ExportWriter;
@@ -14,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** One export on a node. It is complete only if nothing can be missing from it. */
 public final class Exporter {
 
-  private final NodeFleet fleet;
-  private final StoreAccess access;
-  private final StoreAccess.@Nullable Agreement freeze;
+  private final ExportAccess access;
+  private final ExportAccess.@Nullable Agreement freeze;
   private final StoreScan scan;
 
   /**
@@ -25,13 +23,11 @@ public final class Exporter {
    * @param needsFreeze whether all nodes must be frozen from now until its end
    * @throws IllegalStateException if it cannot begin
    */
-  public Exporter(NodeFleet fleet, StoreAccess access, boolean needsFreeze)
+  public Exporter(ExportAccess access, boolean needsFreeze)
       throws StoreException, InterruptedException {
-    this.fleet = fleet;
     this.access = access;
     freeze = needsFreeze ? awaitFreeze() : null;
-    requireAllStates();
-    scan = new StoreScan(access.store());
+    scan = new StoreScan(access);
   }
 
   /** After a failure of the cluster, the output ends with the reason. */
@@ -41,7 +37,6 @@ public final class Exporter {
             to, new ExportInfo(cluster, Instant.now(), freeze != null, scan.estimate()));
     try {
       scan.writeTo(out);
-      requireAllStates();
       if (freeze != null) {
         requireSame(freeze, awaitFreeze());
       }
@@ -52,8 +47,8 @@ public final class Exporter {
     out.end();
   }
 
-  private StoreAccess.Agreement awaitFreeze() throws InterruptedException {
-    StoreAccess.Agreement agreement = access.isFrozen() ? access.awaitAgreement() : null;
+  private ExportAccess.Agreement awaitFreeze() throws InterruptedException {
+    ExportAccess.Agreement agreement = access.isFrozen() ? access.awaitAgreement() : null;
     if (agreement == null || !agreement.isFrozen()) {
       throw new IllegalStateException("expected a frozen cluster, got: one that takes writes");
     }
@@ -61,22 +56,13 @@ public final class Exporter {
   }
 
   /** A new node may have run workers alone before it met the others. */
-  private static void requireSame(StoreAccess.Agreement before, StoreAccess.Agreement after) {
+  private static void requireSame(ExportAccess.Agreement before, ExportAccess.Agreement after) {
     if (before.stamp() != after.stamp()) {
       throw new IllegalStateException("the freeze was interrupted");
     }
     var joined = Sets.difference(after.nodes(), before.nodes());
     if (!joined.isEmpty()) {
       throw new IllegalStateException("nodes have joined meanwhile: " + joined);
-    }
-  }
-
-  private void requireAllStates() {
-    int lost = fleet.memoryStatus().map(NodeFleet.MemoryStatus::lostPercent).orElse(0);
-    if (lost > 0) {
-      throw new IllegalStateException(
-          "the states of %d %% of the ids are lost or beyond a split; see 'roster doctor'"
-              .formatted(lost));
     }
   }
 }

@@ -3,7 +3,7 @@ package io.roster.node.internal.export;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.StoreAccess;
+import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -43,9 +43,9 @@ public final class Importer {
       int refused,
       List<String> unknownTypes) {}
 
-  private final StoreAccess access;
+  private final ExportAccess access;
 
-  public Importer(StoreAccess access) {
+  public Importer(ExportAccess access) {
     this.access = access;
   }
 
@@ -66,7 +66,11 @@ public final class Importer {
     List<Imported> different = select(workers, first, Imported.Result.DIFFERENT);
     int refused = select(workers, first, Imported.Result.REFUSED).size();
     int replaced = 0;
-    if (replaces && !different.isEmpty()) {
+    if (replaces && access.isFull()) {
+      // They would be deleted, and then not created.
+      refused += different.size();
+      different = List.of();
+    } else if (replaces && !different.isEmpty()) {
       stop(different);
       List<Imported.Result> second = insert(different);
       int refusedNow = select(different, second, Imported.Result.REFUSED).size();

@@ -1,7 +1,10 @@
 package io.roster.node.internal.export;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.collect.Lists;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Row;
@@ -28,6 +31,7 @@ final class StoreScan {
 
   private static final int LOAD_BYTES = 4 << 20;
 
+  private final ExportAccess access;
   private final WorkerStore store;
   private final Map<ShardId, Header> headers = new HashMap<>();
   private final Map<String, Long> counts;
@@ -35,10 +39,11 @@ final class StoreScan {
   /** How many rows the next call loads. It follows the size of the last ones. */
   private int loadsNext = 1;
 
-  StoreScan(WorkerStore store) throws StoreException, InterruptedException {
-    this.store = store;
-    StoreCall.repeat(store::headers).forEach(header -> headers.put(header.shard(), header));
-    counts = StoreCall.repeat(store::counts);
+  StoreScan(ExportAccess access) throws StoreException, InterruptedException {
+    this.access = access;
+    store = access.store();
+    whole(store::headers).forEach(header -> headers.put(header.shard(), header));
+    counts = whole(store::counts);
   }
 
   long estimate() {
@@ -64,9 +69,19 @@ final class StoreScan {
   }
 
   private List<Load> page(String type, String after) throws StoreException, InterruptedException {
-    return StoreCall.repeat(() -> store.scan(type, after, WorkerStore.BATCH_MAX)).stream()
+    return whole(() -> store.scan(type, after, WorkerStore.BATCH_MAX)).stream()
         .map(id -> new Load(headerOf(type, id.name()), id.name(), true))
         .toList();
+  }
+
+  /** A list from the memory store silently lacks the workers of a lost partition. */
+  private <T> T whole(StoreCall<T> listing) throws StoreException, InterruptedException {
+    return StoreCall.repeat(
+        () -> {
+          T list = listing.run();
+          access.requireAllStates();
+          return list;
+        });
   }
 
   private Header headerOf(String type, ProcessName id) {
@@ -85,6 +100,7 @@ final class StoreScan {
       for (int i = 0; i < loads.size(); i++) {
         Header header = loads.get(i).lease();
         Row row = rows.get(i);
+        checkState(!row.isLost(), "the state of worker %s is lost", loads.get(i).name());
         boolean isDeclared = header.shard().isDeclared();
         // Others were stopped since they were listed.
         if (isDeclared ? current.contains(Declared.of(header)) : row.state().isPresent()) {

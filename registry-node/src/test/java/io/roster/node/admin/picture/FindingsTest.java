@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FindingsTest {
 
   private static final Findings.Workers RUNNING =
-      new Findings.Workers(Map.of("a", 600, "c", 600), 0, 0, 0, 0, 0, StoredStates.NONE);
+      new Findings.Workers(Map.of("a", 600, "c", 600), 0, 0, 0, 0, 0, StoredStates.NONE, false);
 
   @ParameterizedTest
   @CsvSource(
@@ -51,7 +51,7 @@ class FindingsTest {
             up("a"),
             new NodeStatus("b", State.DEAD, 0, 0, ""),
             new NodeStatus("c", State.DRAINING, 3, 0, "d"));
-    var workers = new Findings.Workers(Map.of("c", 2), 7, 1, 4, 2, 0, StoredStates.NONE);
+    var workers = new Findings.Workers(Map.of("c", 2), 7, 1, 4, 2, 0, StoredStates.NONE, false);
 
     assertThat(Findings.verdict("a", "linked: no link to e", nodes, workers).line())
         .isEqualTo(
@@ -109,7 +109,7 @@ class FindingsTest {
             0,
             Integer.parseInt(text(row, 1)),
             Long.parseLong(text(row, 2)));
-    var workers = new Findings.Workers(Map.of(), 0, 0, 0, 0, 0, states);
+    var workers = new Findings.Workers(Map.of(), 0, 0, 0, 0, 0, states, false);
 
     var verdict = Findings.verdict("a", "", List.of(up("a")), workers);
 

@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
 import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  * What an export and an import need of the fleet. Thread-safe. A method that waits throws {@link
  * IllegalStateException} with one line for the operator.
  */
-public final class StoreAccess {
+public final class ExportAccess {
 
   private static final Duration WAIT_MAX = Duration.ofSeconds(20);
   private static final Duration POLL_DELAY = Duration.ofMillis(20);
@@ -27,13 +28,26 @@ public final class StoreAccess {
   private final ShardHost host;
   private final Consumer<ProcessName> stop;
 
-  StoreAccess(ShardHost host, Consumer<ProcessName> stop) {
+  ExportAccess(ShardHost host, Consumer<ProcessName> stop) {
     this.host = host;
     this.stop = stop;
   }
 
   public WorkerStore store() {
     return host.workers;
+  }
+
+  /** Throws if the memory store has lost states, or they are beyond a split. It asks now. */
+  public void requireAllStates() throws StoreException {
+    if (host.memory.isPresent()
+        && host.memory.get().store.census.survey(host.nowMicros()).lost() > 0) {
+      throw new IllegalStateException(
+          "some states are lost or beyond a split: heal it, or run 'roster workers accept-loss'");
+    }
+  }
+
+  public boolean isFull() {
+    return host.memory.filter(it -> it.store.census.isFull()).isPresent();
   }
 
   public boolean isFrozen() {
