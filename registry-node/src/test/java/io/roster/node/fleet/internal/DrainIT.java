@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.roster.net.transport.Feature;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.shard.ShardMessage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -37,21 +39,20 @@ final class DrainIT {
   }
 
   @Test
-  void workers_whose_target_opened_the_record_before_the_timeout_are_counted() {
+  void workers_whose_target_opened_the_shard_before_the_timeout_are_counted() {
     try (var tallies = new TallyFleet()) {
       Node a = tallies.cluster.start("a");
       Node b = tallies.cluster.start("b");
-      var names = tallies.startAll(b, WORKERS);
+      tallies.startAll(b, WORKERS);
       int here = settledWorkers(b);
-      tallies.cluster.loses = (sender, frame) -> sender == a && frame.feature() == Feature.FLEET;
+      var isTaken = new AtomicBoolean();
+      tallies.cluster.loses =
+          (sender, frame) -> {
+            isTaken.compareAndSet(false, FleetCluster.contains(frame, ShardMessage.Taken.class));
+            return sender == a && frame.feature() == Feature.FLEET;
+          };
       var drain = b.fleet.drain();
-      await()
-          .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(names)
-                      .map(name -> tallies.cluster.records.read(name).orElseThrow().epoch().node())
-                      .containsOnly(a.id));
+      await().atMost(TIMEOUT).untilTrue(isTaken);
 
       b.fleet.endDrain();
 

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeId;
@@ -18,15 +20,25 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.nodes.Nodes;
+import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
 import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.internal.memory.Keys;
+import io.roster.node.fleet.internal.memory.LocalPartitions;
+import io.roster.node.fleet.internal.memory.MemoryStore;
+import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.record.InMemoryRecordStore;
-import io.roster.node.fleet.internal.record.RecordAnswer;
-import io.roster.node.fleet.internal.record.RecordOperation;
-import io.roster.node.fleet.internal.record.RecordStore;
-import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.node.fleet.internal.shard.ShardNode.Standing;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.wire.ShardWire;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.InMemoryNameStore;
@@ -34,8 +46,11 @@ import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
+import io.roster.proto.memory.wire.MemoryOutcome;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +65,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Nodes in one JVM with real processes, names and fleets. Links are ordered and carry user messages
@@ -62,17 +79,20 @@ final class FleetCluster implements AutoCloseable {
   volatile boolean isStoreRebalancing;
 
   /** Runs in every tick of a fleet. */
-  volatile Runnable onRebalancingCheck = () -> {};
+  volatile Runnable onTick = () -> {};
 
   private final InMemoryNameStore store = new InMemoryNameStore();
-  final InMemoryRecordStore records = new InMemoryRecordStore();
+  private final LocalPartitions partitions = new LocalPartitions();
   private final List<Runnable> repairs = new CopyOnWriteArrayList<>();
+
+  /** No command overlaps a split or a heal. */
+  private final Object sides = new Object();
 
   /** The nodes on the other side of a split, and their stores. */
   private volatile Set<Node> otherSide = Set.of();
 
   private volatile InMemoryNameStore otherStore = store;
-  private volatile InMemoryRecordStore otherRecords = records;
+  private volatile LocalPartitions otherPartitions = partitions;
   private final MessageTypes types;
   private final FleetOptions options;
   private final Consumer<Fleet> setUp;
@@ -80,8 +100,8 @@ final class FleetCluster implements AutoCloseable {
   /** Selects the frames to drop. Runs on the sender's thread. */
   volatile BiPredicate<Node, Frame> loses = (_, _) -> false;
 
-  /** Selects the record operations that fail as unavailable. */
-  volatile BiPredicate<Node, RecordOperation> delays = (_, _) -> false;
+  /** Selects the commands for which the store is unavailable. */
+  volatile BiPredicate<Node, Kind> delays = (_, _) -> false;
 
   FleetCluster(MessageTypes types, FleetOptions options, Consumer<Fleet> setUp) {
     this.types = types;
@@ -127,8 +147,10 @@ final class FleetCluster implements AutoCloseable {
   void cut(Node... some) {
     otherStore = new InMemoryNameStore();
     otherStore.merge(store);
-    otherRecords = records.split();
-    otherSide = Set.of(some);
+    synchronized (sides) {
+      otherPartitions = partitions.split();
+      otherSide = Set.of(some);
+    }
     acrossTheCut(
         (node, other) -> {
           network.cut(node.id.name(), other.id.name());
@@ -136,13 +158,16 @@ final class FleetCluster implements AutoCloseable {
         });
   }
 
+  /** The nodes that were cut off give up their copies. */
   void heal() {
     var separated = otherSide;
     store.merge(otherStore);
     otherStore = store;
-    records.merge(otherRecords);
-    otherRecords = records;
-    otherSide = Set.of();
+    synchronized (sides) {
+      partitions.join(otherPartitions, separated.iterator().next().id.name(), nowMicros());
+      separated.forEach(node -> node.merges++);
+      otherSide = Set.of();
+    }
     repairs.forEach(Runnable::run);
     for (Node node : separated) {
       for (Node other : others(node)) {
@@ -155,13 +180,17 @@ final class FleetCluster implements AutoCloseable {
     }
   }
 
-  /** Loses a record on the side of {@code node}, as if all nodes with a copy were gone. */
-  void lose(Node node, ProcessName name) {
-    recordsOf(node).lose(name);
+  /** Loses a shard's partition on the side of {@code node}, as if all its copies were gone. */
+  void lose(Node node, ShardId shard) {
+    partitionsOf(node).lose(partition -> partition == Keys.partition(shard));
   }
 
-  private InMemoryRecordStore recordsOf(Node node) {
-    return otherSide.contains(node) ? otherRecords : records;
+  private LocalPartitions partitionsOf(Node node) {
+    return otherSide.contains(node) ? otherPartitions : partitions;
+  }
+
+  private static long nowMicros() {
+    return System.currentTimeMillis() * 1_000;
   }
 
   private void acrossTheCut(BiConsumer<Node, Node> action) {
@@ -179,6 +208,23 @@ final class FleetCluster implements AutoCloseable {
     for (Node other : nodes.values()) {
 
       other.publish(new MemberEvent.Down(node.as(state)));
+    }
+  }
+
+  /** Waits until all nodes may run workers. */
+  void awaitWorking() {
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> nodes().stream().allMatch(node -> node.fleet.standing() == Standing.WORKING));
+  }
+
+  /** Whether a frame carries a message of this kind. */
+  static boolean contains(Frame frame, Class<? extends ShardTraffic> kind) {
+    try {
+      return frame.feature() == Feature.FLEET
+          && ShardWire.decode(frame.payload()).filter(kind::isInstance).isPresent();
+    } catch (WireException e) {
+      throw new IllegalStateException("a node sent an invalid frame", e);
     }
   }
 
@@ -209,7 +255,7 @@ final class FleetCluster implements AutoCloseable {
     final NodeId id;
     final ProcessSystem processes;
     final GlobalNames names;
-    final Fleet fleet;
+    final NodeFleet fleet;
 
     private final MessageCodec codec;
     private final ExecutorService inbox;
@@ -218,6 +264,9 @@ final class FleetCluster implements AutoCloseable {
     private final List<Membership.Listener> members = new CopyOnWriteArrayList<>();
     private volatile NodeMetadata metadata;
     private volatile boolean isUp = true;
+
+    /** Guarded by {@link #sides}. */
+    private int merges;
 
     private Node(NodeId id, int weight) {
       this.id = id;
@@ -234,17 +283,33 @@ final class FleetCluster implements AutoCloseable {
           GlobalNames.start(
               processes, transport, membership, new SharedStore(this), NamesOptions.DEFAULT);
       fleet =
-          FleetNode.start(
+          ShardFleet.start(
               new FleetPorts(
                   processes,
                   transport,
                   membership,
                   names,
-                  new SharedRecords(this),
+                  new InMemoryRecordStore(),
                   codec,
                   Map.of()),
+              new ShardSetup(
+                  Optional.empty(),
+                  new SharedPartitions(this),
+                  _ -> Thread::startVirtualThread,
+                  membership,
+                  new NoNetwork(),
+                  false,
+                  Integer.MAX_VALUE,
+                  () -> true),
               options);
       transport.onLinks(Transport.LinkListener.of(_ -> {}, SignalGateway.of(processes)::nodeDown));
+    }
+
+    /** The store on this node's side. */
+    WorkerStore workers() throws StoreException {
+      var workers = new MemoryStore(new SharedPartitions(this), List::of);
+      var _ = workers.census.survey(nowMicros());
+      return workers;
     }
 
     /** All processes except the node's parts and their supervisor. */
@@ -285,6 +350,10 @@ final class FleetCluster implements AutoCloseable {
           id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), state, 1, metadata);
     }
 
+    private Stream<Node> side() {
+      return nodes().stream().filter(n -> otherSide.contains(n) == otherSide.contains(this));
+    }
+
     private Optional<Node> peer(NodeName name) {
       return isUp ? Optional.ofNullable(nodes.get(name)).filter(p -> p != this) : Optional.empty();
     }
@@ -297,10 +366,7 @@ final class FleetCluster implements AutoCloseable {
 
       @Override
       public List<Member> members() {
-        return FleetCluster.this.nodes().stream()
-            .filter(n -> otherSide.contains(n) == otherSide.contains(Node.this))
-            .map(n -> n.as(MemberState.ALIVE))
-            .toList();
+        return side().map(n -> n.as(MemberState.ALIVE)).toList();
       }
 
       @Override
@@ -415,40 +481,77 @@ final class FleetCluster implements AutoCloseable {
     public void close() {}
   }
 
-  /** A node's access to the record store. It fails after the node is down. */
-  private final class SharedRecords implements RecordStore {
+  /** A node's access to the memory store. It fails after the node is down. */
+  private final class SharedPartitions implements Partitions {
     private final Node node;
 
-    SharedRecords(Node node) {
+    SharedPartitions(Node node) {
       this.node = node;
     }
 
     @Override
-    public void submit(RecordOperation operation, Consumer<RecordAnswer> done) {
-      if (!node.isUp || delays.test(node, operation)) {
-        done.accept(new RecordAnswer.Unavailable("for the test"));
-      } else {
-        recordsOf(node).submit(operation, done);
+    public void submit(Request request, Consumer<MemoryOutcome> done) {
+      node.later(node.inbox, () -> done.accept(run(request)));
+    }
+
+    @Override
+    public List<MemoryOutcome> call(List<Request> requests) {
+      return requests.stream().map(this::run).toList();
+    }
+
+    private MemoryOutcome run(Request request) {
+      if (!node.isUp || delays.test(node, request.command().getKind())) {
+        return MemoryOutcome.newBuilder()
+            .setResult(MemoryOutcome.Result.UNAVAILABLE)
+            .setDetail("for the test")
+            .build();
+      }
+      synchronized (sides) {
+        return partitionsOf(node).run(request, nowMicros());
       }
     }
 
     @Override
-    public List<WorkerRecord> findKept() {
-      return records.findKept();
+    public NodeTable.Side side() {
+      onTick.run();
+      synchronized (sides) {
+        return new NodeTable.Side(
+            node.merges, node.side().map(it -> it.id).collect(Collectors.toSet()));
+      }
+    }
+
+    @Override
+    public boolean isFounder() {
+      return node.side()
+          .min(Comparator.comparingLong(it -> it.id.incarnation()))
+          .equals(Optional.of(node));
     }
 
     @Override
     public boolean isRebalancing() {
-      onRebalancingCheck.run();
       return isStoreRebalancing;
     }
 
     @Override
-    public void onRepair(Consumer<Predicate<ProcessName>> listener) {
-      repairs.add(() -> listener.accept(_ -> true));
+    public long localBytes() {
+      return 0;
     }
 
     @Override
-    public void close() {}
+    public long bytesMax() {
+      return Long.MAX_VALUE;
+    }
+  }
+
+  private static final class NoNetwork implements Nodes.Network {
+    @Override
+    public Optional<NodeName> meet(InetSocketAddress address) {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean disconnect(NodeName node) {
+      return false;
+    }
   }
 }

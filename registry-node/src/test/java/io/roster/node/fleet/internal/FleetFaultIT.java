@@ -1,30 +1,25 @@
 package io.roster.node.fleet.internal;
 
+import static io.roster.node.fleet.internal.FleetCluster.contains;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.naming.Via;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
+import io.roster.core.server.PendingReply;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.transport.Feature;
-import io.roster.net.transport.Frame;
-import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.FleetCluster.Node;
-import io.roster.node.fleet.internal.protocol.MoveMessage;
-import io.roster.node.fleet.internal.record.RecordOperation;
-import io.roster.node.fleet.internal.wire.FleetWire;
+import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -50,20 +45,20 @@ final class FleetFaultIT {
   }
 
   @ParameterizedTest(name = "before sending {0}")
-  @ValueSource(classes = {MoveMessage.Taken.class, MoveMessage.Received.class})
+  @ValueSource(classes = {ShardMessage.Taken.class, ShardMessage.Settled.class})
   void a_crash_of_the_target_loses_no_worker_and_no_acknowledged_write(
-      Class<? extends MoveMessage> last) {
+      Class<? extends ShardMessage> last) {
     crashBeforeSending(last);
   }
 
   @ParameterizedTest(name = "before sending {0}")
-  @ValueSource(classes = {MoveMessage.Offer.class, MoveMessage.Backlog.class})
+  @ValueSource(classes = {ShardMessage.Offer.class, ShardMessage.Forwarded.class})
   void a_crash_of_the_source_loses_no_worker_and_no_acknowledged_write(
-      Class<? extends MoveMessage> last) {
+      Class<? extends ShardMessage> last) {
     crashBeforeSending(last);
   }
 
-  private void crashBeforeSending(Class<? extends MoveMessage> last) {
+  private void crashBeforeSending(Class<? extends ShardMessage> last) {
     Node clients = cluster.start("clients", 0);
     cluster.start("a");
     cluster.start("b");
@@ -102,23 +97,30 @@ final class FleetFaultIT {
     }
   }
 
-  @Test
-  void frames_that_are_lost_delay_moves_and_lose_no_message() {
+  @ParameterizedTest(name = "{0}")
+  @ValueSource(
+      classes = {
+        ShardMessage.Offer.class,
+        ShardMessage.Taken.class,
+        ShardMessage.Forwarded.class,
+        ShardMessage.Settled.class
+      })
+  void a_frame_that_is_lost_delays_moves_and_loses_no_message(Class<? extends ShardMessage> step) {
     Node clients = cluster.start("clients", 0);
     cluster.start("a");
     cluster.start("b");
     List<ProcessName> names = tallies.startAll(clients, 40);
     try (var load = new TallyLoad(clients, names, false)) {
       await().atMost(TIMEOUT).until(() -> load.acknowledged() > 200);
-      cluster.loses =
-          (_, frame) ->
-              contains(frame, MoveMessage.class) && ThreadLocalRandom.current().nextInt(5) == 0;
+      var lost = new AtomicBoolean();
+      cluster.loses = (_, frame) -> contains(frame, step) && !lost.getAndSet(true);
 
       Node c = cluster.start("c");
       await().atMost(TIMEOUT).until(() -> c.fleet.stats().movedIn() > 0);
       tallies.awaitPlaced(clients, names);
 
       load.finish();
+      assertThat(lost).isTrue();
       assertThat(load.failures()).isEmpty();
       load.byName()
           .forEach(
@@ -161,57 +163,25 @@ final class FleetFaultIT {
   void a_call_that_cannot_be_forwarded_fails_before_its_timeout() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
-    ProcessName name =
-        tallies.startAll(a, 20).stream()
-            .filter(worker -> a.names.whereis(worker).orElseThrow().node().equals(a.id))
-            .findFirst()
-            .orElseThrow();
-    cluster.delays = (node, _) -> node == a;
-    var call =
-        ServerRef.<Object>of(a.processes, new Via(a.names, name)).<Object>ask(_ -> new Object());
-    cluster.cut(b);
-    await().atMost(TIMEOUT).until(() -> TallyFleet.isPlaced(b, name));
-    // The later process stays where it is.
-    cluster.loses = (_, frame) -> contains(frame, MoveMessage.Offer.class);
-    cluster.heal();
-
-    cluster.delays = (_, _) -> false;
-
-    assertThat(call.await(TIMEOUT))
-        .isEqualTo(CallResult.failed(new CallFailure.ConnectionLost(b.id.name())));
-  }
-
-  @Test
-  void the_record_of_a_replaced_process_is_closed_even_if_the_process_exits_first() {
-    Node a = cluster.start("a");
-    Node b = cluster.start("b");
     ProcessName name = tallies.startAll(a, 1).getFirst();
-    Node home = a.fleet.placeOf(name).equals(Optional.of(a.id.name())) ? a : b;
-    Node other = home == a ? b : a;
-    cluster.cut(other);
-    tallies.awaitPlaced(other, List.of(name));
-    add(home, name, 1);
-    Pid replaced = other.names.whereis(name).orElseThrow();
-    var refused = new AtomicInteger();
+    Pid worker = a.names.whereis(name).orElseThrow();
+    Node source = worker.node().equals(a.id) ? a : b;
+    var call = new CompletableFuture<PendingReply<Object>>();
     cluster.delays =
-        (node, operation) -> {
-          boolean isTooEarly =
-              node == other
-                  && operation instanceof RecordOperation.Close
-                  && node.processes.isAlive(replaced);
-          if (isTooEarly && refused.incrementAndGet() == 2) {
-            node.processes.exit(replaced, ExitReason.killed());
+        (_, kind) -> {
+          if (kind == Kind.OPEN && !call.isDone()) {
+            call.complete(
+                ServerRef.<Object>of(source.processes, worker).ask(_ -> new Object(), TIMEOUT));
           }
-          // Otherwise this node would start the worker again itself.
-          return isTooEarly || (node == other && operation instanceof RecordOperation.Open);
+          return false;
         };
 
-    cluster.heal();
+    var _ = source.fleet.drain();
 
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> home.names.whereis(name).filter(home.processes::isAlive).isPresent());
-    assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
+    assertThat(call.join().await(TIMEOUT))
+        .isInstanceOfSatisfying(
+            CallResult.Failed.class,
+            failed -> assertThat(failed.failure()).isInstanceOf(CallFailure.NotSent.class));
   }
 
   @Test
@@ -275,33 +245,8 @@ final class FleetFaultIT {
     cluster.heal();
 
     await().atMost(TIMEOUT).until(() -> !home.processes.isAlive(worker));
-    assertThat(cluster.records.read(name).orElseThrow().branches()).isEmpty();
+    assertThat(a.fleet.keptStates().list()).isEmpty();
     assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
-  }
-
-  @Test
-  void a_node_refuses_the_backlog_of_a_process_that_has_exited() {
-    Node a = cluster.start("a");
-    Node b = cluster.start("b");
-    ProcessName name = tallies.startAll(a, 1).getFirst();
-    Node source = a.names.whereis(name).orElseThrow().node().equals(a.id) ? a : b;
-    Node target = source == a ? b : a;
-    long movedIn = target.fleet.stats().movedIn();
-    cluster.loses = (_, frame) -> contains(frame, MoveMessage.Backlog.class);
-    var _ = source.fleet.drain();
-    await().atMost(TIMEOUT).until(() -> target.fleet.stats().movedIn() > movedIn);
-    Pid arrived = target.names.whereis(name).orElseThrow();
-    target.fleet.stop(name);
-    await().atMost(TIMEOUT).until(() -> !target.processes.isAlive(arrived));
-    var isRefused = new AtomicBoolean();
-
-    cluster.loses =
-        (_, frame) -> {
-          isRefused.compareAndSet(false, contains(frame, MoveMessage.Refused.class));
-          return false;
-        };
-
-    await().atMost(TIMEOUT).untilTrue(isRefused);
   }
 
   private String describe() {
@@ -319,16 +264,5 @@ final class FleetFaultIT {
         TallyLoad.server(node, name)
             .<Integer>call(replyTo -> new Tally.Add(number, replyTo), Duration.ofSeconds(10))
             .orElseThrow();
-  }
-
-  private static boolean contains(Frame frame, Class<? extends MoveMessage> type) {
-    if (frame.feature() != Feature.FLEET) {
-      return false;
-    }
-    try {
-      return type.isInstance(FleetWire.decode(frame.payload()));
-    } catch (WireException e) {
-      throw new IllegalStateException("a node sent an invalid frame", e);
-    }
   }
 }

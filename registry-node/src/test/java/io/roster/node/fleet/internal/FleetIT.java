@@ -14,6 +14,7 @@ import io.roster.core.signal.Signal;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,8 +66,8 @@ final class FleetIT {
   void a_worker_whose_node_leaves_during_its_first_start_starts_on_another() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
-    tallies.startAll(b, 1);
-    cluster.delays = (node, _) -> node.equals(a);
+    cluster.awaitWorking();
+    cluster.delays = (node, kind) -> node.equals(a) && kind == Kind.LOAD;
     List<ProcessName> names =
         IntStream.range(0, 20).mapToObj(i -> new ProcessName("late" + i)).toList();
     for (ProcessName name : names) {
@@ -75,9 +76,6 @@ final class FleetIT {
     await().atMost(TIMEOUT).until(() -> names.stream().allMatch(b.fleet::isDesired));
     await().atMost(TIMEOUT).until(() -> !a.userProcesses().isEmpty());
 
-    var leaving = new ExitReason.NodeLeaving(a.id.name());
-    a.userProcesses().forEach(worker -> a.processes.exit(worker, leaving));
-    await().atMost(TIMEOUT).until(() -> a.userProcesses().isEmpty());
     cluster.leave(a);
 
     tallies.awaitPlaced(b, names);
@@ -115,7 +113,7 @@ final class FleetIT {
     cluster.isStoreRebalancing = true;
 
     Node b = cluster.start("b");
-    await().during(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> a.fleet.moves().isEmpty());
+    await().during(Duration.ofSeconds(2)).atMost(TIMEOUT).until(() -> a.fleet.moves().isEmpty());
 
     cluster.isStoreRebalancing = false;
     tallies.awaitPlaced(b, names);

@@ -24,7 +24,7 @@ final class FleetPartIT {
       Pid worker = node.names.whereis(names.getFirst()).orElseThrow();
       var ticks = new AtomicInteger();
 
-      tallies.cluster.onRebalancingCheck =
+      tallies.cluster.onTick =
           () -> {
             if (ticks.incrementAndGet() <= 3) {
               throw new NoClassDefFoundError("for the test");

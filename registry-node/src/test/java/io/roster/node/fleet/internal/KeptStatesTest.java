@@ -1,65 +1,43 @@
 package io.roster.node.fleet.internal;
 
-import static io.roster.node.fleet.internal.record.Records.NAME;
-import static io.roster.node.fleet.internal.record.Records.epoch;
-import static io.roster.node.fleet.internal.record.Records.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.roster.core.process.ProcessSystem;
+import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.MessageTypes;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.KeptStates.KeptState;
-import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.record.InMemoryRecordStore;
-import io.roster.node.fleet.internal.record.RecordOperation;
-import io.roster.node.fleet.internal.record.WorkerRecord;
-import io.roster.node.fleet.internal.record.WorkerRecord.Branch;
-import io.roster.worker.WorkerType;
+import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.store.Kept;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class KeptStatesTest {
 
-  private final ProcessSystem system = ProcessSystem.local("a");
-  private final MessageCodec messages = MessageCodec.of(MessageTypes.standard(), system);
-  private final InMemoryRecordStore records = new InMemoryRecordStore();
-  private final KeptStates kept = keptStates(List.of(Tally.type()));
+  private static final ProcessName NAME = new ProcessName("orders");
 
-  private KeptStates keptStates(List<WorkerType<?, ?, ?>> types) {
-    var worker = new WorkerView(NAME, "tally", 1, Optional.empty(), Optional.empty(), false, false);
-    return new StoredKeptStates(records, messages, () -> List.of(worker), types);
-  }
+  private final TallyFleet tallies = new TallyFleet();
+  private final Node node = tallies.cluster.start("a");
+  private final KeptStates kept = node.fleet.keptStates();
 
-  @BeforeEach
-  void keepTwoStates() throws Exception {
-    var theirs = messages.encodeState(Tally.type(), new Tally.State(List.of(7L)));
-    var branches =
-        List.of(new Branch(epoch(1), 1, theirs, true), new Branch(epoch(2), 1, theirs, false));
-    var record =
-        new WorkerRecord(
-            NAME,
-            1,
-            epoch(3),
-            1,
-            WorkerRecord.Status.OPEN,
-            List.of(),
-            Optional.of(state("ours")),
-            Optional.of(epoch(3)),
-            branches);
-    records.submit(new RecordOperation.Restore(record), _ -> {});
+  private void keep(String type) throws Exception {
+    var _ = node.fleet.start(NAME, "note", "").orElseThrow();
+    var state =
+        MessageCodec.of(MessageTypes.standard(), node.processes)
+            .encodeState(Tally.type(), new Tally.State(List.of(7L)));
+    node.workers().keep(new Kept(type, NAME, "1", node.id.name(), 0, 0, state));
   }
 
   @AfterEach
   void stop() {
-    system.close();
+    tallies.close();
   }
 
   @Test
   void a_state_that_could_not_be_merged_is_listed_read_and_discarded() throws Exception {
+    keep("note");
+
     KeptState found = kept.list().getFirst();
     assertThat(kept.list()).containsExactly(found);
     assertThat(found.worker()).isEqualTo(NAME);
@@ -73,11 +51,11 @@ class KeptStatesTest {
   }
 
   @Test
-  void a_node_without_the_type_cannot_read_the_state() {
-    var id = kept.list().getFirst().id();
+  void a_node_without_the_type_cannot_read_the_state() throws Exception {
+    keep("unknown");
 
-    assertThatThrownBy(() -> keptStates(List.of()).read(NAME, id))
+    assertThatThrownBy(() -> kept.read(NAME, "1"))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("expected a node with the type of worker orders (tally)");
+        .hasMessageContaining("expected a node with the type of worker orders (unknown)");
   }
 }

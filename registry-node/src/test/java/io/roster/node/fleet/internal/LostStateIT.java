@@ -11,6 +11,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A worker whose record is on no reachable node. */
+/** A worker whose row is on no reachable node. */
 @Timeout(120)
 final class LostStateIT {
 
@@ -63,10 +64,9 @@ final class LostStateIT {
             .filter(worker -> home(worker) != c)
             .findFirst()
             .orElseThrow();
-    tallies.awaitStartsKnown();
     cluster.delays = (node, _) -> node == c;
     cluster.cut(c);
-    cluster.lose(c, name);
+    cluster.lose(c, ShardId.declared(name));
     cluster.delays = (_, _) -> false;
 
     awaitRefusal(c, name);
@@ -95,11 +95,26 @@ final class LostStateIT {
     awaitRefusal(last, name);
   }
 
-  private void loseWithItsNode(ProcessName name) {
-    tallies.awaitStartsKnown();
+  @Test
+  void a_running_worker_stores_its_lost_state_again() {
+    ProcessName name = tallies.startAll(a, 1).getFirst();
     Node home = home(name);
-    cluster.delays = (_, _) -> true; // or the worker could restore its record
-    cluster.lose(home, name);
+    assertThat(add(a, name, 7)).isEqualTo(new CallResult.Replied<>(1));
+
+    cluster.lose(home, ShardId.declared(name));
+    assertThat(add(a, name, 8)).isEqualTo(new CallResult.Replied<>(2));
+    cluster.kill(home);
+
+    Node survivor = cluster.nodes().getFirst();
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> add(survivor, name, 9), new CallResult.Replied<>(3)::equals);
+  }
+
+  private void loseWithItsNode(ProcessName name) {
+    Node home = home(name);
+    cluster.delays = (_, _) -> true; // or the worker could restore its row
+    cluster.lose(home, ShardId.declared(name));
     cluster.kill(home);
     cluster.delays = (_, _) -> false;
   }

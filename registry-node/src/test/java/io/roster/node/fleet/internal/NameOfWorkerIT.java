@@ -9,11 +9,10 @@ import io.roster.core.naming.Registration;
 import io.roster.net.transport.Feature;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
-import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,7 +24,7 @@ final class NameOfWorkerIT {
   private static final ProcessName NAME = new ProcessName("one");
 
   @Test
-  void a_worker_starts_although_the_store_has_an_ended_record_for_its_name() {
+  void a_worker_starts_although_earlier_ones_of_its_name_were_stopped() {
     try (var tallies = new TallyFleet()) {
       Node a = tallies.cluster.start("a");
       for (int i = 0; i < 2; i++) {
@@ -33,9 +32,10 @@ final class NameOfWorkerIT {
         a.fleet.stop(NAME);
         await().atMost(TIMEOUT).until(() -> a.names.whereis(NAME).isEmpty());
       }
-      tallies.cluster.kill(a);
-
       Node b = tallies.cluster.start("b");
+      tallies.cluster.awaitWorking();
+
+      tallies.cluster.kill(a);
 
       var _ = b.fleet.startAsync(NAME, "tally", "");
       await().atMost(TIMEOUT).until(() -> TallyFleet.isPlaced(b, NAME));
@@ -43,27 +43,18 @@ final class NameOfWorkerIT {
   }
 
   @Test
-  void the_record_of_a_worker_that_is_stopped_while_its_node_fails_is_closed_permanently() {
+  void a_worker_that_is_stopped_while_its_node_fails_is_deleted() throws Exception {
     try (var tallies = new TallyFleet()) {
       Node a = tallies.cluster.start("a", 0);
       Node b = tallies.cluster.start("b");
       a.fleet.start(NAME, "tally", "").orElseThrow();
-      var isClosed = new AtomicBoolean();
-      tallies.cluster.delays =
-          (node, operation) -> {
-            if (node.equals(a)
-                && operation instanceof RecordOperation.Close close
-                && close.isFinal()) {
-              isClosed.set(true);
-            }
-            return false;
-          };
       tallies.cluster.loses = (_, frame) -> frame.feature() == Feature.FLEET;
 
       a.fleet.stop(NAME);
       tallies.cluster.kill(b);
 
-      await().atMost(TIMEOUT).untilTrue(isClosed);
+      await().atMost(TIMEOUT).until(() -> a.workers().headers().isEmpty());
+      assertThat(a.workers().exists("tally", NAME)).isFalse();
     }
   }
 
@@ -73,7 +64,8 @@ final class NameOfWorkerIT {
       Node a = tallies.cluster.start("a", 0);
       Node b = tallies.cluster.start("b");
       Pid before = a.fleet.start(NAME, "tally", "").orElseThrow();
-      tallies.cluster.loses = (node, frame) -> node.equals(b) && frame.feature() == Feature.NAMES;
+      tallies.cluster.loses =
+          (node, frame) -> node.equals(b) && FleetCluster.contains(frame, ShardTraffic.Names.class);
 
       a.fleet.stop(NAME);
       var start = a.fleet.startAsync(NAME, "tally", "");
@@ -92,12 +84,11 @@ final class NameOfWorkerIT {
       Node a = tallies.cluster.start("a");
       Node b = tallies.cluster.start("b");
       tallies.startAll(a, 4);
-      tallies.cluster.loses = (_, frame) -> frame.feature() == Feature.FLEET;
+      tallies.cluster.delays = (_, _) -> true;
 
       var starts =
           List.of(a.fleet.startAsync(NAME, "tally", "1"), b.fleet.startAsync(NAME, "tally", "2"));
-      await().atMost(TIMEOUT).until(() -> a.fleet.isDesired(NAME) && b.fleet.isDesired(NAME));
-      tallies.cluster.loses = (_, _) -> false;
+      tallies.cluster.delays = (_, _) -> false;
 
       assertThat(starts)
           .extracting(start -> start.join().getClass().getSimpleName())
@@ -125,7 +116,7 @@ final class NameOfWorkerIT {
       assertThat(b.fleet.start(NAME, "tally", ""))
           .isEqualTo(
               new WorkerStart.Pending(
-                  "the name belongs to process " + other + ", which is not a worker"));
+                  "the name one belongs to process " + other + ", which is not a worker"));
       assertThat(b.fleet.start(NAME, "tally", ""))
           .isEqualTo(new WorkerStart.AlreadyDesired("tally", Optional.empty()));
 

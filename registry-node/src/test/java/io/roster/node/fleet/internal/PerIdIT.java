@@ -12,14 +12,18 @@ import io.roster.core.server.ReplyTo;
 import io.roster.core.supervisor.Restart;
 import io.roster.core.time.SystemTimers;
 import io.roster.node.fleet.internal.FleetCluster.Node;
-import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.memory.Keys;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Workers that their first message starts. */
@@ -48,6 +52,11 @@ final class PerIdIT {
   private final Node a = fleet.cluster.start("a");
   private final Node b = fleet.cluster.start("b");
   private final Node caller = fleet.cluster.start("caller", 0);
+
+  @BeforeEach
+  void awaitWorking() {
+    fleet.cluster.awaitWorking();
+  }
 
   @AfterEach
   void stop() {
@@ -122,7 +131,6 @@ final class PerIdIT {
     Node survivor = failed.equals(a) ? b : a;
     List<ProcessName> declared = fleet.startAll(caller, 10);
     assertThat(declared).anyMatch(name -> nodeOf(name.value()).equals(failed));
-    fleet.awaitStartsKnown();
 
     fleet.cluster.kill(failed);
 
@@ -136,9 +144,8 @@ final class PerIdIT {
   @Test
   void an_idle_worker_whose_state_is_lost_does_not_start_empty() {
     add(caller, CART, "ada", 7);
-    fleet.awaitStartsKnown();
     fleet.cluster.kill(nodeOf("cart/ada"));
-    fleet.cluster.lose(caller, CART.nameOf("ada"));
+    fleet.cluster.lose(caller, ShardId.of("cart", CART.nameOf("ada"), Keys.SHARDS));
 
     assertThatThrownBy(() -> numbers(CART, "ada"))
         .hasMessageContaining("state of worker cart/ada cannot be reached");
@@ -160,9 +167,7 @@ final class PerIdIT {
       assertThat(add(caller, CART, "ada", round)).isEqualTo(1);
       // Keeps the old process in its last phase until the next call has arrived there.
       var isClosing = new AtomicBoolean(true);
-      fleet.cluster.delays =
-          (_, operation) ->
-              operation instanceof RecordOperation.Close && isClosing.getAndSet(false);
+      fleet.cluster.delays = (_, kind) -> kind == Kind.DELETE && isClosing.getAndSet(false);
       caller.fleet.worker(CART, "ada").cast(new Tally.Finish());
     }
   }
@@ -174,9 +179,8 @@ final class PerIdIT {
 
     caller.fleet.stop("brief/ada");
 
-    await()
-        .until(
-            () -> fleet.cluster.records.read(BRIEF.nameOf("ada")).orElseThrow().state().isEmpty());
+    await().atMost(TIMEOUT).until(() -> !caller.fleet.isDesired("brief/ada"));
+    assertThat(numbers(BRIEF, "ada")).isEmpty();
   }
 
   @Test
@@ -194,15 +198,19 @@ final class PerIdIT {
 
   @Test
   void periodic_writes_leave_no_timers_behind() {
-    for (long version = 1; version <= 30; version++) {
-      long written = version;
-      add(caller, PERIODIC, "ada", version);
-      await()
-          .pollInterval(Duration.ofMillis(2))
-          .until(
-              () ->
-                  fleet.cluster.records.read(PERIODIC.nameOf("ada")).orElseThrow().version()
-                      == written);
+    var writes = new AtomicInteger();
+    fleet.cluster.delays =
+        (_, kind) -> {
+          if (kind == Kind.PUT) {
+            writes.incrementAndGet();
+          }
+          return false;
+        };
+
+    for (int number = 0; number < 30; number++) {
+      int before = writes.get();
+      add(caller, PERIODIC, "ada", number);
+      await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(2)).until(() -> writes.get() > before);
     }
 
     assertThat(((SystemTimers) nodeOf("periodic/ada").processes.timers()).pending()).isLessThan(5);

@@ -51,6 +51,7 @@ final class TallyFleet implements AutoCloseable {
    * Starts {@code count} tallies through {@code node} and waits until all nodes see them placed.
    */
   List<ProcessName> startAll(Node node, int count) {
+    cluster.awaitWorking();
     List<ProcessName> names =
         IntStream.range(0, count).mapToObj(i -> new ProcessName("w" + i)).toList();
     var starts = names.stream().map(n -> node.fleet.startAsync(n, "tally", "")).toList();
@@ -60,13 +61,6 @@ final class TallyFleet implements AutoCloseable {
                 .isInstanceOf(WorkerStart.Started.class));
     cluster.nodes().forEach(n -> awaitPlaced(n, names));
     return names;
-  }
-
-  /** A node takes a worker's next start for its first, until it hears that the worker has run. */
-  void awaitStartsKnown() {
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> cluster.nodes().stream().noneMatch(node -> ((FleetNode) node.fleet).hasNew()));
   }
 
   /** Waits until {@code node} sees every one of {@code names} where it belongs. */

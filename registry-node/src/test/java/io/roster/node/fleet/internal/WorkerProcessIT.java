@@ -18,7 +18,8 @@ import io.roster.core.server.ServerRef;
 import io.roster.core.server.ServerSignal;
 import io.roster.net.codec.MessageTypes;
 import io.roster.node.fleet.internal.FleetCluster.Node;
-import io.roster.node.fleet.internal.record.RecordOperation;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,7 +117,7 @@ final class WorkerProcessIT {
 
   @Test
   void a_reply_is_sent_after_its_state_is_stored() {
-    cluster.delays = (_, operation) -> operation instanceof RecordOperation.Write;
+    cluster.delays = (_, kind) -> kind == Kind.PUT;
     PendingReply<Long> answer = meter().ask(replyTo -> new Add(5, replyTo), TIMEOUT);
     await().atMost(TIMEOUT).until(() -> Optional.of((Object) 5L).equals(state()));
     assertThat(answer.poll()).isEmpty();
@@ -138,16 +139,17 @@ final class WorkerProcessIT {
   }
 
   @Test
-  void messages_whose_output_is_not_sent_yet_count_against_the_limit_of_the_mailbox() {
-    cluster.delays = (_, operation) -> operation instanceof RecordOperation.Write;
-    for (int i = 0; i < MAILBOX_MAX; i++) {
-      // A result of the store briefly takes a place too.
-      await().atMost(TIMEOUT).until(() -> meter().cast(new Cast(1)).equals(SendResult.delivered()));
-      long sum = i + 1L;
-      await().atMost(TIMEOUT).until(() -> Optional.of((Object) sum).equals(state()));
+  void the_mailbox_fills_once_too_many_messages_wait_for_a_write() {
+    cluster.delays = (_, kind) -> kind == Kind.PUT;
+    for (int sent = 0; sent < Slot.WAITING_MAX; ) {
+      sent += meter().cast(new Cast(1)).equals(SendResult.delivered()) ? 1 : 0;
     }
+    var handled = Optional.of((Object) (long) Slot.WAITING_MAX);
+    await().atMost(TIMEOUT).until(() -> handled.equals(state()));
 
     await().atMost(TIMEOUT).until(() -> meter().cast(new Cast(1)) instanceof SendResult.Overloaded);
+
+    assertThat(state()).isEqualTo(handled);
   }
 
   @Test

@@ -13,13 +13,10 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.node.LogLines;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
-import io.roster.node.fleet.internal.record.RecordOperation;
-import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.worker.WorkerType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,21 +74,13 @@ final class WorkerStartIT {
   }
 
   @Test
-  void the_record_of_a_worker_whose_first_start_fails_is_closed_permanently() {
+  void a_worker_whose_first_start_fails_leaves_nothing_in_the_store() throws Exception {
     try (var cluster = cluster(Tally.type())) {
       Node a = cluster.start("a");
-      var isClosed = new AtomicBoolean();
-      cluster.delays =
-          (_, operation) -> {
-            if (operation instanceof RecordOperation.Close close && close.isFinal()) {
-              isClosed.set(true);
-            }
-            return false;
-          };
 
       assertThat(a.fleet.start(NAME, "tally", "throw")).isInstanceOf(WorkerStart.Failed.class);
 
-      await().atMost(TIMEOUT).untilTrue(isClosed);
+      assertThat(a.workers().headers()).isEmpty();
     }
   }
 
@@ -129,7 +118,7 @@ final class WorkerStartIT {
   }
 
   @Test
-  void the_state_of_a_temporary_worker_is_deleted_after_its_node_has_failed() {
+  void the_state_of_a_temporary_worker_is_deleted_after_its_node_has_failed() throws Exception {
     try (var tallies =
         new TallyFleet(TIMEOUT, List.of(Tally.type("once").withRestart(Restart.TEMPORARY)))) {
       Node a = tallies.cluster.start("a");
@@ -139,22 +128,20 @@ final class WorkerStartIT {
           .atMost(TIMEOUT)
           .until(() -> b.fleet.isDesired(NAME) && b.names.whereis(NAME).isPresent());
 
+      await().atMost(TIMEOUT).until(() -> b.workers().exists("once", NAME));
+
       tallies.cluster.kill(a);
       tallies.cluster.start("c");
 
-      await()
-          .atMost(TIMEOUT)
-          .until(
-              () ->
-                  tallies.cluster.records.read(NAME).orElseThrow().status()
-                      == WorkerRecord.Status.ENDED);
+      await().atMost(TIMEOUT).until(() -> !b.fleet.isDesired(NAME));
+      assertThat(b.workers().exists("once", NAME)).isFalse();
     }
   }
 
   @Test
   void a_worker_that_is_stopped_before_it_has_run_has_not_lost_its_state() {
     try (var cluster = cluster(Tally.type());
-        var log = new LogLines(LocalWorkers.class)) {
+        var log = new LogLines(ShardWorker.class)) {
       Node a = cluster.start("a", 0);
       var _ = a.fleet.startAsync(NAME, "tally", "");
       await().atMost(TIMEOUT).until(() -> a.fleet.isDesired(NAME));

@@ -1,0 +1,117 @@
+package io.roster.node.fleet.internal.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.node.fleet.internal.protocol.Ring;
+import io.roster.node.fleet.internal.store.ShardId;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Node {@code a} is up and runs rooms. All nodes are on the working side. */
+final class PlacementTest {
+
+  private static final Set<String> ROOM = Set.of("room");
+  private static final NodeId A = new NodeId(new NodeName("a"), 1);
+  private static final NodeId B = new NodeId(new NodeName("b"), 1);
+  private static final NodeId C = new NodeId(new NodeName("c"), 1);
+
+  private final Placement placement = new Placement(Ring::new);
+
+  @BeforeEach
+  void startA() {
+    placement.onSide(Set.of(A, B, C));
+    join(A, ROOM);
+  }
+
+  @Test
+  void shards_belong_on_nodes_that_are_up_and_know_their_type() {
+    join(B, ROOM);
+    join(C, Set.of("lobby"));
+    assertThat(places()).containsExactlyInAnyOrder(A, B);
+
+    placement.onDown(B);
+
+    assertThat(places()).containsExactly(A);
+    assertThat(placement.place("unknown", new ShardId("unknown", 0))).isEmpty();
+  }
+
+  @Test
+  void no_shard_is_placed_on_a_node_that_leaves_or_has_no_weight() {
+    join(B, ROOM);
+    join(C, ROOM);
+
+    placement.onUp(new Placement.Node(B, 1, true, false));
+    placement.onUp(new Placement.Node(C, 0, false, false));
+
+    assertThat(places()).containsExactly(A);
+  }
+
+  @Test
+  void a_node_has_shards_only_while_it_is_on_the_working_side() {
+    join(B, ROOM);
+
+    placement.onSide(Set.of(A));
+    assertThat(places()).containsExactly(A);
+
+    placement.onSide(Set.of(A, B));
+    assertThat(places()).containsExactlyInAnyOrder(A, B);
+  }
+
+  @Test
+  void a_restarted_node_must_announce_its_types_again() {
+    join(B, ROOM);
+    var restarted = new NodeId(B.name(), 2);
+    placement.onDown(B);
+    placement.onSide(Set.of(A, restarted));
+
+    placement.onUp(up(restarted));
+    assertThat(places()).containsExactly(A);
+    assertThat(placement.isComplete()).isFalse();
+
+    placement.onTypes(restarted, ROOM);
+    assertThat(places()).containsExactlyInAnyOrder(A, restarted);
+    assertThat(placement.isComplete()).isTrue();
+  }
+
+  @Test
+  void types_that_arrive_before_gossip_reports_their_node_are_kept() {
+    placement.onTypes(B, ROOM);
+
+    placement.onUp(up(B));
+
+    assertThat(places()).containsExactlyInAnyOrder(A, B);
+  }
+
+  @Test
+  void a_suspected_node_keeps_its_shards() {
+    join(B, ROOM);
+
+    boolean hasChanged = placement.onUp(new Placement.Node(B, 1, false, true));
+
+    assertThat(hasChanged).isFalse();
+    assertThat(placement.hasSuspect()).isTrue();
+    assertThat(places()).containsExactlyInAnyOrder(A, B);
+  }
+
+  private void join(NodeId node, Set<String> types) {
+    placement.onUp(up(node));
+    placement.onTypes(node, types);
+  }
+
+  private static Placement.Node up(NodeId node) {
+    return new Placement.Node(node, 1, false, false);
+  }
+
+  private Set<NodeId> places() {
+    return IntStream.range(0, 200)
+        .mapToObj(i -> placement.place("room", new ShardId("room", i)))
+        .flatMap(Optional::stream)
+        .collect(Collectors.toSet());
+  }
+}
