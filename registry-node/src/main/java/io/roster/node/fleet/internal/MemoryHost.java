@@ -40,6 +40,8 @@ final class MemoryHost implements StoreClient {
   private static final long SURVEY_SOON_NANOS = Duration.ofMillis(500).toNanos();
   private static final long SURVEY_AGAIN_NANOS = Duration.ofMillis(50).toNanos();
 
+  private static final Duration LAST_SURVEY_TIMEOUT = Duration.ofSeconds(1);
+
   /** Longer than a failover. */
   private static final long OUTAGE_NANOS = Duration.ofSeconds(4).toNanos();
 
@@ -130,7 +132,12 @@ final class MemoryHost implements StoreClient {
     }
   }
 
-  void close() {
+  /** Saves the latest declarations, if the node can still read them. Blocks. */
+  void close(boolean isRunning) {
+    if (isRunning && file.isPresent() && store.census.report().isPresent()) {
+      var saved = host.store.ask(_ -> surveyAndSave()).exceptionally(_ -> false);
+      var _ = Waits.await(saved, LAST_SURVEY_TIMEOUT, false);
+    }
     file.ifPresent(WorkersFile::close);
   }
 
@@ -157,14 +164,8 @@ final class MemoryHost implements StoreClient {
     isSurveying = true;
     isOutdated = false;
     surveyNanos = host.nowNanos();
-    boolean mayRun = host.setup.mayRun().getAsBoolean();
     host.store.submitUrgent(
-        _ -> {
-          Census.Report report = store.census.survey(host.nowMicros());
-          return mayRun
-              && file.isPresent()
-              && file.get().update(store.census, report, host.nowMicros());
-        },
+        _ -> surveyAndSave(),
         new Reply<Boolean>() {
           @Override
           public void onResult(Boolean hasRestored) {
@@ -187,6 +188,13 @@ final class MemoryHost implements StoreClient {
             problem = Optional.ofNullable(failure.getMessage()).filter(_ -> isOutage && hasWorked);
           }
         });
+  }
+
+  /** Returns whether the store has just got the workers of the file. */
+  private synchronized boolean surveyAndSave() throws StoreException {
+    boolean mayRun = host.setup.mayRun().getAsBoolean();
+    Census.Report report = store.census.survey(host.nowMicros());
+    return mayRun && file.isPresent() && file.get().update(store.census, report, host.nowMicros());
   }
 
   private void onReport(Census.Report report) {

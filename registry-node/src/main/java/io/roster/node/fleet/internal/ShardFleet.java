@@ -390,8 +390,9 @@ public final class ShardFleet implements NodeFleet {
       return;
     }
     isClosed = true;
-    host.memory.ifPresent(MemoryHost::close);
-    if (host.memory.isEmpty() && host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
+    boolean isRunning = runtime.system.isAlive(supervisor);
+    host.memory.ifPresent(memory -> memory.close(isRunning));
+    if (host.memory.isEmpty() && host.drain.isFinal() && isRunning) {
       leaveNodeTable();
     }
     String reason = "node " + runtime.self + " is closed";

@@ -143,14 +143,15 @@ final class StoredWorkers implements KeptStates {
         .map(
             header -> {
               ProcessName name = header.shard().key();
-              Optional<Pid> pid = host.names.table.whereis(name);
+              boolean isLost = host.names.table.isUnreachable(name);
+              Optional<Pid> pid = host.names.table.whereis(name).filter(_ -> !isLost);
               return new WorkerView(
                   name,
                   header.type(),
                   header.generation(),
                   pid,
                   placeOf(header.shard()),
-                  host.names.table.isUnreachable(name),
+                  isLost,
                   false);
             });
   }
