@@ -242,8 +242,8 @@ final class FleetCluster implements AutoCloseable {
     nodes()
         .forEach(
             node -> {
-              node.isUp = false;
               node.fleet.close();
+              node.isUp = false;
               node.names.close();
               node.processes.close();
               node.inbox.shutdownNow();

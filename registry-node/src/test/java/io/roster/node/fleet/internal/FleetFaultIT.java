@@ -210,6 +210,7 @@ final class FleetFaultIT {
   void states_that_were_never_stored_are_merged_after_a_split() {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
+    cluster.awaitWorking();
     var name = new ProcessName("draft");
     a.fleet.start(name, "draft", "").orElseThrow();
     cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
@@ -228,25 +229,33 @@ final class FleetFaultIT {
         .untilAsserted(() -> assertThat(TallyLoad.numbers(a, name)).containsExactly(1L, 2L, 3L));
   }
 
-  @Test
-  void a_state_that_was_never_changed_is_not_kept_for_an_operator() {
+  @ParameterizedTest(name = "its side continues: {0}")
+  @ValueSource(booleans = {true, false})
+  void a_state_that_was_never_changed_is_not_kept_for_an_operator(boolean continues) {
     Node a = cluster.start("a");
     Node b = cluster.start("b");
+    cluster.awaitWorking();
     var name = new ProcessName("note");
     Pid worker = a.fleet.start(name, "note", "").orElseThrow();
     cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
     Node home = worker.node().equals(a.id) ? a : b;
     Node other = home == a ? b : a;
-    cluster.cut(other);
+    cluster.cut(continues ? other : home);
     tallies.awaitPlaced(other, List.of(name));
     add(other, name, 1);
     assertThat(TallyLoad.numbers(home, name)).isEmpty();
 
     cluster.heal();
 
-    await().atMost(TIMEOUT).until(() -> !home.processes.isAlive(worker));
-    assertThat(a.fleet.keptStates().list()).isEmpty();
-    assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              assertThat(running()).isOne();
+              assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
+              assertThat(a.fleet.keptStates().list()).isEmpty();
+            });
   }
 
   private String describe() {

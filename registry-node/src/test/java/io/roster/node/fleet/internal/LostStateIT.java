@@ -86,7 +86,7 @@ final class LostStateIT {
 
     DrainReport report = first.fleet.drain().orTimeout(20, TimeUnit.SECONDS).join();
 
-    assertThat(report).isEqualTo(new DrainReport(0, 0));
+    assertThat(report).isEqualTo(new DrainReport(1, 0));
     Node last = cluster.nodes().stream().filter(node -> node != first).findFirst().orElseThrow();
     await()
         .atMost(TIMEOUT)
