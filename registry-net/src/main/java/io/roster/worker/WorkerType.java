@@ -222,8 +222,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
   /**
    * Limits the number of {@linkplain #perId ids}, including those of idle workers. Messages for
-   * further ids fail. Default: no limit with a database. Without one it is 100,000, because each id
-   * takes memory until its worker is stopped.
+   * further ids fail. Default: no limit.
    */
   public WorkerType<S, M, A> withIdsMax(int idsMax) {
     requirePerId();
