@@ -68,9 +68,9 @@ class HouseRulesTest {
               "io.roster.net.membership.internal.swim",
               "io.roster.net.transport.internal.link",
               "io.roster.node.fleet.internal.protocol",
-              "io.roster.node.fleet.internal.record",
               "io.roster.node.fleet.internal.shard",
               "io.roster.node.fleet.internal.store",
+              "io.roster.node.fleet.internal.upgrade.format",
               "io.roster.node.names.claim",
               "io.roster.node.names.internal")
           .should()

@@ -12,7 +12,6 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.internal.record.InMemoryRecordStore;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
@@ -93,9 +92,8 @@ final class TestNode {
             view,
             view,
             stores,
-            new InMemoryRecordStore(),
             provided,
-            new NodePorts.Storage(database, stores, _ -> inbox));
+            new NodePorts.Storage(database, stores, _ -> inbox, Optional.empty()));
     return NodeServices.start(ports, modules, options, stops);
   }
 

@@ -12,12 +12,14 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.options.Cookie;
 import io.roster.net.tls.Certificates;
 import io.roster.net.transport.Transport;
+import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.ShardFleet;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
@@ -33,6 +35,7 @@ import io.roster.node.internal.links.MemberLinks;
 import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -67,6 +70,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     transport.onLinks(Transport.LinkListener.of(arbiter::linked, _ -> {}));
     arbiter.looking(database::isPresent);
     var store = ForwardingNameStore.start(arbiter.store(), transport);
+    Optional<Upgrade.Setup> upgrade =
+        database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip, transport));
     var ports =
         new NodePorts(
             system,
@@ -75,9 +80,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             gossip,
             links.beforeMonitors(),
             store,
-            arbiter.records(),
             modules.provided(),
-            new NodePorts.Storage(database, arbiter.partitions(), this::storeThread));
+            new NodePorts.Storage(database, arbiter.partitions(), this::storeThread, upgrade));
     var services = NodeServices.start(ports, modules, options, stops);
 
     // clients
@@ -108,6 +112,17 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     try (var _ = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
       var _ = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MILLISECONDS);
     }
+  }
+
+  private Upgrade.Setup upgrade(
+      HazelcastArbiter arbiter, GossipMembership gossip, NettyTransport transport) {
+    Runnable refuseOldNodes =
+        () -> {
+          arbiter.refuseOldMembers();
+          transport.requireProtocol(Upgrade.PROTOCOL);
+        };
+    boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
+    return new Upgrade.Setup(arbiter.records(), gossip, refuseOldNodes, hasSeeds);
   }
 
   private Executor storeThread(String name) {

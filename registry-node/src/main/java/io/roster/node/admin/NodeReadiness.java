@@ -40,6 +40,10 @@ final class NodeReadiness {
     }
     var checks = new ArrayList<>(List.of(replaced, joined(), linked(), arbiter(), healed()));
     parts.fleet().storeStatus().map(NodeReadiness::side).ifPresent(checks::add);
+
+    if (parts.fleet().upgrade().filter(upgrade -> !upgrade.isReady()).isPresent()) {
+      checks.add(new Check("workers", false, "has not yet found the workers of its cluster"));
+    }
     return Readiness.of(checks);
   }
 

@@ -11,6 +11,7 @@ import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.ExportAccess;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.text.Words;
@@ -39,6 +40,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
 
   void install(AdminRoutes routes, LiveView view, NodeScans scans) {
     routes.get("/doctor", _ -> examine(view, scans));
+    routes.post("/finish-upgrade", _ -> finishUpgrade());
     routes.get("/types", _ -> messages.names());
     routes.post("/names/{name}/call", this::call);
     routes.post("/names/{name}/send", this::send);
@@ -64,7 +66,25 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     if (isFrozen()) {
       checks.add(new NodeView.Check("not frozen", false, FROZEN));
     }
+    parts
+        .fleet()
+        .upgrade()
+        .flatMap(Upgrade::status)
+        .ifPresent(it -> checks.add(new NodeView.Check("upgrade", it.isServing(), it.detail())));
     return checks;
+  }
+
+  private Object finishUpgrade() {
+    try {
+      parts
+          .fleet()
+          .upgrade()
+          .orElseThrow(() -> new IllegalStateException(Upgrade.NONE_WAITS))
+          .finish();
+      return Map.of("finishing", true);
+    } catch (IllegalStateException e) {
+      return Answer.conflict(String.valueOf(e.getMessage()));
+    }
   }
 
   private boolean isFrozen() {

@@ -161,6 +161,17 @@ final class AdminCommands {
   }
 
   @Command(
+      name = "finish-upgrade",
+      description = {
+        "Lets the new nodes take over the workers, after an old node has failed instead of leaving.",
+        "The failed nodes must be stopped for good. Exits with 1 if an old node is up."
+      })
+  static int finishUpgrade(@Mixin AdminConsole admin) {
+    return admin.post(
+        "/finish-upgrade", "", _ -> "the new nodes take over; 'doctor' shows the progress");
+  }
+
+  @Command(
       description = {
         "Prints the URL of the node's status page.",
         "Do not share it: it contains the node's token."

@@ -13,7 +13,8 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.internal.memory.Partitions;
-import io.roster.node.fleet.internal.record.RecordStore;
+import io.roster.node.fleet.internal.upgrade.OldStore;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.MemberPort;
 import io.roster.node.names.internal.NameStore;
@@ -64,7 +65,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private final ViewGuard namesGuard;
   private final ViewGuard recordsGuard;
   private final HazelcastNameStore names;
-  private final HazelcastRecordStore records;
+  final HazelcastRecordStore records;
   private final HazelcastPartitions partitions;
   private final List<Batches<?, ?>> maps;
   private final MemberPort port;
@@ -78,6 +79,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private volatile boolean isLeaving;
   private volatile boolean closed;
   private volatile @Nullable String leaveFailure;
+  private volatile boolean refusesOld;
   private volatile Predicate<NodeName> isRelayed = _ -> false;
 
   // Only the arbiter thread writes the following fields.
@@ -114,8 +116,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     this.returned = new ReturnedNodes(ticker);
     this.recordsGuard = new ViewGuard(membership, () -> instance, ViewGuard::isMostOf);
     this.records =
-        new HazelcastRecordStore(
-            HazelcastConfigs.RECORDS_MAP, recordsGuard, this::recordsUnavailableReason);
+        new HazelcastRecordStore(HazelcastConfigs.RECORDS_MAP, this::recordsUnavailableReason);
     this.partitions =
         new HazelcastPartitions(membership, this::recordsUnavailableReason, records.migrations());
     this.maps = List.of(names.map(), records.map(), partitions.batches);
@@ -211,12 +212,18 @@ public final class HazelcastArbiter implements AutoCloseable {
     return names;
   }
 
-  public RecordStore records() {
+  public OldStore records() {
     return records;
   }
 
   public Partitions partitions() {
     return partitions;
+  }
+
+  /** Neither admits nor joins members of a version whose memory store has no shards. */
+  public void refuseOldMembers() {
+    refusesOld = true;
+    port.requireAttribute(HazelcastConfigs.SHARDS_ATTRIBUTE);
   }
 
   /** The member's address. It may change after a failed start. */
@@ -589,6 +596,7 @@ public final class HazelcastArbiter implements AutoCloseable {
         .filter(member -> member.isUp() && !member.id().equals(self))
         .filter(member -> member.metadata().arbiterReady())
         .filter(member -> HazelcastVersion.of(member).equals(version))
+        .filter(member -> !refusesOld || !Upgrade.isOld(member))
         .map(member -> member.metadata().arbiterAddress())
         .flatMap(Optional::stream)
         .toList();

@@ -3,38 +3,38 @@ package io.roster.node.hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
-import com.hazelcast.map.listener.EntryMergedListener;
-import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Ticker;
-import io.roster.node.fleet.internal.record.RecordAnswer;
-import io.roster.node.fleet.internal.record.RecordOperation;
-import io.roster.node.fleet.internal.record.RecordStore;
-import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.node.fleet.internal.upgrade.OldStore;
+import io.roster.node.fleet.internal.upgrade.format.RecordAnswer;
+import io.roster.node.fleet.internal.upgrade.format.RecordOperation;
+import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
 import io.roster.node.hazelcast.Serializables.KeptRecords;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores worker records in a Hazelcast map, with one synchronous and one asynchronous backup. */
-final class HazelcastRecordStore implements RecordStore {
+/** This member's share of the records of old nodes, and the marker of the upgrade from them. */
+final class HazelcastRecordStore implements OldStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastRecordStore.class);
 
-  private final String mapName;
-  private final MapBatches<WorkerRecord, RecordOperation, RecordAnswer> map;
-  private final Supplier<@Nullable String> majority;
+  private static final String MARKER_MAP = "roster.upgrade";
+  private static final String MARKER = "shards";
 
-  private final List<Consumer<ProcessName>> joinListeners = new CopyOnWriteArrayList<>();
+  private final String mapName;
+  private final Supplier<@Nullable String> guard;
+  private final MapBatches<WorkerRecord, RecordOperation, RecordAnswer> map;
 
   /** Records from before a merge or restart, until the new cluster has stored them. */
   private final Map<ProcessName, WorkerRecord> saved = new ConcurrentHashMap<>();
@@ -44,16 +44,10 @@ final class HazelcastRecordStore implements RecordStore {
 
   private volatile @Nullable HazelcastInstance instance;
 
-  /**
-   * Each guard returns null, or the reason why its condition does not hold.
-   *
-   * @param majority whether this member's cluster has most nodes, so that it may replace the others
-   * @param guard whether this member's results are reliable
-   */
-  HazelcastRecordStore(
-      String mapName, Supplier<@Nullable String> majority, Supplier<@Nullable String> guard) {
+  /** {@code guard} returns why this member's results are unreliable, or null. */
+  HazelcastRecordStore(String mapName, Supplier<@Nullable String> guard) {
     this.mapName = mapName;
-    this.majority = majority;
+    this.guard = guard;
     this.map = new MapBatches<>(Schema.RECORDS, mapName, guard);
   }
 
@@ -63,16 +57,12 @@ final class HazelcastRecordStore implements RecordStore {
     if (instance != null) {
       repaired();
       // Adding a listener blocks until all members reply.
-      Thread.ofPlatform().daemon().name("joined-records").start(() -> addListeners(instance));
+      Thread.ofPlatform().daemon().name("migrations").start(() -> addListeners(instance));
     }
   }
 
-  /** Listens for migrations, and for records that a merge joins on any member. */
   private void addListeners(HazelcastInstance current) {
-    EntryMergedListener<String, byte[]> listener =
-        event -> joinListeners.forEach(each -> each.accept(new ProcessName(event.getKey())));
     try {
-      current.getMap(mapName).addEntryListener(listener, false);
       current.getPartitionService().addMigrationListener(migrations);
     } catch (HazelcastInstanceNotActiveException e) {
       // The listeners are added again when the member restarts.
@@ -81,13 +71,12 @@ final class HazelcastRecordStore implements RecordStore {
     }
   }
 
-  /** Reports that records may have been lost or merged. */
+  /** The member has joined another cluster. */
   void repaired() {
     isChangingCluster = false;
-    map.repaired();
   }
 
-  MapBatches<?, ?, ?> map() {
+  MapBatches<WorkerRecord, RecordOperation, RecordAnswer> map() {
     return map;
   }
 
@@ -134,61 +123,78 @@ final class HazelcastRecordStore implements RecordStore {
   }
 
   @Override
-  public void submit(RecordOperation operation, Consumer<RecordAnswer> done) {
-    map.submit(operation, done);
+  public List<WorkerRecord> findKept() {
+    return records().values(new KeptRecords()).stream().map(KeptRecords::decode).toList();
   }
 
   @Override
-  public List<WorkerRecord> findKept() {
+  public boolean isUsable() {
+    return guard.get() == null;
+  }
+
+  @Override
+  public boolean isOldestMember() {
+    return member().getCluster().getMembers().iterator().next().localMember();
+  }
+
+  @Override
+  public boolean hasOldMember() {
+    return !new HazelcastInternals(member()).doAllHave(HazelcastConfigs.SHARDS_ATTRIBUTE);
+  }
+
+  @Override
+  public Progress mark(Progress ifAbsent) {
+    String known = markers().get(MARKER);
+    known = known == null ? markers().putIfAbsent(MARKER, ifAbsent.name()) : known;
+    return known == null ? ifAbsent : Progress.valueOf(known);
+  }
+
+  @Override
+  public boolean advance(Progress from, Progress to) {
+    return markers().replace(MARKER, from.name(), to.name());
+  }
+
+  @Override
+  public Set<ProcessName> names() {
+    return records().keySet().stream().map(ProcessName::new).collect(Collectors.toSet());
+  }
+
+  @Override
+  public List<WorkerRecord> read(Set<ProcessName> workers) {
+    Set<String> keys = workers.stream().map(ProcessName::value).collect(Collectors.toSet());
+    return records().getAll(keys).values().stream().map(KeptRecords::decode).toList();
+  }
+
+  @Override
+  public void retire(Collection<WorkerRecord> records) {
+    var tombstones = new HashMap<String, byte[]>();
+    records.forEach(
+        it -> tombstones.put(it.name().value(), Schema.RECORDS.values().encode(it.ended())));
+    records().putAll(tombstones);
+  }
+
+  @Override
+  public void clear() {
+    records().clear();
+  }
+
+  private IMap<String, String> markers() {
+    return member().getMap(MARKER_MAP);
+  }
+
+  private IMap<String, byte[]> records() {
+    return member().getMap(mapName);
+  }
+
+  private HazelcastInstance member() {
     var current = instance;
     if (current == null) {
-      return List.of();
+      throw new IllegalStateException("Hazelcast has not joined yet");
     }
-    IMap<String, byte[]> entries = current.getMap(mapName);
-    return entries.values(new KeptRecords()).stream().map(KeptRecords::decode).toList();
+    return current;
   }
 
-  @Override
-  public boolean isCutOff(NodeId node) {
-    var current = instance;
-    if (current == null || majority.get() != null) {
-      return false;
-    }
-    try {
-      return !new HazelcastInternals(current).members().contains(node.toString());
-    } catch (HazelcastInstanceNotActiveException e) {
-      return false;
-    }
-  }
-
-  @Override
-  public boolean acceptsRanges() {
-    var current = instance;
-    try {
-      return current != null
-          && new HazelcastInternals(current).doAllHave(HazelcastConfigs.RANGES_ATTRIBUTE);
-    } catch (HazelcastInstanceNotActiveException e) {
-      return false;
-    }
-  }
-
-  @Override
-  public boolean isRebalancing() {
-    return migrations.areRunning();
-  }
-
-  @Override
-  public void onRepair(Consumer<Predicate<ProcessName>> listener) {
-    map.onRepair(listener);
-  }
-
-  @Override
-  public void onJoin(Consumer<ProcessName> listener) {
-    joinListeners.add(listener);
-  }
-
-  @Override
-  public void close() {
+  void close() {
     use(null);
   }
 }

@@ -1,11 +1,11 @@
 package io.roster.node.hazelcast;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.record.RecordAnswer;
-import io.roster.node.fleet.internal.record.RecordOperation;
-import io.roster.node.fleet.internal.record.WorkerRecord;
-import io.roster.node.fleet.internal.record.WorkerRecord.Status;
-import io.roster.node.fleet.internal.wire.StoreWire;
+import io.roster.node.fleet.internal.upgrade.format.RecordAnswer;
+import io.roster.node.fleet.internal.upgrade.format.RecordOperation;
+import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
+import io.roster.node.fleet.internal.upgrade.format.WorkerRecord.Status;
+import io.roster.node.fleet.internal.upgrade.wire.RecordWire;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
@@ -88,9 +88,9 @@ record Schema<V, O, A>(
   static final Schema<WorkerRecord, RecordOperation, RecordAnswer> RECORDS =
       new Schema<>(
           Serializables.RECORD_BATCH,
-          new Codec<>(StoreWire::encode, StoreWire::decodeRecord),
-          new Codec<>(StoreWire::encode, StoreWire::decodeOperation),
-          new Codec<>(StoreWire::encode, StoreWire::decodeAnswer),
+          new Codec<>(RecordWire::encode, RecordWire::decodeRecord),
+          new Codec<>(RecordWire::encode, RecordWire::decodeOperation),
+          new Codec<>(RecordWire::encode, RecordWire::decodeAnswer),
           RecordOperation::name,
           Schema::estimateSize,
           (operation, current) -> {

@@ -7,7 +7,7 @@ import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.DataSerializableFactory;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.query.Predicate;
-import io.roster.node.fleet.internal.record.WorkerRecord;
+import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

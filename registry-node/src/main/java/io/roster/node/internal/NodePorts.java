@@ -5,8 +5,8 @@ import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.memory.Partitions;
-import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.names.internal.NameStore;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,6 @@ public record NodePorts(
     Membership membership,
     Membership beforeMonitors,
     NameStore names,
-    RecordStore records,
     Map<Class<?>, Object> provided,
     Storage storage) {
 
@@ -35,7 +34,11 @@ public record NodePorts(
    * Where workers are: in the database if there is one, and otherwise in the partitions.
    *
    * @param threads creates the named threads that may block on the store
+   * @param upgrade present if the cluster may have nodes from before the memory store had shards
    */
   public record Storage(
-      Optional<Database> database, Partitions partitions, Function<String, Executor> threads) {}
+      Optional<Database> database,
+      Partitions partitions,
+      Function<String, Executor> threads,
+      Optional<Upgrade.Setup> upgrade) {}
 }

@@ -60,14 +60,8 @@ public record NodeServices(
 
     var messages = MessageCodec.of(types, system);
     var fleetPorts =
-        new FleetPorts(
-            system,
-            transport,
-            ports.membership(),
-            names,
-            ports.records(),
-            messages,
-            ports.provided());
+        new FleetPorts(system, transport, ports.membership(), names, messages, ports.provided());
+
     NodeFleet fleet = stops.push("workers", startFleet(ports, fleetPorts, options));
     modules.workerTypes().forEach(fleet::register);
     return new NodeServices(ports, types, names, toolbox, fleet, fleet.keptStates());
@@ -83,7 +77,7 @@ public record NodeServices(
             ports.network(),
             !options.seeds().isEmpty() || !options.srvNames().isEmpty(),
             options.limits().processesMax(),
-            () -> true);
+            ports.storage().upgrade());
     return ShardFleet.start(fleetPorts, setup, fleetOptions(options));
   }
 

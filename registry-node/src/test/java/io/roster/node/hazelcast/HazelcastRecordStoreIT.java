@@ -1,7 +1,7 @@
 package io.roster.node.hazelcast;
 
-import static io.roster.node.fleet.internal.record.Records.epoch;
-import static io.roster.node.fleet.internal.record.Records.state;
+import static io.roster.node.fleet.internal.upgrade.format.Records.epoch;
+import static io.roster.node.fleet.internal.upgrade.format.Records.state;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,13 +9,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.hazelcast.partition.Partition;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.record.RecordAnswer;
-import io.roster.node.fleet.internal.record.RecordOperation;
-import io.roster.node.fleet.internal.record.RecordOperation.Confirm;
-import io.roster.node.fleet.internal.record.RecordOperation.Open;
-import io.roster.node.fleet.internal.record.RecordOperation.Write;
-import io.roster.node.fleet.internal.record.WorkerRecord;
 import io.roster.node.fleet.internal.store.StateChange;
+import io.roster.node.fleet.internal.upgrade.format.RecordAnswer;
+import io.roster.node.fleet.internal.upgrade.format.RecordOperation;
+import io.roster.node.fleet.internal.upgrade.format.RecordOperation.Confirm;
+import io.roster.node.fleet.internal.upgrade.format.RecordOperation.Open;
+import io.roster.node.fleet.internal.upgrade.format.RecordOperation.Write;
+import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import java.io.IOException;
@@ -86,7 +86,7 @@ class HazelcastRecordStoreIT {
 
   private static RecordAnswer ask(HazelcastArbiter arbiter, RecordOperation operation) {
     var answer = new CompletableFuture<RecordAnswer>();
-    arbiter.records().submit(operation, answer::complete);
+    arbiter.records.map().submit(operation, answer::complete);
     return answer.orTimeout(30, TimeUnit.SECONDS).join();
   }
 
@@ -166,7 +166,7 @@ class HazelcastRecordStoreIT {
     try {
       HazelcastMembers.blockBackups(name.value(), released);
 
-      arbiters.get(0).records().submit(write(opened, "a"), answer::complete);
+      arbiters.get(0).records.map().submit(write(opened, "a"), answer::complete);
 
       assertThat(answer.orTimeout(30, TimeUnit.SECONDS).join())
           .isInstanceOf(RecordAnswer.Indeterminate.class);
@@ -187,7 +187,7 @@ class HazelcastRecordStoreIT {
       HazelcastMembers.blockBackups(name.value(), released);
 
       for (int i = 0; i < 1_000; i++) {
-        arbiters.get(0).records().submit(write, answers::add);
+        arbiters.get(0).records.map().submit(write, answers::add);
       }
 
       await().atMost(TIMEOUT).until(() -> answers.size() == 1_000);
@@ -196,11 +196,6 @@ class HazelcastRecordStoreIT {
     }
     long sent = answers.stream().filter(RecordAnswer.Indeterminate.class::isInstance).count();
     assertThat(sent).isBetween(1L, 500L);
-  }
-
-  @Test
-  void members_of_this_version_accept_writes_with_several_ranges() {
-    await().atMost(TIMEOUT).until(arbiters.get(0).records()::acceptsRanges);
   }
 
   @Test
@@ -214,7 +209,7 @@ class HazelcastRecordStoreIT {
     try {
       HazelcastMembers.blockBackups(name.value(), released);
       byte[] before = bytesAtOwner(name);
-      arbiters.get(0).records().submit(write(opened, "a"), answer::complete);
+      arbiters.get(0).records.map().submit(write(opened, "a"), answer::complete);
       // A write that runs only after the split may have no backup to wait for.
       await()
           .pollInterval(Duration.ofMillis(1))
@@ -270,7 +265,8 @@ class HazelcastRecordStoreIT {
     Set<ProcessName> repaired = ConcurrentHashMap.newKeySet();
     arbiters
         .get(1)
-        .records()
+        .records
+        .map()
         .onRepair(affected -> repaired.addAll(names.stream().filter(affected).toList()));
 
     arbiters.getFirst().failMember();
@@ -286,8 +282,7 @@ class HazelcastRecordStoreIT {
   void records_of_both_parts_are_joined_after_a_split() {
     var name = new ProcessName("orders");
     var common = stored(name, "a");
-    var joined = new ConcurrentLinkedQueue<ProcessName>();
-    arbiters.get(0).records().onJoin(joined::add);
+
     split();
 
     retry(arbiters.get(0), write(common, "a b"));
@@ -303,14 +298,13 @@ class HazelcastRecordStoreIT {
             () ->
                 assertThat(ask(arbiters.get(0), new Confirm(name, epoch(2), 2)))
                     .isEqualTo(new RecordAnswer.Stored(2, List.of(branch))));
-    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(joined).contains(name));
   }
 
   @Test
   void records_that_a_broken_merge_has_lost_are_stored_again() {
     var names = names(20);
     names.forEach(name -> open(arbiters.getFirst(), name));
-    var stores = arbiters.stream().map(a -> (HazelcastRecordStore) a.records()).toList();
+    var stores = arbiters.stream().map(a -> a.records).toList();
 
     stores.forEach(HazelcastRecordStore::save);
     HazelcastMembers.memberOf("a#1").getMap("roster.workers.default").clear();
@@ -340,9 +334,7 @@ class HazelcastRecordStoreIT {
 
     var write = write(other.record(), "a c");
     assertThat(ask(arbiters.get(2), write)).isEqualTo(new RecordAnswer.Stored(2, List.of()));
-    assertThat(arbiters.get(2).records().isCutOff(nodes.getFirst().membership().self().id()))
-        .as("the smaller side replaces workers of the larger")
-        .isFalse();
+
     await()
         .atMost(TIMEOUT)
         .until(() -> ask(arbiters.get(2), write) instanceof RecordAnswer.Unavailable);

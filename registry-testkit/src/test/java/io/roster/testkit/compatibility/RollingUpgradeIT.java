@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.gson.JsonElement;
+import io.roster.testkit.compatibility.program.AdminPort;
 import io.roster.testkit.compatibility.program.LedgerClient;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +38,13 @@ class RollingUpgradeIT {
   private static final List<String> WORKERS =
       Stream.of(BUSY, IDLE, RARE).flatMap(List::stream).toList();
 
+  /** Begun through a new node, while old nodes run the workers. */
+  private static final List<String> LATE =
+      Stream.concat(Stream.of("till-5"), withIds("late").stream()).toList();
+
+  private static final String STOPPED = "till-0";
+  private static final String LOST = "book/lost";
+
   private final Map<String, Lab.Node> nodes = new HashMap<>();
 
   @Test
@@ -45,41 +55,119 @@ class RollingUpgradeIT {
         start(lab, Build.released(), name);
       }
       awaitHealthy();
-      for (var worker : DECLARED) {
+      for (var worker : List.of("till-1", "till-2", "till-3", "till-4", STOPPED)) {
         node("a").admin().declare(worker);
       }
-      var writer = client(lab, Build.released(), "write");
+      node("a").admin().json(add(LOST), "{\"number\":1}");
+      var writer = client(lab, Build.released(), "write", NODES, WORKERS);
       awaitIdleWorkers(writer);
+      var conflicts = damageRecords();
 
-      for (var name : NODES) {
-        awaitWrites(writer, BUSY);
-        node(name).jvm().stop();
-        start(lab, Build.current(), name);
-        awaitHealthy();
-        if (name.equals("a")) {
-          moveWorkersBackToOldNodes(name, writer);
-        }
-      }
+      replace(lab, "a", writer);
+      assertThat(node("a").admin().json("GET /kept-states", "")).isEqualTo(conflicts);
+      declareAndStopThrough(node("a").admin());
+      var lateWriter = client(lab, Build.released(), "write", List.of("a"), LATE);
+      awaitWrites(lateWriter, LATE);
+      replace(lab, "b", writer);
+      assertThat(node("a").admin().awaitRows("/workers", _ -> true).toString())
+          .doesNotContain("\"node\":\"a\"", "\"node\":\"b\"");
+      int beforeSwitch = writer.lines().size();
+      replace(lab, "c", writer);
       awaitWrites(writer, BUSY);
-      awaitWrites(writer, RARE);
-      writer.process().destroyForcibly().waitFor();
-
-      var acknowledged = numbers(writer.lines(), "acknowledged");
+      var waits = numbers(writer.lines().stream().skip(beforeSwitch).toList(), "waited");
       System.out.printf(
-          "%d writes acknowledged, %d unknown%n",
-          acknowledged.size(), numbers(writer.lines(), "unknown").size());
-      for (var build : List.of(Build.released(), Build.current())) {
-        var stored = numbers(client(lab, build, "read").awaitSuccess(), "stored");
-        for (var worker : WORKERS) {
-          assertThat(acknowledged.get(worker))
-              .filteredOn(number -> !stored.containsEntry(worker, number))
-              .as("lost writes of %s, read by the %s client", worker, build.label())
-              .isEmpty();
-          assertThat(stored.get(worker))
-              .as("%s, read by the %s client", worker, build.label())
-              .doesNotHaveDuplicates()
-              .containsSubsequence(acknowledged.get(worker));
-        }
+          "the longest call at the switch took %d ms%n", Collections.max(waits.values()));
+      awaitWrites(writer, RARE);
+      awaitWrites(lateWriter, LATE);
+
+      assertNothingLost(lab, List.of(writer, lateWriter));
+      var admin = node("c").admin();
+      assertThat(admin.json("GET /kept-states", "")).isEqualTo(conflicts);
+      assertThat(admin.send(add(STOPPED), "{\"number\":1}").body()).contains("no such name");
+      assertThat(admin.send(add(LOST), "{\"number\":2}").body()).contains("cannot be reached");
+      admin.json("DELETE /workers/" + LOST.replace("/", "%2F"), "");
+      admin.json(add(LOST), "{\"number\":3}");
+    }
+  }
+
+  @Test
+  @Timeout(value = 15, unit = MINUTES)
+  void after_a_crash_of_the_last_old_node_an_operator_ends_the_upgrade() throws Exception {
+    try (var lab = new Lab("crash")) {
+      var old = lab.node(Build.released(), "a");
+      old.awaitReady();
+      old.admin().declare("till-1");
+      var upgraded = lab.node(Build.current(), "b", "a");
+      upgraded.awaitReady();
+      var admin = upgraded.admin();
+      admin.json(add("till-1"), "{\"number\":7}");
+      assertThat(admin.send("POST /finish-upgrade", "").body()).contains("got: [a]");
+
+      old.jvm().process().destroyForcibly().waitFor();
+      admin.awaitJson("GET /doctor", "", it -> it.toString().contains("roster finish-upgrade"));
+      assertThat(admin.send(add("till-1") + "&timeout=1000", "{\"number\":8}").body())
+          .contains("the old nodes [a] have failed");
+      admin.json("POST /finish-upgrade", "");
+      var stored = client(lab, Build.released(), "read", List.of("b"), List.of("till-1"));
+      assertThat(stored.awaitSuccess()).containsExactly("stored till-1 7");
+
+      var refused = lab.node(Build.released(), "a", "b").jvm();
+      assertThat(refused.process().waitFor(Lab.DEADLINE)).isTrue();
+      assertThat(refused.log()).content().contains("expected a newer version of Roster");
+      admin.json(add("till-1"), "{\"number\":9}");
+    }
+  }
+
+  private static String add(String worker) {
+    return "POST /names/" + worker.replace("/", "%2F") + "/call?type=ledger.Add";
+  }
+
+  private void replace(Lab lab, String name, Jvm writer) throws Exception {
+    awaitWrites(writer, BUSY);
+    node(name).jvm().stop();
+    start(lab, Build.current(), name);
+    awaitHealthy();
+  }
+
+  /** Returns the kept states. */
+  private JsonElement damageRecords() {
+    var admin = node("a").admin();
+    admin.json(
+        "POST /names/till-1/call?type=ledger.Damage",
+        "{\"conflicting\":\"%s\",\"lost\":\"%s\"}".formatted(IDLE.getFirst(), LOST));
+    return admin.awaitRows("/kept-states", rows -> rows.size() == 1);
+  }
+
+  private static void declareAndStopThrough(AdminPort admin) throws Exception {
+    assertThat(admin.send("POST /workers/till-1?type=declared", "{\"name\":\"other\"}").body())
+        .contains("already exists");
+    admin.declare(LATE.getFirst());
+    admin.json("DELETE /workers/" + STOPPED, "");
+  }
+
+  private static void assertNothingLost(Lab lab, List<Jvm> writers) throws Exception {
+    var lines = new ArrayList<String>();
+    for (var writer : writers) {
+      writer.process().destroyForcibly().waitFor();
+      lines.addAll(writer.lines());
+    }
+    var acknowledged = numbers(lines, "acknowledged");
+    System.out.printf(
+        "%d writes acknowledged, %d unknown%n",
+        acknowledged.size(), numbers(lines, "unknown").size());
+
+    var all = Stream.concat(WORKERS.stream(), LATE.stream()).toList();
+    for (var build : List.of(Build.released(), Build.current())) {
+      var stored = numbers(client(lab, build, "read", NODES, all).awaitSuccess(), "stored");
+      for (var worker : all) {
+        assertThat(acknowledged.get(worker))
+            .filteredOn(number -> !stored.containsEntry(worker, number))
+            .as("lost writes of %s, read by the %s client", worker, build.label())
+            .isEmpty();
+        assertThat(stored.get(worker))
+            .as("%s, read by the %s client", worker, build.label())
+            .doesNotHaveDuplicates()
+            .containsSubsequence(acknowledged.get(worker));
       }
     }
   }
@@ -110,10 +198,12 @@ class RollingUpgradeIT {
     }
   }
 
-  private static Jvm client(Lab lab, Build build, String mode) throws IOException {
+  private static Jvm client(
+      Lab lab, Build build, String mode, List<String> via, List<String> workers)
+      throws IOException {
     var arguments =
-        new ArrayList<>(List.of(mode, NODES.stream().map(lab::linkAddress).collect(joining(","))));
-    arguments.addAll(WORKERS);
+        new ArrayList<>(List.of(mode, via.stream().map(lab::linkAddress).collect(joining(","))));
+    arguments.addAll(workers);
     return lab.run(build, LedgerClient.class, arguments);
   }
 
@@ -132,28 +222,7 @@ class RollingUpgradeIT {
                     .filter(row -> row.get("status").getAsString().equals("idle"))
                     .map(row -> row.get("name").getAsString())
                     .toList()
-                    .containsAll(IDLE));
-  }
-
-  /** Old nodes must load what a new node has stored, as they do when it fails or is rolled back. */
-  private void moveWorkersBackToOldNodes(String name, Jvm writer) throws IOException {
-    var upgraded = node(name);
-    upgraded
-        .admin()
-        .awaitRows(
-            "/workers",
-            rows -> {
-              var busy =
-                  rows.stream()
-                      .filter(row -> BUSY.contains(row.get("name").getAsString()))
-                      .toList();
-              return busy.stream().allMatch(row -> row.get("node").equals(row.get("home")))
-                  && busy.stream().anyMatch(row -> row.get("node").getAsString().equals(name));
-            });
-    awaitWrites(writer, BUSY);
-    upgraded.admin().json("POST /drain", "");
-    awaitWrites(writer, BUSY);
-    upgraded.admin().json("POST /undrain", "");
+                    .containsAll(Stream.concat(IDLE.stream(), Stream.of(LOST)).toList()));
   }
 
   /** Waits for two more writes to each worker: the first may have been stored before this call. */

@@ -10,6 +10,8 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.upgrade.Order;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +31,30 @@ final class Declarations {
     this.timeout = timeout;
   }
 
-  void declare(
+  /** Thread-safe. */
+  void submit(Order order) {
+    if (host.upgrade.isPresent() && host.upgrade.get().offer(order)) {
+      if (order instanceof Order.Start start) {
+        var _ =
+            host.runtime.part.after(timeout, () -> start.result().complete(late(order.worker())));
+      }
+      return;
+    }
+    if (order instanceof Order.Stop) {
+      host.router.suspend(ShardId.declared(order.worker()));
+    }
+    host.execute(() -> perform(order));
+  }
+
+  void perform(Order order) {
+    switch (order) {
+      case Order.Start(var name, var type, var args, var result) ->
+          declare(name, type, args, result);
+      case Order.Stop(ProcessName name) -> host.node.undeclare(name);
+    }
+  }
+
+  private void declare(
       ProcessName name, String type, ByteString args, CompletableFuture<WorkerStart> result) {
     Optional<String> frozen = host.freeze.refusal();
     if (frozen.isPresent()) {
@@ -85,6 +110,7 @@ final class Declarations {
             () ->
                 new WorkerStart.Pending(
                     host.refusal(name)
+                        .or(() -> host.upgrading().map(Upgrade::describe))
                         .or(host::outage)
                         .or(() -> host.unplaced(ShardId.declared(name)))
                         .orElseGet(() -> host.obstacle(ShardId.declared(name)))));

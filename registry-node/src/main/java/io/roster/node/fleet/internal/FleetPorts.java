@@ -3,7 +3,6 @@ package io.roster.node.fleet.internal;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
-import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.names.GlobalNames;
 import java.util.Map;
 
@@ -13,6 +12,5 @@ public record FleetPorts(
     Transport transport,
     Membership membership,
     GlobalNames names,
-    RecordStore records,
     MessageCodec messages,
     Map<Class<?>, Object> provided) {}

@@ -1,45 +1,35 @@
 package io.roster.node.fleet.internal;
 
 import com.google.common.collect.Iterables;
-import io.roster.core.identity.Alias;
 import io.roster.core.identity.Ref;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.Signal;
-import io.roster.node.fleet.internal.protocol.MoveMessage.HeldMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Messages that a worker's process has received but not handled. Confined to the process. */
 final class HeldMessages {
 
-  private static final Logger LOG = LoggerFactory.getLogger(HeldMessages.class);
-
-  /** Messages from the previous process. They are handled first. */
-  private final Deque<Signal.Message> backlog = new ArrayDeque<>(0);
+  /** The continuation of {@code init}, which is handled first. */
+  private final Deque<Signal.Message> first = new ArrayDeque<>(0);
 
   /** Messages and {@link ServerSignal}s. */
   private final Deque<Object> items = new ArrayDeque<>(0);
 
   private final ProcessSystem system;
-  private final MessageCodec codec;
 
   /** The origins other than {@code OTHERS}. Null until there is one. */
   private @Nullable IdentityHashMap<Object, Origin> origins;
 
-  HeldMessages(ProcessSystem system, MessageCodec codec) {
+  HeldMessages(ProcessSystem system) {
     this.system = system;
-    this.codec = codec;
   }
 
   void add(Object item, Origin origin) {
@@ -52,7 +42,7 @@ final class HeldMessages {
   /** Queues the continuation of {@code init} ahead of everything else. */
   void addContinuation(Object body) {
     var message = new Signal.Message(body);
-    backlog.addFirst(message);
+    first.addFirst(message);
     setOrigin(message, Origin.INIT);
   }
 
@@ -72,7 +62,7 @@ final class HeldMessages {
   /** Removes the next signal or unexpired message. */
   @Nullable Object next() {
     while (true) {
-      Object item = backlog.isEmpty() ? items.poll() : backlog.poll();
+      Object item = first.isEmpty() ? items.poll() : first.poll();
       if (!(item instanceof Signal.Message message) || !system.dropIfExpired(message)) {
         return item;
       }
@@ -80,7 +70,7 @@ final class HeldMessages {
   }
 
   int size() {
-    return backlog.size() + items.size();
+    return first.size() + items.size();
   }
 
   /** The held messages. */
@@ -114,50 +104,11 @@ final class HeldMessages {
     return dropped;
   }
 
-  /** {@code restoredCalls} gets the reply addresses in the messages. */
-  void addBacklog(List<HeldMessage> messages, Consumer<Alias> restoredCalls) {
-    for (HeldMessage message : messages) {
-      try {
-        Object body = codec.decode(message.body(), restoredCalls);
-        backlog.add(Signal.Message.withBudget(body, message.budgetMillis()));
-      } catch (Exception e) {
-        LOG.warn("dropped a message from the previous process: cannot decode it", e);
-      }
-    }
-  }
-
-  /**
-   * Encodes the messages for the next process. Messages and signals stay queued in case the move
-   * fails.
-   *
-   * @param dropped gets each message that cannot be encoded, with the reason
-   */
-  List<HeldMessage> encode(BiConsumer<Signal.Message, String> dropped) {
-    var encoded = new ArrayList<HeldMessage>();
-    var kept = new ArrayList<>();
-    for (Object item = next(); item != null; item = next()) {
-      try {
-        if (item instanceof Signal.Message message) {
-          encoded.add(new HeldMessage(codec.encode(message.body()), message.budgetMillis()));
-        }
-        kept.add(item);
-      } catch (Exception e) {
-        LOG.warn("dropped a message during a move: cannot encode {}", item, e);
-        dropped.accept((Signal.Message) item, String.valueOf(e.getMessage()));
-      }
-    }
-    items.addAll(kept);
-    return encoded;
-  }
-
-  /**
-   * Removes everything. Returns the messages, even expired ones, except the first {@code skipped}
-   * of the last {@link #encode}. A backlog may have arrived since.
-   */
-  List<Signal.Message> drain(int skipped) {
-    var messages = new ArrayList<>(backlog);
-    Iterables.skip(Iterables.filter(items, Signal.Message.class), skipped).forEach(messages::add);
-    backlog.clear();
+  /** Removes everything. Returns the messages, even expired ones. */
+  List<Signal.Message> drain() {
+    var messages = new ArrayList<>(first);
+    messages().forEach(messages::add);
+    first.clear();
     items.clear();
     origins = null;
     return messages;

@@ -192,7 +192,7 @@ final class MemoryHost implements StoreClient {
 
   /** Returns whether the store has just got the workers of the file. */
   private synchronized boolean surveyAndSave() throws StoreException {
-    boolean mayRun = host.setup.mayRun().getAsBoolean();
+    boolean mayRun = host.upgrading().isEmpty();
     Census.Report report = store.census.survey(host.nowMicros());
     return mayRun && file.isPresent() && file.get().update(store.census, report, host.nowMicros());
   }

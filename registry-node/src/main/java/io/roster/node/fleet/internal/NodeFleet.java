@@ -10,6 +10,7 @@ import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.worker.WorkerRef;
 import java.time.Duration;
 import java.util.List;
@@ -117,6 +118,9 @@ public interface NodeFleet extends Fleet {
   default Optional<ExportAccess> exportAccess() {
     return Optional.empty();
   }
+
+  /** Present while nodes of an older version have the workers, or might. */
+  Optional<Upgrade> upgrade();
 
   /** Completes if this node must stop, because its cluster has another store. */
   CompletableFuture<String> refusal();

@@ -89,7 +89,7 @@ final class Parcels implements Router.Host {
   /** The request has its deadline. An {@link Encoded} body is a client's. */
   void call(Address to, Parcel.Kind kind, Request request, Object body) {
     var _ = request.prepare(body, () -> host.addresses.processOf(to.worker));
-    host.router.send(to.shard, new Outgoing(to, kind, request, request.message()));
+    dispatch(to.shard, new Outgoing(to, kind, request, request.message()));
   }
 
   /** Returns the failure, if there is one at once. An {@link Encoded} body is a client's. */
@@ -100,9 +100,15 @@ final class Parcels implements Router.Host {
     }
     var parcel = new Outgoing(to, Parcel.Kind.MESSAGE, null, message);
     parcel.sender = Thread.currentThread();
-    host.router.send(to.shard, parcel);
+    dispatch(to.shard, parcel);
     parcel.sender = null;
     return Optional.ofNullable(parcel.failure);
+  }
+
+  private void dispatch(ShardId shard, Parcel parcel) {
+    if (host.upgrade.isEmpty() || !host.upgrade.get().offer(shard, parcel)) {
+      host.router.send(shard, parcel);
+    }
   }
 
   @Override
@@ -393,10 +399,11 @@ final class Parcels implements Router.Host {
         var _ = requireNonNull(request).reply(process);
         return;
       }
+      boolean isHere = process.node().equals(system.node());
       Object body;
       try {
         body =
-            message.body() instanceof Encoded bytes
+            isHere && message.body() instanceof Encoded bytes
                 ? types.decodeFromClient(bytes, system)
                 : message.body();
       } catch (CodecException e) {
@@ -408,7 +415,10 @@ final class Parcels implements Router.Host {
         return;
       }
       var cast = new Signal.Message(body, message.deadlineNanos(), null, message.traceparent());
-      SendResult result = gateway.offer(process, cast);
+      SendResult result =
+          isHere
+              ? gateway.offer(process, cast)
+              : gateway.deliver(Pid.outside(system.node()), process, cast);
       if (!(result instanceof SendResult.Delivered)) {
         fail(CallFailure.of(result));
       }

@@ -30,8 +30,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
@@ -45,8 +43,7 @@ import org.slf4j.MDC;
  * an heir waiting until its predecessor is done.
  */
 @SuppressWarnings("NullAway.Init") // start and init set the process
-abstract class ServerHost<S, M, A>
-    implements GenServer<Object, Object>, Labelled, UserCodeRuns.Assistant, ChangeGate {
+abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelled, ChangeGate {
 
   static final ExitReason WRITE_UNCERTAIN =
       new ExitReason.Shutdown("replaced during a write that may have been stored");
@@ -57,9 +54,6 @@ abstract class ServerHost<S, M, A>
    * A restart that fails by itself within this time has not started. Others are not a busy loop.
    */
   private static final long START_NANOS = Duration.ofMillis(50).toNanos();
-
-  /** How long a failed caller waits for the heir's name, so that its next call finds that name. */
-  private static final long RENAME_MILLIS = 250;
 
   /** How many refused timers and signals are repeated. Further ones are dropped. */
   private static final int REPEATS_MAX = 100;
@@ -141,10 +135,10 @@ abstract class ServerHost<S, M, A>
     this.name = name;
     this.type = type;
     system = fleet.system;
-    runs = new UserCodeRuns(fleet, name, this);
+    runs = new UserCodeRuns(fleet, name, this::stopHolding);
     calls = new OpenCalls(fleet);
     server = new UserServer<>(fleet, type, name, calls);
-    held = new HeldMessages(system, fleet.ports.messages());
+    held = new HeldMessages(system);
     meter = new MessageMeter(fleet.meters.ofType(type.alias()));
     output = new HeldOutput(type.durability().holdsAnswers());
     boundary = new WorkerBoundary(fleet, this, output, !type.durability().holdsAnswers());
@@ -155,9 +149,6 @@ abstract class ServerHost<S, M, A>
   /** Arranges to hear of the exit of a new process. Runs on any thread. */
   abstract void watch(Pid process);
 
-  /** The first process begins. */
-  abstract Init<Object> onInit();
-
   /** Whether a message is the subclass's own, and not for the server. */
   abstract boolean isControl(Object message);
 
@@ -166,8 +157,6 @@ abstract class ServerHost<S, M, A>
    * as soon as {@link #hasCrashed}.
    */
   abstract void proceed(Object item);
-
-  void beforeHandler() {}
 
   @Override
   public Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
@@ -180,14 +169,8 @@ abstract class ServerHost<S, M, A>
   /** A handler has failed, and no heir continues. */
   abstract void onStop(ExitReason reason);
 
-  /** Completes when the next heir has the worker's name. */
-  abstract CompletableFuture<Boolean> whenRenamed();
-
   /** The process has exited, and an heir continues. */
   abstract void onRestart(ExitReason reason);
-
-  /** The process is about to wait. Returns how many messages count against the mailbox's limit. */
-  abstract int beforeWaiting();
 
   /** Whether {@code terminate} may send. */
   abstract boolean maySendAtExit(ExitReason reason);
@@ -250,7 +233,7 @@ abstract class ServerHost<S, M, A>
       return Init.ok(name);
     }
     hosted.setBoundary(boundary);
-    return onInit();
+    return Init.ok(name);
   }
 
   @Override
@@ -318,7 +301,7 @@ abstract class ServerHost<S, M, A>
     if (held.size() == 0) {
       meter.onNothingHeld();
     }
-    int waiting = beforeWaiting();
+    int waiting = held.size();
     if (postponed != waiting) {
       postponed = waiting;
       var _ = self.postponed(postponed);
@@ -348,7 +331,7 @@ abstract class ServerHost<S, M, A>
       hasServed = true;
     }
     long startNanos = meter.begin(item);
-    beforeHandler();
+
     output.begin(handled + 1);
     isPartlyDone = false;
     Next<S> next;
@@ -386,7 +369,7 @@ abstract class ServerHost<S, M, A>
   /** If output waits for a write, a message and its continuations succeed or fail together. */
   private Next<S> runHandler(Object item, boolean isFresh) throws Exception {
     current = item;
-    enterUserCode();
+    runs.enter(hosted);
     try {
       Next<S> next =
           !isFresh && item instanceof Signal.Message late && late.isTraced()
@@ -531,7 +514,7 @@ abstract class ServerHost<S, M, A>
     onHandled(null);
     lastCrash = reason;
     List<Alias> failed = failedCalls(cause.item);
-    CompletableFuture<Boolean> named = whenRenamed();
+
     idleTimeoutNanos = Machine.NEVER;
     hasServed = false;
     isInheriting = true;
@@ -546,10 +529,7 @@ abstract class ServerHost<S, M, A>
             onRestart(reason);
           });
     }
-    var _ =
-        named
-            .completeOnTimeout(false, RENAME_MILLIS, TimeUnit.MILLISECONDS)
-            .thenRun(() -> failed.forEach(call -> calls.fail(exiting, call, reason)));
+    failed.forEach(call -> calls.fail(exiting, call, reason));
     return Next.stop(reason, name);
   }
 
@@ -567,7 +547,7 @@ abstract class ServerHost<S, M, A>
 
   /** What {@code terminate} sends is held like the output of a message. */
   private ExitReason terminateServer(ExitReason reason) {
-    enterUserCode();
+    runs.enter(hosted);
     try {
       server.terminate(reason);
       return reason;
@@ -593,7 +573,7 @@ abstract class ServerHost<S, M, A>
   final Init<S> startServer(ByteString args, Optional<ByteString> stored) {
     origin = Origin.INIT;
     Init<S> init;
-    enterUserCode();
+    runs.enter(hosted);
     try {
       self.setLabel(name.value());
       init = server.start(self, args, stored, output);
@@ -609,14 +589,8 @@ abstract class ServerHost<S, M, A>
     return init instanceof Init.Fail<S>(ExitReason reason) ? new Init.Stop<>(reason) : init;
   }
 
-  // The runtime beside user code
-
-  void enterUserCode() {
-    runs.enter(hosted);
-  }
-
-  @Override
-  public final void stopHolding() {
+  /** Sends the output that waits only for the end of the handler. Runs beside user code. */
+  private void stopHolding() {
     if (!type.durability().holdsAnswers() && !refusesAll()) {
       output.stopHolding();
     }

@@ -5,13 +5,19 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.WorkerNames;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
 
 /** Finds the shard and the process of a worker's name, in local memory. Thread-safe. */
-record ShardAddresses(WorkerRuntime runtime, ShardNode node, WorkerNames names, int shardsPerType) {
+record ShardAddresses(
+    WorkerRuntime runtime,
+    ShardNode node,
+    WorkerNames names,
+    int shardsPerType,
+    Optional<Upgrade> upgrade) {
 
   ShardId shardOf(String type, ProcessName worker) {
     return ShardId.of(type, worker, shardsPerType);
@@ -19,6 +25,11 @@ record ShardAddresses(WorkerRuntime runtime, ShardNode node, WorkerNames names, 
 
   /** Empty unless this node knows the name as a worker's. A declared worker goes before an id. */
   Optional<ShardId> shardOf(ProcessName name) {
+    Optional<ShardId> ofOldNodes =
+        upgrade.filter(Upgrade::isActive).flatMap(it -> it.shardOf(name));
+    if (ofOldNodes.isPresent()) {
+      return ofOldNodes;
+    }
     ShardId declared = ShardId.declared(name);
     if (node.directory.find(declared).isPresent()) {
       return Optional.of(declared);
@@ -45,6 +56,11 @@ record ShardAddresses(WorkerRuntime runtime, ShardNode node, WorkerNames names, 
     return shardOf(worker).flatMap(node::find).flatMap(shard -> shard.find(worker));
   }
 
+  /** Then a fenced name is that of a worker on an old node. */
+  private boolean isUpgrading() {
+    return upgrade.filter(Upgrade::isActive).isPresent();
+  }
+
   /** The owner of a name, if that is no worker. */
   Optional<Pid> otherOwner(ProcessName name) {
     Optional<Pid> owner = runtime.ports.names().whereis(name);
@@ -54,7 +70,7 @@ record ShardAddresses(WorkerRuntime runtime, ShardNode node, WorkerNames names, 
             .ports
             .names()
             .claim(name)
-            .filter(it -> !WorkerNames.isWorker(it))
+            .filter(it -> !WorkerNames.isWorker(it) && !(isUpgrading() && it.isFenced()))
             .map(Claim::owner);
   }
 }

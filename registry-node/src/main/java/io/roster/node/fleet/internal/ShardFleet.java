@@ -24,6 +24,8 @@ import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.upgrade.Order;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.text.Words;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
@@ -206,7 +208,7 @@ public final class ShardFleet implements NodeFleet {
       if (type.idOf(name).isPresent()) {
         startId(type, name, result);
       } else {
-        host.execute(() -> host.starts.declare(name, workerType, encoded, result));
+        host.starts.submit(new Order.Start(name, workerType, encoded, result));
       }
     } catch (CodecException | RuntimeException e) {
       result.complete(new WorkerStart.BadArguments(String.valueOf(e)));
@@ -218,8 +220,9 @@ public final class ShardFleet implements NodeFleet {
       WorkerType<?, ?, ?> type, ProcessName name, CompletableFuture<WorkerStart> result) {
     var worker = routed(host.addresses.shardOf(type.alias(), name), name, "");
     var _ =
-        host.store
-            .ask(store -> store.exists(type.alias(), name))
+        host.upgrading()
+            .map(upgrade -> CompletableFuture.completedFuture(upgrade.find(name).isPresent()))
+            .orElseGet(() -> host.store.ask(store -> store.exists(type.alias(), name)))
             .thenCompose(
                 exists ->
                     exists
@@ -249,14 +252,13 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public Optional<ExportAccess> exportAccess() {
     return Optional.of(new ExportAccess(host, this::delete))
-        .filter(_ -> host.setup.mayRun().getAsBoolean());
+        .filter(_ -> host.upgrading().isEmpty());
   }
 
   private void delete(ProcessName name) {
     ShardId shard = host.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     if (shard.isDeclared()) {
-      host.router.suspend(shard);
-      host.execute(() -> host.node.undeclare(name));
+      host.starts.submit(new Order.Stop(name));
     } else {
       routed(shard, name, "").stop();
     }
@@ -301,7 +303,9 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public Optional<NodeName> placeOf(ProcessName name) {
-    return host.addresses.shardOf(name).flatMap(stored::placeOf);
+    return host.upgrading()
+        .map(upgrade -> upgrade.find(name).flatMap(WorkerView::belongsOn))
+        .orElseGet(() -> host.addresses.shardOf(name).flatMap(stored::placeOf));
   }
 
   @Override
@@ -353,6 +357,11 @@ public final class ShardFleet implements NodeFleet {
   }
 
   @Override
+  public Optional<Upgrade> upgrade() {
+    return host.upgrading();
+  }
+
+  @Override
   public CompletableFuture<String> refusal() {
     return runtime.refusal.copy();
   }
@@ -396,6 +405,7 @@ public final class ShardFleet implements NodeFleet {
       leaveNodeTable();
     }
     String reason = "node " + runtime.self + " is closed";
+    host.upgrade.ifPresent(upgrade -> upgrade.close(new CallFailure.NotSent(reason)));
     host.store.close();
     runtime.part.close();
     host.router.refuse(new CallFailure.NotSent(reason));

@@ -18,8 +18,8 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Sent;
-import io.roster.node.fleet.internal.protocol.Ring;
 import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardNode;
@@ -31,6 +31,7 @@ import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.names.NameEvent;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -98,6 +99,8 @@ final class ShardHost implements ShardNode.Host {
   /** The arguments of a worker with an id. */
   final ByteString emptyArgs;
 
+  final Optional<Upgrade> upgrade;
+
   private final Membership membership;
   private final long startNanos;
 
@@ -137,7 +140,9 @@ final class ShardHost implements ShardNode.Host {
     parcels = new Parcels(this);
     router = new Router(runtime.system.node(), parcels);
     node = new ShardNode(runtime.system.node(), workers.shardsPerType(), router, this);
-    addresses = new ShardAddresses(runtime, node, names.table, workers.shardsPerType());
+    upgrade = setup.upgrade().map(it -> new Upgrade(it, new UpgradeHost(this)));
+    upgrade.ifPresent(it -> setup.partitions().holdWhile(it::isStoreHeld));
+    addresses = new ShardAddresses(runtime, node, names.table, workers.shardsPerType(), upgrade);
     links = new ShardLinks(this);
     starts = new Declarations(this, options.startTimeout());
     drain = new ShardDrain(this);
@@ -153,6 +158,7 @@ final class ShardHost implements ShardNode.Host {
         });
     links.listen();
     memory.ifPresent(MemoryHost::start);
+    upgrade.ifPresent(Upgrade::start);
     membership.subscribe(event -> execute(() -> onMember(event.member())));
     setup.beforeMonitors().subscribe(this::releaseNames);
     var _ = runtime.ports.names().watchAll(this::onName);
@@ -161,6 +167,11 @@ final class ShardHost implements ShardNode.Host {
           onMember(membership.self());
           node.setTypes(runtime.runnableTypes());
         });
+  }
+
+  /** Present while old nodes have the workers, or might. */
+  Optional<Upgrade> upgrading() {
+    return upgrade.filter(Upgrade::isActive);
   }
 
   /** Runs a task on the part, and then lets the node act on it. */
@@ -197,7 +208,7 @@ final class ShardHost implements ShardNode.Host {
   }
 
   private void admitIfDue() {
-    if (isAdmitted || runtime.refusal.isDone() || !setup.mayRun().getAsBoolean()) {
+    if (isAdmitted || runtime.refusal.isDone() || upgrading().isPresent()) {
       return;
     }
     long age = runtime.now() - startNanos;
@@ -402,7 +413,9 @@ final class ShardHost implements ShardNode.Host {
 
   @Override
   public String obstacle(ShardId shard) {
-    return outage
+    return upgrading()
+        .map(Upgrade::describe)
+        .or(() -> outage)
         .or(() -> unplaced(shard).map(why -> "no node can run it: " + why))
         .orElseGet(() -> "shard " + shard + " did not run on a connected node in time");
   }

@@ -10,11 +10,14 @@ import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
+import io.roster.node.fleet.internal.upgrade.wire.DesiredWire;
 import io.roster.node.fleet.internal.wire.FleetWire;
 import io.roster.node.fleet.internal.wire.ShardWire;
 import io.roster.node.names.internal.WorkerNames;
@@ -55,8 +58,10 @@ final class ShardLinks {
   }
 
   private void onLinkUp(NodeId peer) {
-    host.freeze.tell(peer);
-    runtime.send(peer.name(), new FleetMessage.Store(host.setup.storeId()));
+    if (host.upgrade.isEmpty() || !host.upgrade.get().onLinkUp(peer)) {
+      host.freeze.tell(peer);
+      runtime.send(peer.name(), new FleetMessage.Store(host.setup.storeId()));
+    }
   }
 
   private void onLinkDown(NodeId peer) {
@@ -93,18 +98,32 @@ final class ShardLinks {
         onTraffic(from, traffic);
         return;
       }
-      switch (FleetWire.decode(frame.payload())) {
-        case FleetMessage.Store(String id) -> onStore(from, id);
-        case FleetMessage.Digest _ -> onStore(from, "");
-        case FleetMessage.Probe probe -> runtime.probes.deliver(probe);
-        case FleetMessage.CallFailed failed -> runtime.probes.deliver(failed);
-        case FleetMessage.Failed(var name, String reason, var kind) ->
-            runtime.failures.add(name, reason, kind == FleetMessage.Failed.Kind.CANNOT_START);
-        default -> {} // from a node without a database
+      FleetMessage message = FleetWire.decode(frame.payload()).orElse(null);
+      if (message != null) {
+        onMessage(from, message);
+        return;
       }
+      DesiredMessage ofOldNodes = DesiredWire.decode(frame.payload());
+      host.upgrade.ifPresentOrElse(it -> it.onMessage(from, ofOldNodes), () -> onStore(from, ""));
     } catch (WireException e) {
       framesRefused.incrementAndGet();
       LOG.warn("fleet: dropped an invalid frame from {}: {}", from, e.getMessage());
+    }
+  }
+
+  private void onMessage(NodeId from, FleetMessage message) {
+    switch (message) {
+      case FleetMessage.Store(String id) -> onStore(from, id);
+      case FleetMessage.Probe probe -> runtime.probes.deliver(probe);
+      case FleetMessage.CallFailed failed -> runtime.probes.deliver(failed);
+      case FleetMessage.Failed(var name, String reason, Kind kind) -> {
+        if (kind != Kind.STILL_CANNOT_START) {
+          runtime.failures.add(name, reason, kind == Kind.CANNOT_START);
+        }
+        if (kind != Kind.RESTARTS) {
+          host.upgrading().ifPresent(upgrade -> upgrade.onCannotStart(name, reason));
+        }
+      }
     }
   }
 

@@ -4,9 +4,9 @@ import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
 import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -16,7 +16,7 @@ import java.util.function.Function;
  * @param threads creates a thread with this name, which may block on the store
  * @param beforeMonitors reports a node's failure before monitors of its processes fire
  * @param hasSeeds whether the node should look for others before it runs workers alone
- * @param mayRun no shard is opened before it is true
+ * @param upgrade present if the cluster may have nodes from before the memory store had shards
  */
 public record ShardSetup(
     Optional<Database> database,
@@ -26,7 +26,7 @@ public record ShardSetup(
     Nodes.Network network,
     boolean hasSeeds,
     int processesMax,
-    BooleanSupplier mayRun) {
+    Optional<Upgrade.Setup> upgrade) {
 
   static final String MEMORY = "memory";
 

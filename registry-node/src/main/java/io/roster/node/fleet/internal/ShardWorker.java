@@ -35,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +44,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardWorker.class);
 
-  /** The row of a worker that stores no state. It records that the worker has run. */
-  static final ByteString NO_STATE_BYTES = ByteString.copyFromUtf8("\0never");
-
-  private static final Snapshot NO_STATE = StateSnapshot.of(NO_STATE_BYTES).encoded;
+  private static final Snapshot NO_STATE = StateSnapshot.of(Row.NO_STATE).encoded;
 
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(1);
 
@@ -206,11 +202,6 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   }
 
   @Override
-  Init<Object> onInit() {
-    return Init.ok(name);
-  }
-
-  @Override
   boolean isControl(Object message) {
     return message instanceof Control || message instanceof StopRequest;
   }
@@ -244,7 +235,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       switch (slot.next(needsRestart || held.size() > 0)) {
         case Cue.Wait() when Slot.STOPPED.equals(stopRequest) -> stopOnRequest(Slot.STOPPED);
         case Cue.Wait() when isUnreachable -> {
-          held.drain(0).forEach(call -> self.refuse(call, new ExitReason.StateUnreachable(name)));
+          held.drain().forEach(call -> self.refuse(call, new ExitReason.StateUnreachable(name)));
           if (!passivate()) {
             return false;
           }
@@ -335,22 +326,14 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     }
   }
 
-  @Override
-  int beforeWaiting() {
-    return held.size();
-  }
-
-  /** The store thread releases the output, also while a handler runs. */
-  @Override
-  public void assist() {}
-
   // Starts
 
   private void start(Row row) {
     args = isDeclared() ? row.args() : host.emptyArgs;
     isNew = row.state().isEmpty() && !row.isLost();
     startMicros = host.nowMicros();
-    if (row.isLost() && (needsState() || row.equals(Row.LOST_WITH_ARGS))) {
+    boolean isLost = row.isLost() || row.state().equals(Optional.of(Row.LOST_STATE));
+    if (isLost && (needsState() || row.equals(Row.LOST_WITH_ARGS))) {
       awaitState();
       return;
     }
@@ -359,6 +342,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       slot.stop(Slot.STOPPED, true); // it has had its one run
       return;
     }
+
     if (isNew && !isDeclared()) {
       Optional<String> excess = refuseChange(0, 1);
       if (excess.isEmpty() && type.hasIdsMax()) {
@@ -374,7 +358,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       // Their callers have followed the move, with monitors that do not look like those of calls.
       held.messages().forEach(message -> calls.callerOf(message).ifPresent(calls));
     }
-    var stored = row.state().filter(it -> type.isMovable() && !it.equals(NO_STATE_BYTES));
+    var stored = row.state().filter(it -> type.isMovable() && !isLost && !it.equals(Row.NO_STATE));
     Init<S> init = startServer(args, stored);
     if (!system.isAlive(pid())) {
       isExited = true; // killed meanwhile
@@ -446,11 +430,6 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   }
 
   @Override
-  CompletableFuture<Boolean> whenRenamed() {
-    return CompletableFuture.completedFuture(true);
-  }
-
-  @Override
   void onRestart(ExitReason reason) {
     startMicros = Math.max(startMicros + 1, host.nowMicros());
     publish();
@@ -465,7 +444,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
         continue; // read before the write that deletes it
       }
       try {
-        if (other.state().equals(NO_STATE_BYTES)) {
+        if (other.state().equals(Row.NO_STATE)) {
           merged.add(other.id());
         } else if (merged.isEmpty() && server.isStarted() && other.baseHash() == slot.stateHash()) {
           server.adopt(other.state());
@@ -531,7 +510,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   private void leave(Cue end) {
     if (end instanceof Cue.Move(Pid to)) {
-      held.drain(0).forEach(message -> host.parcels.forward(slot.lease(), to, message));
+      held.drain().forEach(message -> host.parcels.forward(slot.lease(), to, message));
       exitReason = new ExitReason.Moved(to);
       slot.exited(exitReason, false, List.of());
     } else if (end instanceof Cue.Exit exit) {
@@ -546,7 +525,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
         }
       }
       var _ = held.keepOnlyOthers();
-      held.drain(0).forEach(message -> passOn(message, exit, false).ifPresent(parcels::add));
+      held.drain().forEach(message -> passOn(message, exit, false).ifPresent(parcels::add));
       unhandled = parcels;
       exitReason = exit.reason();
     }

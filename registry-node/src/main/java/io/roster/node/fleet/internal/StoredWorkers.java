@@ -17,6 +17,7 @@ import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,6 +61,10 @@ final class StoredWorkers implements KeptStates {
 
   /** An interrupt would close the connection, so it is put aside. */
   private <T> T read(StoreClient.Query<T> query) {
+    Optional<Upgrade> upgrade = host.upgrading();
+    if (upgrade.isPresent()) {
+      throw new IllegalStateException("cannot read the store yet: " + upgrade.get().describe());
+    }
     boolean wasInterrupted = Thread.interrupted();
     readers.acquireUninterruptibly();
     try {
@@ -78,6 +83,10 @@ final class StoredWorkers implements KeptStates {
   }
 
   boolean isDesired(ProcessName name) {
+    Optional<Upgrade> upgrade = host.upgrading();
+    if (upgrade.isPresent()) {
+      return upgrade.get().find(name).isPresent();
+    }
     ShardId shard = host.addresses.shardOf(name).orElse(null);
     return shard != null
         && (shard.isDeclared()
@@ -109,7 +118,8 @@ final class StoredWorkers implements KeptStates {
     checkArgument(
         limit >= 1 && limit <= PAGE_MAX, "expected a limit of 1 to %s, got: %s", PAGE_MAX, limit);
     var page = new TreeMap<String, WorkerView>(BY_BYTES);
-    for (String type : read(WorkerStore::counts).keySet()) {
+    Map<String, Long> counts = host.upgrading().isPresent() ? Map.of() : read(WorkerStore::counts);
+    for (String type : counts.keySet()) {
       for (var row : read(store -> store.scan(type, after, limit))) {
         page.put(row.name().value(), viewOfId(type, row.name(), row.generation()));
       }
@@ -137,7 +147,12 @@ final class StoredWorkers implements KeptStates {
     return all;
   }
 
+  /** During an upgrade, these are all workers. */
   private Stream<WorkerView> declared() {
+    Optional<Upgrade> upgrade = host.upgrading();
+    if (upgrade.isPresent()) {
+      return upgrade.get().workers().stream();
+    }
     return host.node.directory.all().stream()
         .filter(header -> header.shard().isDeclared())
         .map(
@@ -207,7 +222,11 @@ final class StoredWorkers implements KeptStates {
 
   @Override
   public List<KeptState> list() {
-    return read(store -> store.kept(KEPT_MAX)).stream()
+    return host
+        .upgrading()
+        .map(Upgrade::kept)
+        .orElseGet(() -> read(store -> store.kept(KEPT_MAX)))
+        .stream()
         .map(
             it ->
                 new KeptState(

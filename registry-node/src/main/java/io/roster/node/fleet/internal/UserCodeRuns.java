@@ -7,13 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tracks when a worker's own code runs, and lets the fleet's part work for its process meanwhile.
- * Thread-safe.
- *
- * <p>Two threads use the worker's machine, never at once. Between {@link #enter} and {@link #leave}
- * the part may do so, under this object's lock. At all other times only the process does.
- */
+/** Tracks when a worker's own code runs, and acts if a run takes long. Thread-safe. */
 final class UserCodeRuns implements HandlerWatch.Watched {
 
   private static final Logger LOG = LoggerFactory.getLogger(UserCodeRuns.class);
@@ -21,32 +15,23 @@ final class UserCodeRuns implements HandlerWatch.Watched {
   /** Output that waits for no write must still reach a caller with the default timeout. */
   private static final Duration HOLD_MAX = Duration.ofMillis(1_500);
 
-  /** What the runtime does while user code runs. */
-  interface Assistant {
-
-    /** Stores the last good state, and releases the output that waits for it. */
-    void assist();
-
-    /** Sends the output that waits only for the end of the handler. */
-    void stopHolding();
-  }
-
   private final WorkerRuntime fleet;
   private final ProcessName name;
-  private final Assistant assistant;
+  private final Runnable stopHolding;
 
   // Guarded by this.
   private long runs;
   private boolean isWatched;
   private @Nullable HostedProcess process;
 
-  /** The number of the current run, or zero. Written under the lock. */
-  private volatile long run;
+  /** The number of the current run, or zero. */
+  private long run;
 
-  UserCodeRuns(WorkerRuntime fleet, ProcessName name, Assistant assistant) {
+  /** {@code stopHolding} runs on the fleet's part, while code that takes long is still running. */
+  UserCodeRuns(WorkerRuntime fleet, ProcessName name, Runnable stopHolding) {
     this.fleet = fleet;
     this.name = name;
-    this.assistant = assistant;
+    this.stopHolding = stopHolding;
   }
 
   synchronized void enter(HostedProcess in) {
@@ -63,19 +48,6 @@ final class UserCodeRuns implements HandlerWatch.Watched {
     Thread.interrupted(); // the code may have left the flag set; a kill has marked the process dead
   }
 
-  /** There is work that must not wait for the running code, if any. */
-  void requestAssist() {
-    if (run != 0) {
-      fleet.part.execute(this::assist);
-    }
-  }
-
-  private synchronized void assist() {
-    if (run != 0) {
-      assistant.assist();
-    }
-  }
-
   @Override
   public synchronized long currentRun() {
     isWatched = run != 0;
@@ -87,9 +59,9 @@ final class UserCodeRuns implements HandlerWatch.Watched {
     if (run != id || process == null) {
       return;
     }
-    assistant.assist();
+
     if (duration.compareTo(HOLD_MAX) >= 0) {
-      assistant.stopHolding();
+      stopHolding.run();
     }
     if (isReportDue) {
       var stack = new Throwable("the stack of worker " + name);

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What the workers of one node need, with any store. Thread-safe. */
-class WorkerRuntime {
+final class WorkerRuntime {
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkerRuntime.class);
 
@@ -86,7 +86,7 @@ class WorkerRuntime {
   /** Throws if the arguments of a worker cannot be encoded, or are too large. */
   ByteString encodeArgs(WorkerType<?, ?, ?> type, Object args) throws CodecException {
     ByteString encoded = ports.messages().encodeValue(type.args(), args);
-    int bytesMax = DesiredSync.argsBytesMax(messageBytesMax);
+    int bytesMax = messageBytesMax - (1 << 20); // leaves room for the rest of a frame
     checkArgument(
         encoded.size() <= bytesMax,
         "expected arguments of at most %s bytes (see roster.message-max), got: %s",

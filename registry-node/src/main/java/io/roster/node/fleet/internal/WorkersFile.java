@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.memory.Census;
+import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.fleet.DesiredEntry;
 import io.roster.proto.fleet.DesiredStatus;
@@ -109,7 +110,7 @@ final class WorkersFile {
       return;
     }
     census.revive(fresh, Optional.empty());
-    census.revive(others, Optional.of(ShardWorker.NO_STATE_BYTES));
+    census.revive(others, Optional.of(Row.NO_STATE));
     names = running;
     if (Files.exists(workers)) {
       LOG.info(

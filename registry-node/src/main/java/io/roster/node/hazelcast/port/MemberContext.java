@@ -7,6 +7,7 @@ import com.hazelcast.instance.impl.DefaultNodeExtension;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.cluster.impl.JoinMessage;
+import com.hazelcast.internal.cluster.impl.JoinRequest;
 import com.hazelcast.internal.cluster.impl.VersionMismatchException;
 import com.hazelcast.internal.networking.Channel;
 import com.hazelcast.internal.networking.ChannelInitializer;
@@ -73,6 +74,9 @@ final class MemberContext extends DefaultNodeContext {
     /** Logs the reason, because a node of an older release announces no version. */
     @Override
     public void validateJoinRequest(JoinMessage request) {
+      if (request instanceof JoinRequest join && !members.admits(join.getAttributes())) {
+        throw new IllegalStateException("expected a newer version of Roster, got: an older one");
+      }
       try {
         super.validateJoinRequest(request);
       } catch (VersionMismatchException e) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,8 @@ public final class MemberPort {
   /** Authenticated sockets that Hazelcast has not initialized yet. */
   private final Map<Socket, Optional<TlsSession>> authenticated =
       Collections.synchronizedMap(new WeakHashMap<>());
+
+  private volatile @Nullable String requiredAttribute;
 
   public MemberPort(NodeName self, MemberSecurity security, Ticker ticker) {
     this.self = self;
@@ -58,6 +61,16 @@ public final class MemberPort {
                 each.setSocketInterceptorConfig(new SocketInterceptorConfig().setEnabled(true)));
     return HazelcastInstanceFactory.newHazelcastInstance(
         config, config.getInstanceName(), new MemberContext(this));
+  }
+
+  /** From now on, a member without this attribute cannot join. */
+  public void requireAttribute(String name) {
+    requiredAttribute = name;
+  }
+
+  boolean admits(Map<String, String> attributes) {
+    String required = requiredAttribute;
+    return required == null || attributes.containsKey(required);
   }
 
   /** Logs a summary of refused connections. Call it periodically. */

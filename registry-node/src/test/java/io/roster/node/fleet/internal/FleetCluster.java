@@ -31,7 +31,6 @@ import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.LocalPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.Partitions;
-import io.roster.node.fleet.internal.record.InMemoryRecordStore;
 import io.roster.node.fleet.internal.shard.ShardNode.Standing;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -284,14 +283,7 @@ final class FleetCluster implements AutoCloseable {
               processes, transport, membership, new SharedStore(this), NamesOptions.DEFAULT);
       fleet =
           ShardFleet.start(
-              new FleetPorts(
-                  processes,
-                  transport,
-                  membership,
-                  names,
-                  new InMemoryRecordStore(),
-                  codec,
-                  Map.of()),
+              new FleetPorts(processes, transport, membership, names, codec, Map.of()),
               new ShardSetup(
                   Optional.empty(),
                   new SharedPartitions(this),
@@ -300,7 +292,7 @@ final class FleetCluster implements AutoCloseable {
                   new NoNetwork(),
                   false,
                   Integer.MAX_VALUE,
-                  () -> true),
+                  Optional.empty()),
               options);
       transport.onLinks(Transport.LinkListener.of(_ -> {}, SignalGateway.of(processes)::nodeDown));
     }

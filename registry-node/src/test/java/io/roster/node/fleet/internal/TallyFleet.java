@@ -37,7 +37,7 @@ final class TallyFleet implements AutoCloseable {
         new FleetCluster(
             MessageTypes.builder().register("tally", Tally.Message.class).build(),
             new FleetOptions(
-                Duration.ofMillis(100), Duration.ofMillis(300), startTimeout, Optional.empty()),
+                startTimeout, Optional.empty(), FleetOptions.DEFAULT.messageBytesMax()),
             fleet -> {
               fleet.register(Tally.type());
               more.forEach(fleet::register);

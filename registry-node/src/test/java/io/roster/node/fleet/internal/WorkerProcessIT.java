@@ -96,7 +96,7 @@ final class WorkerProcessIT {
   private final FleetCluster cluster =
       new FleetCluster(
           MessageTypes.builder().register("meter", Message.class).build(),
-          FleetOptions.DEFAULT.withDelays(Duration.ofMillis(10), Duration.ofMillis(10)),
+          FleetOptions.DEFAULT,
           fleet ->
               fleet.register(
                   WorkerType.of(

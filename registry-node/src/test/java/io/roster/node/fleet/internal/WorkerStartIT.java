@@ -48,9 +48,7 @@ final class WorkerStartIT {
   private FleetCluster cluster(WorkerType<?, ?, ?>... types) {
     return new FleetCluster(
         MessageTypes.builder().register("tally", Tally.Message.class).build(),
-        FleetOptions.DEFAULT
-            .withDelays(Duration.ofMillis(10), Duration.ofMillis(10))
-            .withDataDirectory(folder),
+        FleetOptions.DEFAULT.withDataDirectory(folder),
         fleet -> {
           for (var type : types) {
             fleet.register(type);

@@ -6,6 +6,7 @@ import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,6 +40,10 @@ public final class Ledgers implements RosterModule {
 
   public record Read(ReplyTo<Book> reply) implements Message {}
 
+  /** Causes both {@link Mishaps}, for two other workers. */
+  public record Damage(String conflicting, String lost, ReplyTo<Boolean> reply)
+      implements Message {}
+
   @Override
   public void install(ModuleContext context) {
     context.message("ledger", Message.class).worker(DECLARED);
@@ -51,11 +56,17 @@ public final class Ledgers implements RosterModule {
     Book asBook(S state);
 
     @Override
-    default Next<S> handle(Message message, S state) {
+    default Next<S> handle(Message message, S state) throws IOException {
       return switch (message) {
         case Add(var number, var reply) -> {
           reply.reply(number);
           yield Next.proceed(with(state, number));
+        }
+        case Damage(var conflicting, var lost, var reply) -> {
+          Mishaps.keepConflict(conflicting);
+          Mishaps.loseRecord(lost);
+          reply.reply(true);
+          yield Next.proceed(state);
         }
         case Read(var reply) -> {
           reply.reply(asBook(state));

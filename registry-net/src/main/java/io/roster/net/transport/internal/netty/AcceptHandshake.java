@@ -31,6 +31,7 @@ final class AcceptHandshake extends Handshake {
   private static final int LANES_MAX = 16;
 
   private final NodeId self;
+  private final int nodeProtocolMin;
   private final RefusalLog refusals;
   private final BiConsumer<Hello, LaneConnection> onAuthenticated;
   private @Nullable Hello hello;
@@ -40,10 +41,12 @@ final class AcceptHandshake extends Handshake {
   AcceptHandshake(
       NodeId self,
       LinkOptions options,
+      int nodeProtocolMin,
       RefusalLog refusals,
       BiConsumer<Hello, LaneConnection> onAuthenticated) {
     super(options);
     this.self = self;
+    this.nodeProtocolMin = nodeProtocolMin;
     this.refusals = refusals;
     this.onAuthenticated = onAuthenticated;
   }
@@ -80,6 +83,10 @@ final class AcceptHandshake extends Handshake {
     }
     if (hello.dialler() instanceof Dialler.Node) {
       checkNodeCertificate(channel);
+      if (hello.protocolMax() < nodeProtocolMin) {
+        var expected = "a newer version of Roster, with protocol " + nodeProtocolMin;
+        throw new Failure(RefusalCode.PROTOCOL, expected, "protocol " + hello.protocolMax());
+      }
     } else if (options.cookieOfClients().isEmpty()) {
       var reason = self + " has neither certificates nor a client secret";
       throw new Failure(RefusalCode.COOKIE, "a node, because " + reason, "a client");

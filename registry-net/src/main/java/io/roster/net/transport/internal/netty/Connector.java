@@ -65,6 +65,9 @@ final class Connector {
       new ThreadPoolExecutor(
           1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads("tls", "links"));
 
+  /** The oldest protocol that a node at the other end may have. */
+  volatile int protocolMin = Handshake.PROTOCOL_MIN;
+
   Connector(Dialler self, String name, LinkOptions options, int threads) {
     this.self = self;
     this.name = name;
@@ -160,7 +163,7 @@ final class Connector {
 
   private ChannelHandler handshake(
       LaneInfo info, Route route, @Nullable NodeId expected, Callbacks callbacks) {
-    var hello = Handshake.hello(options, self, info, route);
+    var hello = Handshake.hello(options, protocolMin, self, info, route);
     return new DialHandshake(options, hello, expected, callbacks);
   }
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 abstract class Handshake extends ChannelInboundHandlerAdapter {
 
   static final int PROTOCOL_MIN = 1;
-  static final int PROTOCOL_MAX = 2;
+  static final int PROTOCOL_MAX = 3;
   static final String DIALLER = "roster-dialler";
   static final String DIALLED = "roster-dialled";
 
@@ -75,10 +75,11 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
     return ByteString.copyFrom(bytes);
   }
 
-  static Hello hello(LinkOptions options, Dialler self, LaneInfo info, Route route) {
+  static Hello hello(
+      LinkOptions options, int protocolMin, Dialler self, LaneInfo info, Route route) {
     int bytesMax = options.limits().frameBytesMax();
     return new Hello(
-        PROTOCOL_MIN, PROTOCOL_MAX, options.cluster(), self, info, nonce(), route, bytesMax);
+        protocolMin, PROTOCOL_MAX, options.cluster(), self, info, nonce(), route, bytesMax);
   }
 
   /**

@@ -111,7 +111,11 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
       var _ = evicted.get().close();
     }
     var _ = channel.closeFuture().addListener(_ -> handshakes.remove(channel));
-    channel.pipeline().addLast(new AcceptHandshake(self, options, refusals, this::onAuthenticated));
+    channel
+        .pipeline()
+        .addLast(
+            new AcceptHandshake(
+                self, options, connector.protocolMin, refusals, this::onAuthenticated));
   }
 
   private void onAuthenticated(Hello hello, LaneConnection lane) {
@@ -169,6 +173,12 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   /** Aborts the direct link to {@code peer}, and dials it through a relay at once. */
   public void reroute(NodeId peer) {
     links.send(new LinkInput.Reroute(peer));
+  }
+
+  /** Closes and refuses the links to nodes without this protocol. Clients may have any. */
+  public void requireProtocol(int oldest) {
+    connector.protocolMin = oldest;
+    peers().stream().map(NodeId::name).filter(it -> protocol(it) < oldest).forEach(this::reset);
   }
 
   /** Stops dialling and accepting nodes. Existing links stay up. */

@@ -18,7 +18,11 @@ class AcceptHandshakeTest {
   private EmbeddedChannel accept() {
     return new EmbeddedChannel(
         new AcceptHandshake(
-            new NodeId(new NodeName("a"), 1), LinkProbe.OPTIONS, refusals, (_, _) -> {}));
+            new NodeId(new NodeName("a"), 1),
+            LinkProbe.OPTIONS,
+            Handshake.PROTOCOL_MIN,
+            refusals,
+            (_, _) -> {}));
   }
 
   @Test

@@ -1,4 +1,4 @@
-/** Pure logic: which workers run where, and the state machine of one worker. */
+/** What fleets tell each other beside the traffic of shards: failures, and cycles of calls. */
 @NullMarked
 package io.roster.node.fleet.internal.protocol;
 

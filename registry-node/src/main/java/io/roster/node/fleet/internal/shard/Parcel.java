@@ -33,7 +33,10 @@ public interface Parcel {
   /** Sends it to the owner of {@code lease}, another node. Returns false if there is no link. */
   boolean transmit(Header lease);
 
-  /** Puts a message into the mailbox of a local process, or answers a wake or a stop. */
+  /**
+   * Puts a message into the mailbox of a process, or answers a wake or a stop. Only during an
+   * upgrade is the process on another node.
+   */
   void deliver(Pid process);
 
   /** Returns it to the router of its sender, because {@code lease} takes no more messages. */

@@ -3,7 +3,6 @@ package io.roster.node.fleet.internal.shard;
 import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.node.fleet.internal.protocol.Ring;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.HashMap;
 import java.util.Map;

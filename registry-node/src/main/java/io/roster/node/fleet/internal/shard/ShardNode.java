@@ -11,7 +11,6 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.transport.Sent;
-import io.roster.node.fleet.internal.protocol.Ring;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;

@@ -26,4 +26,10 @@ public record Row(long version, Optional<ByteString> state, ByteString args, Lis
   public boolean isLost() {
     return version < 0;
   }
+
+  /** The state of a worker that stores none. It records that the worker has run. */
+  public static final ByteString NO_STATE = ByteString.copyFromUtf8("\0never");
+
+  /** The state of a worker whose record was lost before the upgrade to shards. */
+  public static final ByteString LOST_STATE = ByteString.copyFromUtf8("\0lost");
 }

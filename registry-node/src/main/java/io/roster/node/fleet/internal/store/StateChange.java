@@ -56,11 +56,6 @@ public record StateChange(List<Range> ranges) {
     return new StateChange(ranges);
   }
 
-  /** One range, from the first changed byte to the last. */
-  public static StateChange covering(ByteString before, ByteString after) {
-    return new StateChange(List.of(trim(before, after, 0)));
-  }
-
   /** Adds the range, or what has changed on each side of an unchanged part within it. */
   private static void split(ByteString before, Range range, int depth, List<Range> out) {
     ByteString next = range.inserted;

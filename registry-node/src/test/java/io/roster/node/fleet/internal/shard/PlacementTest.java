@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.node.fleet.internal.protocol.Ring;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.Optional;
 import java.util.Set;

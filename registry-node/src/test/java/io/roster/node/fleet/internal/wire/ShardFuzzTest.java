@@ -81,7 +81,7 @@ class ShardFuzzTest {
     ByteString store = FleetWire.encode(new FleetMessage.Store("id"));
 
     assertThat(ShardWire.decode(store)).isEmpty();
-    assertThat(FleetWire.decode(store)).isEqualTo(new FleetMessage.Store("id"));
+    assertThat(FleetWire.decode(store)).contains(new FleetMessage.Store("id"));
   }
 
   /** Rows are found through it, so it must never change. */

@@ -1,0 +1,19 @@
+package io.roster.node.fleet.internal.upgrade;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.WorkerStart;
+import java.util.concurrent.CompletableFuture;
+
+/** A program's request about a declared worker. */
+public sealed interface Order {
+
+  ProcessName worker();
+
+  /** It stays valid after {@code result} has completed as pending. */
+  record Start(
+      ProcessName worker, String type, ByteString args, CompletableFuture<WorkerStart> result)
+      implements Order {}
+
+  record Stop(ProcessName worker) implements Order {}
+}

@@ -1,0 +1,545 @@
+package io.roster.node.fleet.internal.upgrade;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
+import io.roster.core.server.CallFailure;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberState;
+import io.roster.net.membership.Membership;
+import io.roster.net.transport.Transport;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.upgrade.OldStore.Progress;
+import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
+import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
+import io.roster.node.fleet.internal.upgrade.format.Epoch;
+import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.names.NameEvent;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.WorkerNames;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when a node with the memory store may run shards, and stands in for them until then.
+ * Thread-safe.
+ *
+ * <p>An <em>old</em> node has a link protocol below {@link #PROTOCOL}. It would start an id that it
+ * does not know with an empty state, so old and new nodes never run workers at the same time. The
+ * marker in the {@link OldStore} says whose turn it is:
+ *
+ * <pre>
+ * none -> FRESH                             no old node is known
+ * none -> WAITING -> CONVERTING -> DONE     each old node has left, or has been replaced
+ *         WAITING, CONVERTING -> FORCED -> DONE     {@link #finish}
+ * </pre>
+ *
+ * <p>Each node polls the marker until it is {@code FRESH} or {@code DONE}. The oldest member moves
+ * it, and runs the {@link Conversion}.
+ */
+public final class Upgrade {
+  /** The first link protocol whose nodes keep the memory store on shards. */
+  public static final int PROTOCOL = 3;
+
+  public static final String NONE_WAITS = "expected an upgrade that waits, got: none";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  /** How long a node looks for its seeds. Its readiness waits as long. */
+  private static final long ALONE_NANOS = Duration.ofSeconds(3).toNanos();
+
+  private static final String ADVICE =
+      "make sure that they are stopped, and run 'roster finish-upgrade'";
+
+  /** What it needs of the node's fleet. Thread-safe, unless a method runs on the part. */
+  public interface Host extends Conversion.Target {
+    Part part();
+
+    Transport transport();
+
+    GlobalNames names();
+
+    WorkerStore store();
+
+    Optional<WorkerType<?, ?, ?>> type(String alias);
+
+    /** The arguments of a worker with an id. */
+    ByteString emptyArgs();
+
+    /** Whether another node has opened a shard, which none does before the marker allows it. */
+    boolean knowsShards();
+
+    /** Runs on the part. */
+    void learn(List<Header> stored);
+
+    /** Runs on the part. */
+    void route(ShardId shard, Parcel parcel);
+
+    /** Runs on the part. */
+    void perform(Order order);
+
+    /** Stops this node. */
+    void refuse(String reason);
+  }
+
+  /**
+   * The surroundings that exist before the fleet.
+   *
+   * @param refuseOldNodes keeps them out of the cluster from then on
+   * @param hasSeeds whether the node should look for others before it decides alone
+   */
+  public record Setup(
+      OldStore old, Membership membership, Runnable refuseOldNodes, boolean hasSeeds) {}
+
+  /** An upgrade in words, and whether any node runs workers. */
+  public record Status(boolean isServing, String detail) {}
+
+  private final Setup setup;
+  private final Host host;
+  private final OldStore old;
+  private final DesiredList list;
+  private final Forwarder forwarder;
+  private final long startNanos = System.nanoTime();
+  private final Thread thread;
+
+  /** Null until this node has read the marker. */
+  private volatile @Nullable Progress progress;
+
+  private volatile boolean hasMetOld;
+
+  private volatile boolean isStoreHeld = true;
+  private volatile boolean mayRun;
+  private volatile boolean isClosed;
+  private volatile Optional<String> problem = Optional.empty();
+  private volatile String converted = "";
+
+  // Confined to the thread.
+  private @Nullable Conversion conversion;
+  private boolean isRefusing;
+
+  public Upgrade(Setup setup, Host host) {
+    this.setup = setup;
+    this.host = host;
+    old = setup.old();
+    list =
+        new DesiredList(
+            host, peer -> host.transport().protocol(peer.name()) < PROTOCOL || isUnderWay());
+    forwarder = new Forwarder(this, host, list);
+    thread = Thread.ofPlatform().daemon().name("upgrade@" + self().name()).unstarted(this::run);
+  }
+
+  public void start() {
+    var names = host.names().watchAll(event -> forwarder.onChanged(event.name()));
+    host.part().execute(() -> tick(names));
+    thread.start();
+  }
+
+  public static boolean isOld(Member member) {
+    return member.metadata().protocols().newest() < PROTOCOL;
+  }
+
+  private NodeId self() {
+    return setup.membership().self().id();
+  }
+
+  /** True while old members could be sent operations that they do not know. */
+  public boolean isStoreHeld() {
+    return isStoreHeld;
+  }
+
+  /** Whether it still stands in for the shards. */
+  public boolean isActive() {
+    return !forwarder.isOver();
+  }
+
+  /** Whether this node has all that it needs to serve callers. */
+  public boolean isReady() {
+    return !isActive() || (isUnderWay() && list.isLoaded());
+  }
+
+  /** Whether the workers of this cluster come from old nodes, as far as this node has seen. */
+  public boolean isUnderWay() {
+    Progress now = progress;
+    return now != null && now != Progress.FRESH && isActive();
+  }
+
+  // The marker
+
+  private void run() {
+    while (!isClosed) {
+      try {
+        if (step()) {
+          return;
+        }
+      } catch (StoreException | RuntimeException e) {
+        LOG.debug("upgrade: will retry", e);
+        problem = Optional.of(String.valueOf(e.getMessage()));
+      }
+      try {
+        Thread.sleep(
+            progress == Progress.WAITING && !oldNodes(Member::isUp).isEmpty() ? TICK : POLL);
+      } catch (InterruptedException e) {
+        return;
+      }
+    }
+  }
+
+  private void report(String next) {
+    if (!problem.equals(Optional.of(next))) {
+      LOG.warn("upgrade: {}", next);
+    }
+    problem = Optional.of(next);
+  }
+
+  /** Returns true when nothing is left to do. */
+  private boolean step() throws StoreException {
+    hasMetOld |= !oldNodes(it -> it.state() != MemberState.LEFT).isEmpty();
+    if (progress == null && !mayRun && !hasMetOld && host.knowsShards()) {
+      switchToShards(List.of()); // its callers need not wait for Hazelcast
+    }
+    boolean isAlone = setup.membership().members().stream().filter(Member::isUp).count() < 2;
+    boolean looks =
+        progress == null
+            && isAlone
+            && setup.hasSeeds()
+            && System.nanoTime() - startNanos < ALONE_NANOS;
+    if (looks || !old.isUsable()) {
+      return false;
+    }
+    Progress stored = old.mark(hasMetOld ? Progress.WAITING : Progress.FRESH);
+    if (stored == Progress.FRESH && isUnderWay()) {
+      // A node that began alone has brought its marker along.
+      var _ = old.advance(stored, requireNonNull(progress));
+      return false;
+    }
+    Progress now = mayRun && stored != Progress.DONE ? Progress.FRESH : stored;
+    if (progress != now) {
+      LOG.debug("upgrade: {}", now);
+    }
+    progress = now;
+    switch (now) {
+      case WAITING -> awaitOldNodes();
+      case CONVERTING, FORCED -> convert(now);
+      case FRESH, DONE -> {
+        conclude(now);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void awaitOldNodes() {
+    List<NodeName> failed = oldNodes(it -> it.state() == MemberState.DEAD);
+    if (!oldNodes(Member::isUp).isEmpty()) {
+      problem = Optional.empty();
+    } else if (!failed.isEmpty()) {
+      report("the old nodes %s have failed and may return; %s".formatted(failed, ADVICE));
+    } else if (!list.isLoaded()) {
+      report("no node has the list of the old nodes; " + ADVICE);
+    } else if (old.isOldestMember() && !old.hasOldMember()) {
+      refuseOldNodes();
+      var _ = old.advance(Progress.WAITING, Progress.CONVERTING);
+    }
+  }
+
+  private void convert(Progress now) throws StoreException {
+    refuseOldNodes();
+    if (old.hasOldMember()) {
+      report("an old node is still a member of Hazelcast; stop it");
+      return;
+    }
+    isStoreHeld = false;
+    if (!old.isOldestMember() || !list.isAgreed()) {
+      conversion = null;
+      return;
+    }
+    Conversion work =
+        conversion == null ? new Conversion(old, list.table, this::isId, host) : conversion;
+    conversion = work;
+    // After a pause, another node may have finished, and workers may have been deleted since.
+    while (work.hasNext() && !isClosed && old.isUsable() && old.mark(now) == now) {
+      work.step();
+      converted = ", " + work.progress();
+      problem = Optional.empty();
+    }
+    List<NodeName> failed =
+        nodes(it -> it.state() == MemberState.DEAD || it.state() == MemberState.SUSPECT);
+    if (work.lost() > 0 && !failed.isEmpty() && now != Progress.FORCED) {
+      report(
+          "%d states are missing, and the failed nodes %s may have them; %s"
+              .formatted(work.lost(), failed, ADVICE));
+    } else if (!work.hasNext() && old.mark(now) == now) {
+      work.finish();
+      if (old.advance(now, Progress.DONE)) {
+        LOG.info("upgrade: converted {}", work.progress());
+      }
+    }
+  }
+
+  private void conclude(Progress now) throws StoreException {
+    refuseOldNodes();
+    isStoreHeld = false;
+    conversion = null;
+    if (!mayRun) {
+      // Otherwise a declared worker would look unknown until the node next reads the store.
+      switchToShards(now == Progress.DONE ? host.store().headers() : List.of());
+    }
+    if (now == Progress.DONE) {
+      old.clear();
+    } else {
+      setup.membership().subscribe(event -> onMemberOfFresh(event.member()));
+    }
+  }
+
+  private void switchToShards(List<Header> stored) {
+    isStoreHeld = false;
+    mayRun = true;
+    host.part()
+        .execute(
+            () -> {
+              host.learn(stored);
+              forwarder.handOver();
+              list.table.clear();
+            });
+  }
+
+  private void refuseOldNodes() {
+    if (!isRefusing) {
+      isRefusing = true;
+      setup.refuseOldNodes().run();
+    }
+  }
+
+  private void onMemberOfFresh(Member member) {
+    if (member.isUp() && isOld(member) && member.metadata().arbiterReady()) {
+      yieldTo(member.id());
+    }
+  }
+
+  /** This node has begun without the workers of an older node, and would run them a second time. */
+  private void yieldTo(NodeId other) {
+    if (other.incarnation() < self().incarnation()) {
+      host.refuse(
+          "expected to meet node %s, which has workers of an older version, at the start, got: later; start this node again"
+              .formatted(other.name()));
+    }
+  }
+
+  private List<NodeName> oldNodes(Predicate<Member> isWanted) {
+    return nodes(isWanted.and(Upgrade::isOld));
+  }
+
+  private List<NodeName> nodes(Predicate<Member> isWanted) {
+    return setup.membership().members().stream()
+        .filter(isWanted)
+        .map(it -> it.id().name())
+        .toList();
+  }
+
+  /**
+   * Converts the workers although nodes have failed instead of leaving. Blocks briefly.
+   *
+   * @throws IllegalStateException if no upgrade waits, or an old node is up
+   */
+  public void finish() {
+    if (!isUnderWay()) {
+      throw new IllegalStateException(NONE_WAITS);
+    }
+    List<NodeName> up = oldNodes(Member::isUp);
+    if (!up.isEmpty()) {
+      throw new IllegalStateException("expected no old node to be up, got: " + up);
+    }
+    if (!old.isUsable()) {
+      throw new IllegalStateException(
+          "expected Hazelcast to see most nodes, got: fewer; try again");
+    }
+    var _ =
+        old.advance(Progress.WAITING, Progress.FORCED)
+            || old.advance(Progress.CONVERTING, Progress.FORCED);
+  }
+
+  /** Empty unless {@link #isUnderWay}. */
+  public Optional<Status> status() {
+    if (!isUnderWay()) {
+      return Optional.empty();
+    }
+    List<NodeName> up = oldNodes(Member::isUp);
+    if (progress != Progress.WAITING || up.isEmpty()) {
+      String plain = "the oldest node converts the workers of the old nodes" + converted;
+      return Optional.of(new Status(false, "no worker runs: " + problem.orElse(plain)));
+    }
+    List<NodeName> failed = oldNodes(it -> it.state() == MemberState.DEAD);
+    String rest =
+        failed.isEmpty()
+            ? ""
+            : "; %s have failed: replace them, or run 'roster finish-upgrade' at the end"
+                .formatted(failed);
+    return Optional.of(new Status(true, "the old nodes %s run all workers%s".formatted(up, rest)));
+  }
+
+  // Standing in for the shards
+
+  private void tick(NameEvent.Subscription names) {
+    if (!isActive()) {
+      names.close();
+      return;
+    }
+    var _ = host.part().after(TICK, () -> tick(names));
+    list.tick(isUnderWay() && oldNodes(Member::isUp).isEmpty());
+    forwarder.tick();
+  }
+
+  /** Returns whether the peer is an old node that must not hear of this node's store. */
+  public boolean onLinkUp(NodeId peer) {
+    if (!mayRun) {
+      host.part().execute(() -> list.greet(peer));
+    }
+    return !mayRun && host.transport().protocol(peer.name()) < PROTOCOL;
+  }
+
+  public void onMessage(NodeId from, DesiredMessage message) {
+    if (!mayRun) {
+      hasMetOld = true;
+      host.part().execute(() -> handle(from, message));
+    } else if (progress == Progress.FRESH && host.transport().protocol(from.name()) >= PROTOCOL) {
+      yieldTo(from);
+    }
+  }
+
+  private void handle(NodeId from, DesiredMessage message) {
+    switch (message) {
+      case DesiredMessage.Digest(var sums) -> list.onDigest(from, sums);
+      case DesiredMessage.Pull(var buckets) -> list.onPull(from, buckets);
+      case DesiredMessage.Update(var entries) -> {
+        list.onUpdate(entries);
+        entries.forEach(entry -> forwarder.advance(entry.name()));
+      }
+      case DesiredMessage.NotStarted(var name, var failure) ->
+          forwarder.onNotStarted(name, failure);
+      case DesiredMessage.Wake _ -> {}
+    }
+  }
+
+  /** An old node delays the next start of a worker, so its senders need not wait. */
+  public void onCannotStart(ProcessName worker, String reason) {
+    if (!mayRun) {
+      host.part().execute(() -> forwarder.refuse(worker, reason));
+    }
+  }
+
+  /** Takes a parcel, unless the shards have taken over. */
+  public boolean offer(ShardId shard, Parcel parcel) {
+    return isActive() && forwarder.offer(shard, parcel);
+  }
+
+  /** Takes a start or a stop, unless the shards have taken over. */
+  public boolean offer(Order order) {
+    return isActive() && forwarder.offer(order);
+  }
+
+  /** Whether an old node would act on a change of the list. */
+  boolean hasOldWorkers() {
+    return progress == Progress.WAITING
+        && !oldNodes(it -> it.isUp() && !it.metadata().leaving()).isEmpty();
+  }
+
+  /** What it does or waits for, in words. */
+  public String describe() {
+    return status().map(Status::detail).orElse("this node is still joining its cluster");
+  }
+
+  /** The process of a worker on an old node. */
+  Optional<Pid> processOf(ProcessName name) {
+    return host.names().claim(name).filter(Upgrade::isOfOldWorker).map(Claim::owner);
+  }
+
+  private static boolean isOfOldWorker(Claim claim) {
+    return claim.isFenced() && !WorkerNames.isWorker(claim);
+  }
+
+  /** The node may lack the module with the entry's type. */
+  private boolean isId(DesiredWorker entry) {
+    return host.type(entry.workerType())
+        .map(type -> type.idOf(entry.name()).isPresent())
+        .orElseGet(
+            () ->
+                entry.name().value().startsWith(entry.workerType() + "/")
+                    && entry.args().equals(host.emptyArgs()));
+  }
+
+  /** The shard that a worker of the old nodes is going to have. */
+  public Optional<ShardId> shardOf(ProcessName name) {
+    return list.findDesired(name)
+        .map(
+            entry ->
+                isId(entry)
+                    ? ShardId.of(entry.workerType(), name, host.store().shardsPerType())
+                    : ShardId.declared(name));
+  }
+
+  /** The workers of the old nodes, sorted by name. */
+  public List<WorkerView> workers() {
+    Optional<NodeName> some = oldNodes(Member::isUp).stream().findFirst();
+    return list.table.desired().stream().map(entry -> view(entry, some)).toList();
+  }
+
+  public Optional<WorkerView> find(ProcessName name) {
+    return list.findDesired(name)
+        .map(entry -> view(entry, oldNodes(Member::isUp).stream().findFirst()));
+  }
+
+  /** This node does not know the ring of the old nodes, so any of them stands for it. */
+  private WorkerView view(DesiredWorker entry, Optional<NodeName> someOld) {
+    Optional<Claim> claim = host.names().claim(entry.name()).filter(Upgrade::isOfOldWorker);
+    boolean isLost =
+        claim.filter(it -> Epoch.isLowest(it.metadata().getOrDefault(Claim.FENCE, ""))).isPresent();
+    Optional<Pid> pid = claim.filter(_ -> !isLost).map(Claim::owner);
+    return new WorkerView(
+        entry.name(),
+        entry.workerType(),
+        entry.generation(),
+        pid,
+        pid.map(Pid::nodeName).or(() -> someOld),
+        isLost,
+        claim.isEmpty() && isId(entry));
+  }
+
+  /** The states that the old nodes keep for an operator. Blocks. */
+  public List<Kept.Summary> kept() {
+    return (isUnderWay() ? old.findKept() : List.<WorkerRecord>of())
+        .stream()
+            .flatMap(
+                record ->
+                    record.branches().stream()
+                        .filter(WorkerRecord.Branch::isKept)
+                        .map(branch -> Conversion.keptOf("", record.name(), branch).summary()))
+            .toList();
+  }
+
+  /** Fails what still waits. */
+  public void close(CallFailure failure) {
+    isClosed = true;
+    thread.interrupt();
+    forwarder.close(failure);
+  }
+}
