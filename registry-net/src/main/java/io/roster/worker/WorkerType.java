@@ -281,12 +281,12 @@ public final class WorkerType<S, M, A> implements RosterModule {
     return options.mailboxMax;
   }
 
-  /** The limit that holds without a database. */
+  /** The limit of {@link #withIdsMax}. Without one it returns 100,000, which is not enforced. */
   public int idsMax() {
     return options.idsMax.orElse(IDS_MAX);
   }
 
-  /** Whether {@link #withIdsMax} has set a limit, which holds with a database too. */
+  /** Whether {@link #withIdsMax} has set a limit. */
   public boolean hasIdsMax() {
     return options.idsMax.isPresent();
   }
