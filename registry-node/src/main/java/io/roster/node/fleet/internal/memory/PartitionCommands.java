@@ -42,7 +42,17 @@ final class PartitionCommands {
     facts.add(fact);
   }
 
+  /** Does not throw, because the backups must get the facts that are recorded already. */
   MemoryOutcome execute(MemoryCommand command) {
+    try {
+      return run(command);
+    } catch (RuntimeException e) {
+      String detail = "the memory store cannot run %s: %s".formatted(command.getKind(), e);
+      return MemoryOutcome.newBuilder().setResult(Result.UNKNOWN).setDetail(detail).build();
+    }
+  }
+
+  private MemoryOutcome run(MemoryCommand command) {
     if (copy.mark.getBorn() == 0 && command.getBorn() != 0) {
       boolean isNew = command.getKind() == MemoryCommand.Kind.FOUND;
       record(Facts.of(MemoryMark.newBuilder().setBorn(command.getBorn()).setWhole(isNew).build()));

@@ -17,6 +17,7 @@ import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryFact;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import java.util.ArrayList;
@@ -202,6 +203,19 @@ class MemoryStoreTest {
     assertThat(sent.stream().mapToInt(MemoryFact::getSerializedSize).sum()).isLessThan(200);
     assertThat(backup.snapshot()).isEqualTo(primary.snapshot());
     assertThat(backup.bytes()).isEqualTo(primary.bytes());
+  }
+
+  @Test
+  void a_command_that_is_invalid_fails_alone() {
+    var invalid = MemoryCommand.newBuilder().setKind(MemoryCommand.Kind.PUT).build();
+    var found = MemoryCommand.newBuilder().setKind(MemoryCommand.Kind.FOUND).setBorn(1).build();
+
+    var executed = new PartitionCopy(() -> 7).execute(List.of(found, invalid), 1);
+
+    assertThat(executed.outcomes())
+        .map(MemoryOutcome::getResult)
+        .containsExactly(MemoryOutcome.Result.DONE, MemoryOutcome.Result.UNKNOWN);
+    assertThat(executed.facts()).hasSize(1);
   }
 
   /** One copy serves as every partition. */
