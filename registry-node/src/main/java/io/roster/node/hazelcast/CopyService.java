@@ -56,7 +56,7 @@ final class CopyService implements ManagedService, MigrationAwareService {
   }
 
   long bytes() {
-    long bytes = 0;
+    long bytes = saved.isEmpty() ? 0 : saved.stream().mapToLong(it -> it.copy.bytes()).sum();
     for (int i = 0; i < Partitions.COUNT; i++) {
       bytes += copies.get(i).bytes();
     }

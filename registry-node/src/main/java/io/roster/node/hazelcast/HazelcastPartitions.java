@@ -62,6 +62,9 @@ final class HazelcastPartitions implements Partitions {
   private final List<Consumer<IntPredicate>> lossListeners = new CopyOnWriteArrayList<>();
   private final Set<CopyService.Saved> joining = ConcurrentHashMap.newKeySet();
 
+  /** Those whose join may have been applied. */
+  private final Set<CopyService.Saved> uncertain = ConcurrentHashMap.newKeySet();
+
   /** Whether this thread is inside {@link #submit}. */
   private final ThreadLocal<Boolean> isSubmitting = ThreadLocal.withInitial(() -> false);
 
@@ -125,12 +128,17 @@ final class HazelcastPartitions implements Partitions {
   private void join(CopyService.Saved saved) {
     MemoryCommand command = saved.copy().toJoin(membership.self().id().name());
     batches.submit(
-        new Request(saved.partition(), command),
+        new Request(
+            saved.partition(), command.toBuilder().setAgain(uncertain.contains(saved)).build()),
         outcome -> {
           boolean isJoined = outcome.getResult() == Result.DONE;
           if (isJoined) {
             copies.saved.remove(saved);
+            uncertain.remove(saved);
           } else {
+            if (outcome.getResult() == Result.UNKNOWN) {
+              uncertain.add(saved);
+            }
             LOG.debug("cannot join partition {} yet: {}", saved.partition(), outcome.getDetail());
           }
           joining.remove(saved);

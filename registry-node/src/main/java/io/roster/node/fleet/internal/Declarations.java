@@ -56,9 +56,9 @@ final class Declarations {
 
   private void declare(
       ProcessName name, String type, ByteString args, CompletableFuture<WorkerStart> result) {
-    Optional<String> frozen = host.freeze.refusal();
-    if (frozen.isPresent()) {
-      refuseIfNew(name, frozen.get(), result);
+    Optional<String> refusal = host.refuseChange(0, 1);
+    if (refusal.isPresent()) {
+      refuseIfNew(name, refusal.get(), result);
       return;
     }
     Optional<Header> proposed =

@@ -148,6 +148,12 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     return system.isAlive(process) || isInheriting || !process.equals(pid());
   }
 
+  /** After a split, its name could otherwise hide that of a process with a lower epoch. */
+  @Override
+  public void onReplaced() {
+    host.names.remove(name, pid(), false);
+  }
+
   @Override
   public void onCreated() {
     if (hasIdSlot) {

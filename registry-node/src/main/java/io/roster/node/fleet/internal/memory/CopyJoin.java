@@ -37,6 +37,7 @@ final class CopyJoin {
   private final PartitionCopy ours;
   private final PartitionCopy theirs = new PartitionCopy(() -> 0);
   private final String node;
+  private final boolean isRepeat;
   private final Consumer<MemoryFact> record;
   private final Set<ShardId> changed = new LinkedHashSet<>();
 
@@ -44,6 +45,7 @@ final class CopyJoin {
     this.ours = ours;
     this.record = record;
     node = command.getText();
+    isRepeat = command.getAgain();
     theirs.apply(command.getFactsList());
   }
 
@@ -60,6 +62,10 @@ final class CopyJoin {
         long epoch = Math.max(own.getEpoch(), theirs.headers.getOrDefault(shard, own).getEpoch());
         record.accept(Facts.of(own.toBuilder().clearOwner().setEpoch(epoch + 1).build()));
       }
+    }
+    if (isRepeat) { // the backups may have missed what the first attempt has changed
+      ours.snapshot().forEach(record);
+      keys.stream().filter(key -> !ours.rows.containsKey(key)).map(Facts::delete).forEach(record);
     }
     theirs.seen.forEach((writer, last) -> record.accept(Facts.seen(writer, 0, last)));
     theirs.repeats.forEach(hash -> record.accept(Facts.repeat(hash)));
@@ -153,7 +159,8 @@ final class CopyJoin {
   private Optional<MemoryValue> standIn(String key) {
     Entry own = ours.rows.get(key);
     Entry other = theirs.rows.get(key);
-    if (hasDeleted(ours, own, other) || hasDeleted(theirs, other, own)) {
+    boolean isOneStore = ours.mark.getBorn() == theirs.mark.getBorn();
+    if (isOneStore && (hasDeleted(ours, own, other) || hasDeleted(theirs, other, own))) {
       return Optional.empty();
     }
     return Stream.of(own, other)

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,26 +118,39 @@ public final class MemoryStore implements WorkerStore {
     return headersOf(requests, asked::contains);
   }
 
-  /** A header that is missing from a lost partition stays as this node knows it. */
+  /** A header that a lost partition lacks stays as this node knows it. */
   private List<Header> headersOf(List<Request> requests, Predicate<ShardId> isAsked)
       throws StoreException {
     List<MemoryOutcome> outcomes = census.call(requests);
     var headers = new LinkedHashMap<ShardId, Header>();
+    var stopped = new HashMap<ShardId, Long>();
     var lost = new BitSet();
     for (int i = 0; i < requests.size(); i++) {
       if (outcomes.get(i).getLost()) {
         lost.set(requests.get(i).partition());
       }
       for (MemoryFact fact : outcomes.get(i).getFactsList()) {
-        headers.put(Keys.shard(fact.getHeader()), Facts.read(fact.getHeader()));
+        if (fact.hasHeader()) {
+          headers.put(Keys.shard(fact.getHeader()), Facts.read(fact.getHeader()));
+        } else {
+          MemoryDeclaration stop = fact.getDeclaration();
+          stopped.put(new ShardId(stop.getName(), ShardId.DECLARED), stop.getGeneration());
+        }
       }
     }
     if (!lost.isEmpty()) {
       known.get().stream()
           .filter(it -> isAsked.test(it.shard()) && lost.get(Keys.partition(it.shard())))
-          .forEach(header -> headers.putIfAbsent(header.shard(), header));
+          .filter(it -> it.generation() > stopped.getOrDefault(it.shard(), -1L))
+          .forEach(header -> headers.merge(header.shard(), header, MemoryStore::later));
     }
     return List.copyOf(headers.values());
+  }
+
+  private static Header later(Header stored, Header known) {
+    return known.generation() == stored.generation() && known.epoch() > stored.epoch()
+        ? known
+        : stored;
   }
 
   // Rows

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.memory;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.memory.PartitionCopy.Entry;
@@ -14,6 +16,7 @@ import io.roster.proto.memory.wire.MemoryOutcome.Result;
 import io.roster.proto.memory.wire.MemorySurvey;
 import io.roster.proto.memory.wire.MemoryValue;
 import io.roster.proto.shards.wire.ShardHeader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +27,9 @@ import java.util.stream.Stream;
  * facts again, because the backup of the first attempt may not have arrived.
  */
 final class PartitionCommands {
+
+  /** No write arrives this long after it was sent. */
+  private static final long LATE_MICROS = Duration.ofMinutes(2).toMillis() * 1_000;
 
   final List<MemoryFact> facts = new ArrayList<>();
 
@@ -60,8 +66,14 @@ final class PartitionCommands {
     var out = MemoryOutcome.newBuilder();
     MemoryValue value = command.getValue();
     switch (command.getKind()) {
-      case SURVEY, FOUND -> out.setSurvey(survey());
-      case HEADERS -> copy.headers.values().forEach(header -> out.addFacts(Facts.of(header)));
+      case SURVEY, FOUND -> {
+        purge();
+        out.setSurvey(survey());
+      }
+      case HEADERS -> {
+        copy.headers.values().forEach(header -> out.addFacts(Facts.of(header)));
+        copy.stopped.keySet().forEach(name -> answerStop(name, out));
+      }
       case HEADER -> answerHeader(command, out);
       case DECLARATIONS -> {
         out.setSurvey(survey());
@@ -123,6 +135,26 @@ final class PartitionCommands {
     if (header != null) {
       out.addFacts(Facts.of(header));
     }
+    answerStop(command.getHeader().getName(), out);
+  }
+
+  /** Otherwise the sender would take a missing header for a lost one. */
+  private void answerStop(String name, MemoryOutcome.Builder out) {
+    MemoryDeclaration stop = copy.stopped.get(name);
+    if (stop != null && !copy.mark.getWhole()) {
+      out.addFacts(Facts.of(stop));
+    }
+  }
+
+  /** Frees rows without a state. Only a partition that is not whole needs them for ever. */
+  private void purge() {
+    while (copy.mark.getWhole() && !copy.erased.isEmpty()) {
+      String oldest = copy.erased.getFirst();
+      if (requireNonNull(copy.rows.get(oldest)).generation() > nowMicros - LATE_MICROS) {
+        return;
+      }
+      record(Facts.delete(oldest));
+    }
   }
 
   private void declare(MemoryCommand command, MemoryOutcome.Builder out) {
@@ -171,13 +203,10 @@ final class PartitionCommands {
     boolean isExpected =
         stored == null
             ? writes.mayRestore(next) || (command.getNumber() == 0 && !shard.isDeclared())
-            : stored.getEpoch() == command.getNumber() || stored.equals(next);
+            : stored.getEpoch() == command.getNumber()
+                || stored.equals(next)
+                || (writes.mayRestore(next) && stored.getEpoch() < command.getNumber());
     if (isExpected) {
-      if (copy.mark.getWhole() && !next.equals(stored)) { // the epoch now stops late writes
-        List.copyOf(copy.erased).stream()
-            .filter(key -> Keys.shard(key).equals(shard))
-            .forEach(key -> record(Facts.delete(key)));
-      }
       record(Facts.of(next));
     }
     answerHeader(command, out);

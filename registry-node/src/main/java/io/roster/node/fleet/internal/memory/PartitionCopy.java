@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -74,8 +73,8 @@ public final class PartitionCopy {
   final SequencedMap<String, MemoryDeclaration> stopped = new LinkedHashMap<>();
   final NavigableMap<String, Entry> rows = new TreeMap<>(Keys.ORDER);
 
-  /** The keys of the rows without a state. */
-  final Set<String> erased = new LinkedHashSet<>();
+  /** The keys of the rows without a state, oldest first. The generation is such a row's time. */
+  final SequencedSet<String> erased = new LinkedHashSet<>();
 
   final Map<String, List<MemoryValue>> kept = new LinkedHashMap<>();
 
@@ -288,7 +287,7 @@ public final class PartitionCopy {
       counts.merge(Keys.type(key), has ? 1L : -1L, (sum, one) -> sum + one == 0 ? null : sum + one);
     }
     if (after != null && !has) {
-      erased.add(key);
+      erased.addLast(key);
     } else if (before != null && !had) {
       erased.remove(key);
     }

@@ -54,9 +54,6 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
       return Result.FENCED;
     }
     Entry row = copy.rows.get(key);
-    if (command.getKind() == Kind.DELETE || command.getKind() == Kind.ERASE) {
-      return delete(command, header, row);
-    }
     if (versionOf(row) < value.getVersion()) {
       command.getFactsList().forEach(record);
       row = copy.rows.get(key);
@@ -64,10 +61,20 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
     if (versionOf(row) < value.getVersion()) {
       return Result.BEHIND;
     }
+    if (command.getKind() == Kind.DELETE || command.getKind() == Kind.ERASE) {
+      return delete(command, header, row);
+    }
     if (command.getKind() == Kind.CONFIRM) {
       return versionOf(row) == value.getVersion() ? Result.DONE : Result.CONFLICT;
     }
     return put(command, row);
+  }
+
+  /** The row that a stand-in was made for must not count as concurrent with what replaces it. */
+  private void supersede(String key, @Nullable Entry row) {
+    if (row != null && row.writer() == 0 && row.state() != null) {
+      record.accept(Facts.repeat(Facts.hash(key, 0, row.version(), row.state())));
+    }
   }
 
   private static long versionOf(@Nullable Entry row) {
@@ -90,9 +97,7 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
         next.setGeneration(copy.nextGeneration(nowMicros));
       } else {
         next.setGeneration(row.generation()).setBaseSeq(row.seq());
-        if (row.writer() == 0) { // the copy that it stands in for must not count as concurrent
-          record.accept(Facts.repeat(Facts.hash(key, 0, row.version(), before)));
-        }
+        supersede(key, row);
       }
       record.accept(Facts.put(next));
     }
@@ -123,7 +128,8 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
       return Result.CONFLICT;
     }
     var erased = MemoryValue.newBuilder().setKey(key).setVersion(value.getVersion() + 1);
-    record.accept(leavesRow ? Facts.put(erased) : Facts.delete(key));
+    supersede(key, row);
+    record.accept(leavesRow ? Facts.put(erased.setGeneration(nowMicros)) : Facts.delete(key));
     copy.keptOf(key).forEach(it -> record.accept(Facts.discard(key, it.getKept().getId())));
     return Result.DONE;
   }

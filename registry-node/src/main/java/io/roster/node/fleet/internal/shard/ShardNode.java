@@ -256,7 +256,7 @@ public final class ShardNode {
    */
   public boolean heeds(NodeId peer) {
     Set<NodeId> own = side;
-    if (own.isEmpty() || own.contains(peer) || host.sideOfStore().isEmpty()) {
+    if (own.isEmpty() || own.contains(peer) || hasWitness()) {
       return true;
     }
     unheeded.add(peer);
@@ -475,6 +475,10 @@ public final class ShardNode {
 
   // The working side
 
+  private boolean hasWitness() {
+    return host.sideOfStore().isEmpty();
+  }
+
   private void follow(NodeTable.Side now) {
     if (now.version() != sideVersion) {
       sideVersion = now.version();
@@ -679,7 +683,7 @@ public final class ShardNode {
         onOwned(opening.next());
         continue;
       }
-      awaitsRoll |= opening.over() == (header == null ? 0 : header.epoch());
+      awaitsRoll |= hasWitness() && opening.over() == (header == null ? 0 : header.epoch());
       find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());
       onStored(id, header, opening.next().generation());
@@ -791,7 +795,8 @@ public final class ShardNode {
       directory.put(header);
       toShare.add(header);
     } else if (id.isDeclared()) {
-      directory.find(id).ifPresent(toBury::add);
+      // The memory store also lacks the workers of another side that has not merged yet.
+      directory.find(id).filter(it -> hasWitness() || it.isOwnedBy(self)).ifPresent(toBury::add);
       directory.remove(id);
     } else {
       directory.remove(id);

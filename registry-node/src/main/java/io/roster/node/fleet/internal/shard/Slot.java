@@ -54,6 +54,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     /** False from the moment that the process has been killed. */
     boolean isAlive();
 
+    /** Another process may run the worker now. This one exits when its handler has returned. */
+    default void onReplaced() {}
+
     /** A new worker is in the store. */
     void onCreated();
 
@@ -225,6 +228,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     if (!isCutOff) {
       isCutOff = true;
       ending = isDeleted ? ending : reason;
+      if (reason.equals(REPLACED)) {
+        body.onReplaced();
+      }
       advance();
     }
   }

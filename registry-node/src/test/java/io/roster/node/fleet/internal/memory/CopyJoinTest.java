@@ -5,6 +5,7 @@ import static io.roster.node.fleet.internal.memory.StoreUser.nextMicros;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
@@ -12,6 +13,8 @@ import io.roster.node.fleet.internal.store.Change.Kind;
 import io.roster.node.fleet.internal.store.Change.Result;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryValue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -143,6 +146,47 @@ class CopyJoinTest {
 
     assertThat(List.of(id(1), id(2))).map(a::read).containsOnly(List.of("two"));
     assertThat(a.survey().lost()).isZero();
+  }
+
+  @Test
+  void a_deletion_on_a_side_without_the_partition_stays() {
+    a.write(CART, "one");
+    Change running = a.change(CART, Kind.DELETE, "");
+    Side c = split(ours, "c");
+    c.partitions.lose(_ -> true);
+    assertThat(c.user.commit(running)).isEqualTo(Result.COMMITTED);
+
+    heal(c);
+
+    assertThat(a.read(CART)).isEmpty();
+  }
+
+  @Test
+  void a_store_that_was_founded_later_deletes_no_restored_row() {
+    a.write(CART, "one");
+    Change running = a.change(CART, Kind.CONFIRM, "");
+    ours.lose(_ -> true);
+    a.commit(running);
+    var alone = new LocalPartitions();
+
+    heal(new Side(alone, StoreUser.on("c", alone)));
+
+    assertThat(a.read(CART)).containsExactly("one");
+  }
+
+  @Test
+  void a_repeated_join_reaches_a_backup_that_has_missed_the_first() {
+    var theirs = new PartitionCopy(() -> 1);
+    var row = MemoryValue.newBuilder().setKey(CART.value()).setWriter(1).setSeq(1);
+    theirs.apply(List.of(Facts.put(row.setState(ByteString.copyFromUtf8("one")))));
+    var primary = new PartitionCopy(() -> 2);
+    MemoryCommand join = theirs.toJoin(new NodeName("c"));
+    var _ = primary.execute(List.of(join), 1);
+
+    var backup = new PartitionCopy(() -> 3);
+    backup.apply(primary.execute(List.of(join.toBuilder().setAgain(true).build()), 2).facts());
+
+    assertThat(backup.snapshot()).isEqualTo(primary.snapshot()).contains(Facts.put(row));
   }
 
   @Test

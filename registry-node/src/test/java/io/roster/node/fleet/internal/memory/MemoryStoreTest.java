@@ -16,10 +16,12 @@ import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryFact;
 import io.roster.proto.memory.wire.MemoryOutcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -62,7 +64,6 @@ class MemoryStoreTest {
 
     assertThat(a.commit(first)).isEqualTo(Result.CONFLICT);
     assertThat(b.read(CART)).isEmpty();
-    assertThat(partitions.bytes()).as("the next epoch needs no erased row").isZero();
   }
 
   @Test
@@ -135,6 +136,43 @@ class MemoryStoreTest {
     a.survey();
     assertThat(b.load(JOB)).isEqualTo(Row.lost(ByteString.copyFromUtf8("args")));
     assertThat(b.load(b.declare(new ProcessName("next"), "").shard().key()).isLost()).isFalse();
+  }
+
+  @Test
+  void a_lost_partition_knows_which_of_its_workers_have_ended_since() throws StoreException {
+    a.declare(JOB, "");
+    partitions.lose(_ -> true);
+
+    a.delete(JOB);
+
+    assertThat(a.store.headers()).isEmpty();
+    assertThat(a.store.headers(List.of(ShardId.declared(JOB)))).isEmpty();
+  }
+
+  @Test
+  void a_declaration_that_another_node_gives_back_does_not_end_the_lease() throws StoreException {
+    a.declare(JOB, "");
+    a.write(JOB, "one");
+    Change running = a.change(JOB, Kind.CONFIRM, "");
+    b.survey();
+    partitions.lose(_ -> true);
+
+    b.survey();
+
+    assertThat(a.store.headers()).containsExactly(running.lease());
+    b.leases.putAll(a.leases);
+    assertThat(b.load(JOB).isLost()).as("it can be opened").isTrue();
+  }
+
+  @Test
+  void an_erased_row_is_freed_when_no_late_write_can_arrive() {
+    a.write(CART, "one");
+    a.commit(a.change(CART, Kind.ERASE, ""));
+    assertThat(a.survey().bytes()).isPositive();
+
+    StoreUser.pass(Duration.ofMinutes(3));
+
+    assertThat(a.survey().bytes()).isZero();
   }
 
   @Test

@@ -89,6 +89,10 @@ public final class StoreUser {
     return EPOCHS.addAndGet(100);
   }
 
+  static void pass(Duration time) {
+    EPOCHS.addAndGet(time.toMillis() * 1_000);
+  }
+
   public static ProcessName id(int number) {
     return new ProcessName(TYPE + "/" + number);
   }
