@@ -8,6 +8,7 @@ import io.roster.testkit.shards.ShardsSim.Plan;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.SeedRange;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -34,7 +35,9 @@ class ShardsScheduleTest {
     var random = new SplittableRandom(seed);
     boolean hasOnlyMoves = seed % 4 == 0;
     List<Kind> kinds =
-        hasOnlyMoves ? List.of(Kind.DRAIN, Kind.DRAIN, Kind.JOIN) : List.of(Kind.values());
+        hasOnlyMoves
+            ? List.of(Kind.DRAIN, Kind.DRAIN, Kind.JOIN)
+            : List.copyOf(EnumSet.complementOf(EnumSet.of(Kind.LOSE)));
     var plan = new Plan(2 + random.nextInt(3), seed % 7 != 0);
     FaultSchedule.random(random, kinds, PERIOD, Duration.ofMillis(1_400), LENGTH_MAX)
         .check(

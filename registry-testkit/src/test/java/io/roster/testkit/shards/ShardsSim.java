@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.ShardNode;
@@ -15,20 +16,23 @@ import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A cluster with a database: its nodes, gossip, callers and faults. */
+/** A cluster: its nodes, gossip, callers and faults. */
 final class ShardsSim {
 
   static final int SHARDS = 4;
@@ -37,7 +41,7 @@ final class ShardsSim {
 
   /** The last id is stopped now and then. */
   static final List<ProcessName> WORKERS =
-      Stream.of("job-1", "cart/a", "cart/b", "cart/temp").map(ProcessName::new).toList();
+      List.of(new ProcessName("job-1"), idOf("a"), idOf("b"), idOf("temp"));
 
   enum Kind {
     /** A node drains, and comes back. */
@@ -53,10 +57,16 @@ final class ShardsSim {
     RESET_LINK,
     STORE_DOWN,
     STORE_CUT,
-    STORE_FLAKY
+    STORE_FLAKY,
+    /** All copies of a partition of the memory store are gone. */
+    LOSE
   }
 
-  record Plan(int nodes, boolean holdsAnswers) {}
+  record Plan(int nodes, boolean holdsAnswers, boolean isInMemory) {
+    Plan(int nodes, boolean holdsAnswers) {
+      this(nodes, holdsAnswers, false);
+    }
+  }
 
   final Simulation simulation;
   final RandomGenerator random;
@@ -73,6 +83,7 @@ final class ShardsSim {
   private final Map<NodeId, SimShardNode> all = new HashMap<>();
   private final List<SimShardNode> nodes = new ArrayList<>();
   private final Map<Set<NodeId>, SimShardNode.Wire> wires = new HashMap<>();
+  private final Set<Integer> lostPartitions = new HashSet<>();
   private long incarnations;
   private int names;
   private int sides;
@@ -83,7 +94,7 @@ final class ShardsSim {
     this.simulation = simulation;
     this.plan = plan;
     random = simulation.random();
-    ledger = new Ledger(plan.holdsAnswers);
+    ledger = new Ledger(plan.holdsAnswers && !plan.isInMemory);
     for (int i = 0; i < plan.nodes; i++) {
       var _ = start(nextName());
     }
@@ -91,6 +102,20 @@ final class ShardsSim {
     first.execute(
         () -> first.node.declare(WORKERS.getFirst(), DECLARED, ByteString.EMPTY, _ -> {}));
     awaitCalm();
+  }
+
+  /** The memory store has more shards. This id is in one of the few that the nodes open. */
+  private static ProcessName idOf(String stem) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> new ProcessName(PER_ID + "/" + stem + i))
+        .filter(name -> ShardId.of(PER_ID, name, Keys.SHARDS).index() < SHARDS)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Whether the partition of this worker has ever been lost. */
+  boolean lost(ProcessName worker) {
+    return lostPartitions.contains(Keys.partition(shardOf(worker)));
   }
 
   List<SimShardNode> nodes() {
@@ -146,10 +171,10 @@ final class ShardsSim {
     }
     if (isUp) {
       Placement.Node seen = peer.describe();
-      observer.execute(() -> observer.node.onUp(seen));
+      observer.execute(() -> observer.onUp(seen));
       link(observer, peer);
     } else if (!observer.isPaused()) {
-      observer.execute(() -> observer.node.onDown(peer.id));
+      observer.execute(() -> observer.onDown(peer.id));
     }
   }
 
@@ -196,7 +221,7 @@ final class ShardsSim {
     return switch (fault.kind()) {
       case DRAIN -> drain(node);
       case JOIN -> join();
-      case KILL -> kill(node);
+      case KILL -> hasLastCopies(node) ? () -> {} : kill(node);
       case KILL_ALL -> {
         List<Runnable> restarts = nodes().stream().map(this::kill).toList();
         yield () -> restarts.forEach(Runnable::run);
@@ -229,7 +254,17 @@ final class ShardsSim {
         flakiness++;
         yield () -> flakiness--;
       }
+      case LOSE -> {
+        ShardId shard = shardOf(fault.otherTarget(WORKERS));
+        lostPartitions.add(Keys.partition(shard));
+        node.memory().lose(shard);
+        yield () -> {};
+      }
     };
+  }
+
+  private boolean hasLastCopies(SimShardNode node) {
+    return plan.isInMemory && nodes.stream().filter(node.memory()::isSharedWith).count() == 1;
   }
 
   private static void kill(SimProcess process) {
@@ -272,6 +307,10 @@ final class ShardsSim {
     return () -> {
       resume.run();
       gossip(node, 500);
+      node.up.stream()
+          .map(this::node)
+          .filter(peer -> !peer.isAlive)
+          .forEach(dead -> later(500, () -> observe(node, dead)));
     };
   }
 
@@ -280,12 +319,16 @@ final class ShardsSim {
     group.forEach(node -> node.side = side);
     regroup();
     return () -> {
-      group.forEach(node -> node.side = node.side == side ? 0 : node.side);
+      nodes.forEach(node -> node.side = node.side == side ? 0 : node.side);
       regroup();
     };
   }
 
   private void regroup() {
+    if (plan.isInMemory) {
+      SimMemory.split(nodes);
+      later(1_500, () -> SimMemory.merge(nodes));
+    }
     wires.forEach(
         (ends, wire) ->
             wire.isBroken |= ends.stream().map(end -> node(end).side).distinct().count() > 1);
@@ -353,6 +396,10 @@ final class ShardsSim {
     send(new SimParcel(node, worker, Parcel.Kind.MESSAGE, entry, choice < 3));
   }
 
+  void write(SimShardNode node, ProcessName worker) {
+    send(new SimParcel(node, worker, Parcel.Kind.MESSAGE, ++entries, true));
+  }
+
   private void send(SimParcel parcel) {
     simulation.note(() -> "%s sends %s".formatted(parcel.sender, parcel));
     sent.add(parcel);
@@ -387,15 +434,19 @@ final class ShardsSim {
     for (int round = 0; !isCalm(side); round++) {
       if (round == 200) {
         throw simulation.failure(
-            "expected " + side + " to run all shards, got: " + database.headers(), null);
+            "expected " + side + " to run all shards, got: " + headers(side), null);
       }
       simulation.runFor(Duration.ofMillis(100));
     }
   }
 
+  private static List<Header> headers(List<SimShardNode> side) {
+    return side.getFirst().query(WorkerStore::headers);
+  }
+
   private boolean isCalm(List<SimShardNode> side) {
     Set<NodeId> ids = side.stream().map(node -> node.id).collect(toSet());
-    List<Header> headers = database.headers();
+    List<Header> headers = headers(side);
     return headers.size() == SHARDS + 1
         && side.stream().flatMap(node -> node.links.values().stream()).noneMatch(it -> it.isBroken)
         && side.stream()
@@ -404,7 +455,7 @@ final class ShardsSim {
         && side.stream().mapToInt(node -> node.node.shards().size()).sum() == headers.size()
         && side.stream()
             .flatMap(node -> node.processes.values().stream())
-            .anyMatch(it -> it.isStarted && it.slot.lease().shard().isDeclared());
+            .anyMatch(it -> it.hasLoaded && it.slot.lease().shard().isDeclared());
   }
 
   private boolean knows(SimShardNode node, Header header) {

@@ -31,6 +31,7 @@ final class SimParcel implements Parcel {
   SimShardNode at;
 
   boolean isAnswered;
+  String reply = "";
   @Nullable CallFailure failure;
 
   SimParcel(SimShardNode sender, ProcessName worker, Kind kind, char entry, boolean isCall) {
@@ -113,6 +114,7 @@ final class SimParcel implements Parcel {
 
   void reply(String state) {
     isAnswered = true;
+    reply = state;
     world.ledger.onReply(worker, atCall, state);
   }
 

@@ -6,10 +6,12 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.shard.Cue;
 import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -45,7 +47,8 @@ final class SimProcess implements Slot.Body {
   private @Nullable ExitReason stopRequest;
   private boolean isScheduled;
   private boolean isAlive = true;
-  boolean isStarted;
+  private boolean isUnreachable;
+  boolean hasLoaded;
 
   SimProcess(SimShardNode node, Slot slot, Pid pid) {
     this.node = node;
@@ -91,6 +94,10 @@ final class SimProcess implements Slot.Body {
         stopRequest = null;
         slot.stop(Slot.STOPPED, false);
       }
+      case Cue.Wait() when isUnreachable -> {
+        mailbox.forEach(parcel -> parcel.fail(Shard.unreachable(slot.name())));
+        mailbox.clear();
+      }
       case Cue.Wait() -> {}
       case Cue.Start(Row row) -> then(2, () -> start(row));
       case Cue.Serve() -> then(world.random.nextInt(40) == 0 ? 400 : 2, this::serve);
@@ -112,8 +119,14 @@ final class SimProcess implements Slot.Body {
   }
 
   private void start(Row row) {
+    hasLoaded = true;
+    isUnreachable = row.isLost();
+    if (isUnreachable) {
+      world.simulation.after(Duration.ofSeconds(1), () -> node.run(slot::load));
+      slot.unreachable();
+      return;
+    }
     state = new State(row.state().map(ByteString::toStringUtf8).orElse(""));
-    isStarted = true;
     slot.started(0, state);
   }
 
@@ -143,7 +156,8 @@ final class SimProcess implements Slot.Body {
     boolean keepsCasts = end.isReplaced() || end.reason().equals(Slot.PASSIVATED);
     return Stream.concat(
             output.stream()
-                .filter(it -> it.number > end.uncertain() && !it.parcel.isCall)
+                .filter(
+                    it -> it.number > end.uncertain() && !(it.parcel.isCall && slot.takesParcels()))
                 .map(Output::parcel),
             mailbox.stream())
         .filter(parcel -> parcel.isCall || keepsCasts)
@@ -193,7 +207,9 @@ final class SimProcess implements Slot.Body {
 
   @Override
   public void onRejected(Change.Result result) {
-    throw new AssertionError("expected no " + result + " without a restore, for " + slot.name());
+    if (!world.lost(slot.name())) {
+      throw new AssertionError("expected no " + result + " without a loss, for " + slot.name());
+    }
   }
 
   @Override

@@ -19,11 +19,13 @@ import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +58,9 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   /** The links as this node knows them. */
   final Map<NodeId, Wire> links = new LinkedHashMap<>();
 
+  /** The other nodes that its gossip sees. */
+  final Set<NodeId> up = new LinkedHashSet<>();
+
   int side;
   int storeCuts;
   Duration answerDelay = Duration.ZERO;
@@ -63,6 +68,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   boolean isLeaving;
 
   private final SimStore store;
+  private final Optional<SimMemory> memory;
   private final long clockSkewMicros;
   private final Queue<Runnable> held = new ArrayDeque<>();
   private int pauses;
@@ -77,12 +83,36 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
     store = new SimStore(world, this);
     router = new Router(id, this);
     node = new ShardNode(id, ShardsSim.SHARDS, router, this);
+    memory = world.plan.isInMemory() ? Optional.of(new SimMemory(this)) : Optional.empty();
     execute(
         () -> {
           node.onUp(describe());
           node.setTypes(Set.of(ShardsSim.PER_ID, ShardsSim.DECLARED));
           node.admit();
         });
+  }
+
+  SimMemory memory() {
+    return memory.orElseThrow();
+  }
+
+  /** Reads or writes the store of this node's side at once. */
+  <T> T query(StoreClient.Query<T> query) {
+    try {
+      return query.on(memory.isPresent() ? memory().store : world.database);
+    } catch (StoreException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  void onUp(Placement.Node peer) {
+    up.add(peer.id());
+    node.onUp(peer);
+  }
+
+  void onDown(NodeId peer) {
+    up.remove(peer);
+    node.onDown(peer);
   }
 
   Placement.Node describe() {
@@ -209,8 +239,13 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   }
 
   @Override
+  public Optional<NodeTable.Side> sideOfStore() {
+    return memory.map(SimMemory::side);
+  }
+
+  @Override
   public NodeTable nodeTable() {
-    return sim.database;
+    return world.database;
   }
 
   @Override

@@ -9,7 +9,7 @@ import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One node's connection to the database. Its results are late, lost or repeated. */
+/** One node's connection to its store. Its results are late, lost or repeated. */
 final class SimStore implements StoreClient {
 
   private final ShardsSim world;
@@ -27,19 +27,19 @@ final class SimStore implements StoreClient {
 
   @Override
   public void commit(Change change, Reply<Change.Result> reply) {
-    submit(_ -> apply(change), reply, false);
+    submit(store -> apply(store, change), reply, false);
   }
 
-  private Change.Result apply(Change change) {
+  private Change.Result apply(WorkerStore store, Change change) throws StoreException {
     var row = List.of(new WorkerStore.Load(change.lease(), change.name(), false));
-    Row before = world.database.load(row).getFirst();
-    Change.Result result = world.database.commit(List.of(change)).getFirst();
-    Row after = world.database.load(row).getFirst();
+    Row before = store.load(row).getFirst();
+    Change.Result result = store.commit(List.of(change)).getFirst();
+    Row after = store.load(row).getFirst();
     world.simulation.note(
         () ->
             "%s: %s %s on %d: %s"
                 .formatted(node, change.kind(), change.name(), change.base(), result));
-    if (!after.state().equals(before.state())) {
+    if (!world.plan.isInMemory() && !after.state().equals(before.state())) {
       world.ledger.onRow(change.name(), after.state().map(ByteString::toStringUtf8));
     }
     return result;
@@ -63,28 +63,20 @@ final class SimStore implements StoreClient {
           if (world.outages > 0 || node.storeCuts > 0) {
             boolean isLate = !isForNode && world.random.nextInt(3) == 0;
             if (isLate) {
-              var _ = run(query);
+              var _ = node.query(query);
             }
             fail(reply, answer, isLate);
           } else if (world.flakiness > 0 && world.random.nextInt(4) == 0) {
             // The node repeats it, and this attempt applies before or after that.
-            world.later(world.random.nextBoolean() ? 1 : 1_500, () -> run(query));
+            world.later(world.random.nextBoolean() ? 1 : 1_500, () -> node.query(query));
             fail(reply, answer, true);
           } else {
-            T result = run(query);
+            T result = node.query(query);
             int millis = world.flakiness > 0 && world.random.nextInt(8) == 0 ? 1_200 : 2;
             Runnable arrival = () -> answer.accept(() -> reply.onResult(result));
             world.simulation.after(node.answerDelay, () -> world.later(millis, arrival));
           }
         });
-  }
-
-  private <T> T run(Query<T> query) {
-    try {
-      return query.on(world.database);
-    } catch (StoreException e) {
-      throw new AssertionError(e);
-    }
   }
 
   private void fail(Reply<?> reply, Consumer<Runnable> answer, boolean mayHaveApplied) {
