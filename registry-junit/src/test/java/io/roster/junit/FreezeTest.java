@@ -121,7 +121,7 @@ class FreezeTest {
   }
 
   @Test
-  void a_freeze_waits_for_a_handler_whose_reply_has_left() throws Exception {
+  void a_write_whose_reply_has_left_before_the_freeze_is_exported() throws Exception {
     var type = words.perId.withDurability(new Durability.OnMove());
     var gate = new Scripted.Gate();
     try (var from = start(1, type);
