@@ -163,8 +163,13 @@ final class StoreNode implements CounterCalls {
   }
 
   private CallResult<Long> call(Tally tally, int index) {
-    return node.worker(tally.isBrief() ? BRIEF : COUNTER, tally.id(index))
-        .call(Increment::new, TIMEOUT);
+    CallResult<Long> result =
+        node.worker(tally.isBrief() ? BRIEF : COUNTER, tally.id(index))
+            .call(Increment::new, TIMEOUT);
+    if (result instanceof CallResult.Failed<Long>(var failure) && !failure.certainlyNotRun()) {
+      tally.mayHaveRun(index);
+    }
+    return result;
   }
 
   private double awaitMembers(int count) throws Exception {
@@ -294,9 +299,6 @@ final class StoreNode implements CounterCalls {
           while (result instanceof CallResult.Failed<Long>(CallFailure failure)) {
             if (System.nanoTime() - end > 0) {
               throw new CallException(failure);
-            }
-            if (!failure.certainlyNotRun()) {
-              running.mayHaveRun(index);
             }
             pause(RETRY_PAUSE);
             result = call(running, index);
