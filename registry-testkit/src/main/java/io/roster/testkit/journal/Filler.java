@@ -29,7 +29,7 @@ public final class Filler {
   /** Each writer's states are twice as large as those of the previous one. */
   private static final int WRITERS = 8;
 
-  private static final int SMALLEST_BYTES = 512;
+  private static final int SMALLEST_BYTES = 2_048;
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
