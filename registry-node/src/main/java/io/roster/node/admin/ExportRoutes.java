@@ -12,6 +12,7 @@ import io.roster.node.internal.export.Exporter;
 import io.roster.node.internal.export.Importer;
 import io.roster.node.internal.export.wire.BadExportException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -22,6 +23,8 @@ final class ExportRoutes {
 
   /** Each export and each part of an import holds some states in memory. */
   private static final int TRANSFERS_MAX = 4;
+
+  private static final long START_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final NodeParts parts;
   private final String cluster;
@@ -75,7 +78,12 @@ final class ExportRoutes {
     return Map.of("frozen", isOn, "wasFrozen", wasFrozen, "unreached", unreached);
   }
 
-  private ExportAccess access() {
+  /** A node that has just started may still be finding out whether there is an upgrade. */
+  private ExportAccess access() throws InterruptedException {
+    long start = System.nanoTime();
+    while (parts.fleet().exportAccess().isEmpty() && System.nanoTime() - start < START_NANOS) {
+      Thread.sleep(Duration.ofMillis(20));
+    }
     return parts
         .fleet()
         .exportAccess()
