@@ -129,7 +129,7 @@ class StatusPageIT {
                 ((Number) position.get(1)).doubleValue()));
     assertThat(page.locator("#subject")).containsText("cart/");
     page.click("#close");
-    for (var tab : page.locator("#tabs button").all().reversed()) {
+    for (var tab : page.locator("#tabs button:visible").all().reversed()) {
       tab.click();
       assertThat(page.locator("#count")).not().containsText(Pattern.compile("loading|cannot"));
       assertThat(page.locator("#table")).not().containsText(Pattern.compile("Lambda|undefined"));
