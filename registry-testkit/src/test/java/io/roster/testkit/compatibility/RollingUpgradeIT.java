@@ -65,7 +65,7 @@ class RollingUpgradeIT {
 
       replace(lab, "a", writer);
       assertThat(node("a").admin().json("GET /kept-states", "")).isEqualTo(conflicts);
-      declareAndStopThrough(node("a").admin());
+      useFleetThrough(node("a").admin());
       var lateWriter = client(lab, Build.released(), "write", List.of("a"), LATE);
       awaitWrites(lateWriter, LATE);
       replace(lab, "b", writer);
@@ -83,6 +83,8 @@ class RollingUpgradeIT {
       assertNothingLost(lab, List.of(writer, lateWriter));
       var admin = node("c").admin();
       assertThat(admin.json("GET /kept-states", "")).isEqualTo(conflicts);
+      assertThat(read(admin, "list%2Fnoted")).contains("payment 77");
+      assertThat(read(admin, "list%2Fdeleted")).doesNotContain("payment 77");
       assertThat(admin.send(add(STOPPED), "{\"number\":1}").body()).contains("no such name");
       assertThat(admin.send(add(LOST), "{\"number\":2}").body()).contains("cannot be reached");
       admin.json("DELETE /workers/" + LOST.replace("/", "%2F"), "");
@@ -122,6 +124,10 @@ class RollingUpgradeIT {
     return "POST /names/" + worker.replace("/", "%2F") + "/call?type=ledger.Add";
   }
 
+  private static String read(AdminPort admin, String path) {
+    return admin.json("POST /names/" + path + "/call?type=ledger.Read", "").toString();
+  }
+
   private void replace(Lab lab, String name, Jvm writer) throws Exception {
     awaitWrites(writer, BUSY);
     node(name).jvm().stop();
@@ -138,11 +144,16 @@ class RollingUpgradeIT {
     return admin.awaitRows("/kept-states", rows -> rows.size() == 1);
   }
 
-  private static void declareAndStopThrough(AdminPort admin) throws Exception {
+  private static void useFleetThrough(AdminPort admin) throws Exception {
     assertThat(admin.send("POST /workers/till-1?type=declared", "{\"name\":\"other\"}").body())
         .contains("already exists");
     admin.declare(LATE.getFirst());
     admin.json("DELETE /workers/" + STOPPED, "");
+    for (var id : List.of("list%2Fnoted", "list%2Fdeleted")) {
+      admin.json("POST /names/" + id + "/send?type=ledger.Note", "{\"number\":77}");
+      assertThat(read(admin, id)).contains("payment 77");
+    }
+    admin.json("DELETE /workers/list%2Fdeleted", "");
   }
 
   private static void assertNothingLost(Lab lab, List<Jvm> writers) throws Exception {

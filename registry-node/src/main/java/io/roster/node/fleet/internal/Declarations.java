@@ -10,7 +10,7 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.fleet.internal.upgrade.Order;
+import io.roster.node.fleet.internal.upgrade.FleetRequest;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.List;
@@ -32,25 +32,25 @@ final class Declarations {
   }
 
   /** Thread-safe. */
-  void submit(Order order) {
-    if (host.upgrade.isPresent() && host.upgrade.get().offer(order)) {
-      if (order instanceof Order.Start start) {
+  void submit(FleetRequest request) {
+    if (host.upgrade.isPresent() && host.upgrade.get().offer(request)) {
+      if (request instanceof FleetRequest.Start start) {
         var _ =
-            host.runtime.part.after(timeout, () -> start.result().complete(late(order.worker())));
+            host.runtime.part.after(timeout, () -> start.result().complete(late(request.worker())));
       }
       return;
     }
-    if (order instanceof Order.Stop) {
-      host.router.suspend(ShardId.declared(order.worker()));
+    if (request instanceof FleetRequest.Stop) {
+      host.router.suspend(ShardId.declared(request.worker()));
     }
-    host.execute(() -> perform(order));
+    host.execute(() -> perform(request));
   }
 
-  void perform(Order order) {
-    switch (order) {
-      case Order.Start(var name, var type, var args, var result) ->
+  void perform(FleetRequest request) {
+    switch (request) {
+      case FleetRequest.Start(var name, var type, var args, var result) ->
           declare(name, type, args, result);
-      case Order.Stop(ProcessName name) -> host.node.undeclare(name);
+      case FleetRequest.Stop(ProcessName name) -> host.node.undeclare(name);
     }
   }
 

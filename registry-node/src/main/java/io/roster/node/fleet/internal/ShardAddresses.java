@@ -26,7 +26,7 @@ record ShardAddresses(
   /** Empty unless this node knows the name as a worker's. A declared worker goes before an id. */
   Optional<ShardId> shardOf(ProcessName name) {
     Optional<ShardId> ofOldNodes =
-        upgrade.filter(Upgrade::isActive).flatMap(it -> it.shardOf(name));
+        upgrade.filter(Upgrade::isActive).flatMap(it -> it.workers.shardOf(name));
     if (ofOldNodes.isPresent()) {
       return ofOldNodes;
     }

@@ -109,7 +109,8 @@ final class ShardDrain {
     }
     DrainReport now = host.running.departures();
     progress = new DrainReport(now.moved() - before.moved(), now.ended() - before.ended());
-    if (isLate || host.node.isEmpty()) {
+    // During an upgrade it has no shard, and its requests to the store would wait for the switch.
+    if (isLate || host.node.isEmpty() || host.upgrading().isPresent()) {
       running = null;
       var _ = host.runtime.part.after(LINGER, () -> result.complete(progress));
     }

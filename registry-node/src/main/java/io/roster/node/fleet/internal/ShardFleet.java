@@ -24,7 +24,7 @@ import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.fleet.internal.upgrade.Order;
+import io.roster.node.fleet.internal.upgrade.FleetRequest;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.text.Words;
 import io.roster.worker.WorkerRef;
@@ -208,7 +208,7 @@ public final class ShardFleet implements NodeFleet {
       if (type.idOf(name).isPresent()) {
         startId(type, name, result);
       } else {
-        host.starts.submit(new Order.Start(name, workerType, encoded, result));
+        host.starts.submit(new FleetRequest.Start(name, workerType, encoded, result));
       }
     } catch (CodecException | RuntimeException e) {
       result.complete(new WorkerStart.BadArguments(String.valueOf(e)));
@@ -221,7 +221,9 @@ public final class ShardFleet implements NodeFleet {
     var worker = routed(host.addresses.shardOf(type.alias(), name), name, "");
     var _ =
         host.upgrading()
-            .map(upgrade -> CompletableFuture.completedFuture(upgrade.find(name).isPresent()))
+            .map(
+                upgrade ->
+                    CompletableFuture.completedFuture(upgrade.workers.find(name).isPresent()))
             .orElseGet(() -> host.store.ask(store -> store.exists(type.alias(), name)))
             .thenCompose(
                 exists ->
@@ -258,7 +260,7 @@ public final class ShardFleet implements NodeFleet {
   private void delete(ProcessName name) {
     ShardId shard = host.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     if (shard.isDeclared()) {
-      host.starts.submit(new Order.Stop(name));
+      host.starts.submit(new FleetRequest.Stop(name));
     } else {
       routed(shard, name, "").stop();
     }
@@ -304,7 +306,7 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public Optional<NodeName> placeOf(ProcessName name) {
     return host.upgrading()
-        .map(upgrade -> upgrade.find(name).flatMap(WorkerView::belongsOn))
+        .map(upgrade -> upgrade.workers.find(name).flatMap(WorkerView::belongsOn))
         .orElseGet(() -> host.addresses.shardOf(name).flatMap(stored::placeOf));
   }
 

@@ -85,7 +85,7 @@ final class StoredWorkers implements KeptStates {
   boolean isDesired(ProcessName name) {
     Optional<Upgrade> upgrade = host.upgrading();
     if (upgrade.isPresent()) {
-      return upgrade.get().find(name).isPresent();
+      return upgrade.get().workers.find(name).isPresent();
     }
     ShardId shard = host.addresses.shardOf(name).orElse(null);
     return shard != null
@@ -151,7 +151,7 @@ final class StoredWorkers implements KeptStates {
   private Stream<WorkerView> declared() {
     Optional<Upgrade> upgrade = host.upgrading();
     if (upgrade.isPresent()) {
-      return upgrade.get().workers().stream();
+      return upgrade.get().workers.all().stream();
     }
     return host.node.directory.all().stream()
         .filter(header -> header.shard().isDeclared())
@@ -224,7 +224,7 @@ final class StoredWorkers implements KeptStates {
   public List<KeptState> list() {
     return host
         .upgrading()
-        .map(Upgrade::kept)
+        .map(upgrade -> upgrade.workers.kept())
         .orElseGet(() -> read(store -> store.kept(KEPT_MAX)))
         .stream()
         .map(

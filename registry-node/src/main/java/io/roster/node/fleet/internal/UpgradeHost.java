@@ -11,7 +11,7 @@ import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.fleet.internal.upgrade.Order;
+import io.roster.node.fleet.internal.upgrade.FleetRequest;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
 import io.roster.node.names.GlobalNames;
@@ -93,8 +93,8 @@ record UpgradeHost(ShardHost host) implements Upgrade.Host {
   }
 
   @Override
-  public void perform(Order order) {
-    host.starts.perform(order);
+  public void perform(FleetRequest request) {
+    host.starts.perform(request);
   }
 
   @Override

@@ -38,6 +38,8 @@ public final class Ledgers implements RosterModule {
 
   public record Add(long number, ReplyTo<Long> reply) implements Message {}
 
+  public record Note(long number) implements Message {}
+
   public record Read(ReplyTo<Book> reply) implements Message {}
 
   /** Causes both {@link Mishaps}, for two other workers. */
@@ -68,6 +70,7 @@ public final class Ledgers implements RosterModule {
           reply.reply(true);
           yield Next.proceed(state);
         }
+        case Note(var number) -> Next.proceed(with(state, number));
         case Read(var reply) -> {
           reply.reply(asBook(state));
           yield Next.proceed(state);

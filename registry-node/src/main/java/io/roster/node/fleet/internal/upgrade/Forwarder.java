@@ -50,10 +50,10 @@ final class Forwarder {
     }
   }
 
-  private record Ordering(Order order) implements Waiting {
+  private record Requesting(FleetRequest request) implements Waiting {
     @Override
     public ProcessName worker() {
-      return order.worker();
+      return request.worker();
     }
   }
 
@@ -65,7 +65,7 @@ final class Forwarder {
   private final AtomicInteger size = new AtomicInteger();
 
   /** The starts that the old nodes have got, until their workers run. */
-  private final Map<ProcessName, Order.Start> starting = new HashMap<>();
+  private final Map<ProcessName, FleetRequest.Start> starting = new HashMap<>();
 
   private volatile boolean isOver;
 
@@ -89,13 +89,13 @@ final class Forwarder {
   }
 
   /** Returns false after the switch. */
-  boolean offer(Order order) {
+  boolean offer(FleetRequest request) {
     if (!isOver && size.get() >= Router.HELD_MAX) {
       throw new IllegalStateException(
           "expected at most %d requests that wait for the upgrade, got: one more"
               .formatted(Router.HELD_MAX));
     }
-    return offer(new Ordering(order));
+    return offer(new Requesting(request));
   }
 
   private boolean offer(Waiting next) {
@@ -129,7 +129,7 @@ final class Forwarder {
 
   /** Returns whether nothing waits for this worker any more. */
   boolean advance(ProcessName name) {
-    Order.Start start = starting.get(name);
+    FleetRequest.Start start = starting.get(name);
     if (start != null) {
       processOf(name).ifPresent(pid -> start.result().complete(new WorkerStart.Started(pid)));
     }
@@ -146,14 +146,14 @@ final class Forwarder {
     ProcessName name = next.worker();
     Optional<DesiredWorker> entry = list.findDesired(name);
     return switch (next) {
-      case Ordering(Order.Start start) when entry.isPresent() -> {
+      case Requesting(FleetRequest.Start start) when entry.isPresent() -> {
         start
             .result()
             .complete(new WorkerStart.AlreadyDesired(entry.get().workerType(), processOf(name)));
         yield true;
       }
-      case Ordering(Order.Start start) -> change(() -> declare(start));
-      case Ordering(Order.Stop _) -> change(() -> list.stop(name));
+      case Requesting(FleetRequest.Start start) -> change(() -> declare(start));
+      case Requesting(FleetRequest.Stop _) -> change(() -> list.stop(name));
       case Sending(ShardId _, Parcel stop) when stop.kind() == Parcel.Kind.STOP ->
           change(
               () -> {
@@ -175,7 +175,7 @@ final class Forwarder {
     return isAllowed;
   }
 
-  private void declare(Order.Start start) {
+  private void declare(FleetRequest.Start start) {
     list.declare(start.worker(), start.type(), start.args());
     starting.put(start.worker(), start);
   }
@@ -184,8 +184,9 @@ final class Forwarder {
   private boolean declareId(String alias, Parcel parcel) {
     int idsMax = host.type(alias).map(WorkerType::idsMax).orElse(Integer.MAX_VALUE);
     if (list.table.count(alias) >= idsMax) {
-      String excess = "expected at most %d ids of %s (withIdsMax), got: one more";
-      parcel.fail(Shard.cannotStart(parcel.worker(), excess.formatted(idsMax, alias)));
+      String excess =
+          "expected at most %d ids of %s (withIdsMax), got: one more".formatted(idsMax, alias);
+      parcel.fail(Shard.cannotStart(parcel.worker(), excess));
       return true;
     }
     var _ = change(() -> list.declare(parcel.worker(), alias, host.emptyArgs()));
@@ -212,13 +213,13 @@ final class Forwarder {
   private Optional<Pid> processOf(ProcessName name) {
     return list.findDesired(name)
         .filter(entry -> !entry.isNew() && upgrade.hasOldWorkers())
-        .flatMap(_ -> upgrade.processOf(name))
+        .flatMap(_ -> upgrade.workers.processOf(name))
         .filter(pid -> host.transport().isLinked(pid.node()));
   }
 
   /** {@code failure} is empty if the worker's {@code init} has returned "ignore". */
   void onNotStarted(ProcessName name, Optional<String> failure) {
-    Order.Start start = starting.remove(name);
+    FleetRequest.Start start = starting.remove(name);
     if (start != null) {
       start
           .result()
@@ -311,7 +312,7 @@ final class Forwarder {
   private void toShards(Waiting next) {
     switch (next) {
       case Sending(ShardId shard, Parcel parcel) -> host.route(shard, parcel);
-      case Ordering(Order order) -> host.perform(order);
+      case Requesting(FleetRequest request) -> host.perform(request);
     }
   }
 }

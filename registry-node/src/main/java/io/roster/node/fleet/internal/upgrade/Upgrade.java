@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Part;
 import io.roster.core.server.CallFailure;
@@ -13,22 +12,15 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
-import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.store.Header;
-import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.OldStore.Progress;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
-import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
-import io.roster.node.fleet.internal.upgrade.format.Epoch;
-import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
-import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.WorkerNames;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Each node polls the marker until it is {@code FRESH} or {@code DONE}. The oldest member moves
- * it, and runs the {@link Conversion}.
+ * it, and runs the {@link RecordConversion}.
  */
 public final class Upgrade {
   /** The first link protocol whose nodes keep the memory store on shards. */
@@ -72,7 +64,7 @@ public final class Upgrade {
       "make sure that they are stopped, and run 'roster finish-upgrade'";
 
   /** What it needs of the node's fleet. Thread-safe, unless a method runs on the part. */
-  public interface Host extends Conversion.Target {
+  public interface Host extends RecordConversion.Target {
     Part part();
 
     Transport transport();
@@ -96,7 +88,7 @@ public final class Upgrade {
     void route(ShardId shard, Parcel parcel);
 
     /** Runs on the part. */
-    void perform(Order order);
+    void perform(FleetRequest request);
 
     /** Stops this node. */
     void refuse(String reason);
@@ -113,6 +105,8 @@ public final class Upgrade {
 
   /** An upgrade in words, and whether any node runs workers. */
   public record Status(boolean isServing, String detail) {}
+
+  public final OldWorkers workers;
 
   private final Setup setup;
   private final Host host;
@@ -134,7 +128,7 @@ public final class Upgrade {
   private volatile String converted = "";
 
   // Confined to the thread.
-  private @Nullable Conversion conversion;
+  private @Nullable RecordConversion conversion;
   private boolean isRefusing;
 
   public Upgrade(Setup setup, Host host) {
@@ -144,6 +138,7 @@ public final class Upgrade {
     list =
         new DesiredList(
             host, peer -> host.transport().protocol(peer.name()) < PROTOCOL || isUnderWay());
+    workers = new OldWorkers(this, host, list, old);
     forwarder = new Forwarder(this, host, list);
     thread = Thread.ofPlatform().daemon().name("upgrade@" + self().name()).unstarted(this::run);
   }
@@ -217,25 +212,17 @@ public final class Upgrade {
     if (progress == null && !mayRun && !hasMetOld && host.knowsShards()) {
       switchToShards(List.of()); // its callers need not wait for Hazelcast
     }
-    boolean isAlone = setup.membership().members().stream().filter(Member::isUp).count() < 2;
-    boolean looks =
-        progress == null
-            && isAlone
-            && setup.hasSeeds()
-            && System.nanoTime() - startNanos < ALONE_NANOS;
-    if (looks || !old.isUsable()) {
+    if (isLookingForSeeds() || !old.isUsable()) {
       return false;
     }
-    Progress stored = old.mark(hasMetOld ? Progress.WAITING : Progress.FRESH);
+    Progress stored = old.mark(hasMetOld && !mayRun ? Progress.WAITING : Progress.FRESH);
     if (stored == Progress.FRESH && isUnderWay()) {
       // A node that began alone has brought its marker along.
       var _ = old.advance(stored, requireNonNull(progress));
       return false;
     }
     Progress now = mayRun && stored != Progress.DONE ? Progress.FRESH : stored;
-    if (progress != now) {
-      LOG.debug("upgrade: {}", now);
-    }
+
     progress = now;
     switch (now) {
       case WAITING -> awaitOldNodes();
@@ -246,6 +233,12 @@ public final class Upgrade {
       }
     }
     return false;
+  }
+
+  private boolean isLookingForSeeds() {
+    return setup.hasSeeds()
+        && System.nanoTime() - startNanos < ALONE_NANOS
+        && nodes(Member::isUp).size() < 2;
   }
 
   private void awaitOldNodes() {
@@ -273,8 +266,10 @@ public final class Upgrade {
       conversion = null;
       return;
     }
-    Conversion work =
-        conversion == null ? new Conversion(old, list.table, this::isId, host) : conversion;
+    RecordConversion work =
+        conversion == null
+            ? new RecordConversion(old, list.table, workers::isId, host)
+            : conversion;
     conversion = work;
     // After a pause, another node may have finished, and workers may have been deleted since.
     while (work.hasNext() && !isClosed && old.isUsable() && old.mark(now) == now) {
@@ -340,12 +335,12 @@ public final class Upgrade {
   private void yieldTo(NodeId other) {
     if (other.incarnation() < self().incarnation()) {
       host.refuse(
-          "expected to meet node %s, which has workers of an older version, at the start, got: later; start this node again"
+          "it has begun without the workers of node %s, which are of an older version; start it again"
               .formatted(other.name()));
     }
   }
 
-  private List<NodeName> oldNodes(Predicate<Member> isWanted) {
+  List<NodeName> oldNodes(Predicate<Member> isWanted) {
     return nodes(isWanted.and(Upgrade::isOld));
   }
 
@@ -453,8 +448,8 @@ public final class Upgrade {
   }
 
   /** Takes a start or a stop, unless the shards have taken over. */
-  public boolean offer(Order order) {
-    return isActive() && forwarder.offer(order);
+  public boolean offer(FleetRequest request) {
+    return isActive() && forwarder.offer(request);
   }
 
   /** Whether an old node would act on a change of the list. */
@@ -466,74 +461,6 @@ public final class Upgrade {
   /** What it does or waits for, in words. */
   public String describe() {
     return status().map(Status::detail).orElse("this node is still joining its cluster");
-  }
-
-  /** The process of a worker on an old node. */
-  Optional<Pid> processOf(ProcessName name) {
-    return host.names().claim(name).filter(Upgrade::isOfOldWorker).map(Claim::owner);
-  }
-
-  private static boolean isOfOldWorker(Claim claim) {
-    return claim.isFenced() && !WorkerNames.isWorker(claim);
-  }
-
-  /** The node may lack the module with the entry's type. */
-  private boolean isId(DesiredWorker entry) {
-    return host.type(entry.workerType())
-        .map(type -> type.idOf(entry.name()).isPresent())
-        .orElseGet(
-            () ->
-                entry.name().value().startsWith(entry.workerType() + "/")
-                    && entry.args().equals(host.emptyArgs()));
-  }
-
-  /** The shard that a worker of the old nodes is going to have. */
-  public Optional<ShardId> shardOf(ProcessName name) {
-    return list.findDesired(name)
-        .map(
-            entry ->
-                isId(entry)
-                    ? ShardId.of(entry.workerType(), name, host.store().shardsPerType())
-                    : ShardId.declared(name));
-  }
-
-  /** The workers of the old nodes, sorted by name. */
-  public List<WorkerView> workers() {
-    Optional<NodeName> some = oldNodes(Member::isUp).stream().findFirst();
-    return list.table.desired().stream().map(entry -> view(entry, some)).toList();
-  }
-
-  public Optional<WorkerView> find(ProcessName name) {
-    return list.findDesired(name)
-        .map(entry -> view(entry, oldNodes(Member::isUp).stream().findFirst()));
-  }
-
-  /** This node does not know the ring of the old nodes, so any of them stands for it. */
-  private WorkerView view(DesiredWorker entry, Optional<NodeName> someOld) {
-    Optional<Claim> claim = host.names().claim(entry.name()).filter(Upgrade::isOfOldWorker);
-    boolean isLost =
-        claim.filter(it -> Epoch.isLowest(it.metadata().getOrDefault(Claim.FENCE, ""))).isPresent();
-    Optional<Pid> pid = claim.filter(_ -> !isLost).map(Claim::owner);
-    return new WorkerView(
-        entry.name(),
-        entry.workerType(),
-        entry.generation(),
-        pid,
-        pid.map(Pid::nodeName).or(() -> someOld),
-        isLost,
-        claim.isEmpty() && isId(entry));
-  }
-
-  /** The states that the old nodes keep for an operator. Blocks. */
-  public List<Kept.Summary> kept() {
-    return (isUnderWay() ? old.findKept() : List.<WorkerRecord>of())
-        .stream()
-            .flatMap(
-                record ->
-                    record.branches().stream()
-                        .filter(WorkerRecord.Branch::isKept)
-                        .map(branch -> Conversion.keptOf("", record.name(), branch).summary()))
-            .toList();
   }
 
   /** Fails what still waits. */

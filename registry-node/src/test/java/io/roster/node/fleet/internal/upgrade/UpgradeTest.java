@@ -150,7 +150,8 @@ class UpgradeTest {
   @Test
   void a_start_that_the_old_nodes_cannot_take_goes_to_the_shards_after_the_conversion() {
     var start =
-        new Order.Start(new ProcessName("till"), "till", state("args"), new CompletableFuture<>());
+        new FleetRequest.Start(
+            new ProcessName("till"), "till", state("args"), new CompletableFuture<>());
     follow(MemberState.DEAD, List.of());
     assertThat(upgrade.offer(start)).isTrue();
     awaitPolls();
@@ -240,7 +241,7 @@ class UpgradeTest {
     final GlobalNames names =
         GlobalNames.start(system, transport, gossip, new InMemoryNameStore(), NamesOptions.DEFAULT);
     final List<Imported> adopted = new CopyOnWriteArrayList<>();
-    final List<Order> performed = new CopyOnWriteArrayList<>();
+    final List<FleetRequest> performed = new CopyOnWriteArrayList<>();
     final CompletableFuture<String> refusal = new CompletableFuture<>();
 
     @Override
@@ -293,8 +294,8 @@ class UpgradeTest {
     public void route(ShardId shard, Parcel parcel) {}
 
     @Override
-    public void perform(Order order) {
-      performed.add(order);
+    public void perform(FleetRequest request) {
+      performed.add(request);
     }
 
     @Override

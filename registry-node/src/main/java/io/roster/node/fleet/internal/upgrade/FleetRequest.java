@@ -6,14 +6,14 @@ import io.roster.node.fleet.WorkerStart;
 import java.util.concurrent.CompletableFuture;
 
 /** A program's request about a declared worker. */
-public sealed interface Order {
+public sealed interface FleetRequest {
 
   ProcessName worker();
 
   /** It stays valid after {@code result} has completed as pending. */
   record Start(
       ProcessName worker, String type, ByteString args, CompletableFuture<WorkerStart> result)
-      implements Order {}
+      implements FleetRequest {}
 
-  record Stop(ProcessName worker) implements Order {}
+  record Stop(ProcessName worker) implements FleetRequest {}
 }

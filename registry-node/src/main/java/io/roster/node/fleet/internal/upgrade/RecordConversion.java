@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * Copies the workers of the old nodes into the store. An insert never overwrites, so another node
  * can begin again after a crash, and a step that throws can be repeated. Not thread-safe.
  */
-public final class Conversion {
-  private static final Logger LOG = LoggerFactory.getLogger(Conversion.class);
+public final class RecordConversion {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordConversion.class);
 
   /** A batch doubles until it has about this size. */
   private static final int BATCH_BYTES = 4 << 20;
@@ -62,7 +62,7 @@ public final class Conversion {
   private int batchSize = 1;
 
   /** {@code isId} tells the entries of ids from those of declared workers. */
-  Conversion(OldStore old, DesiredTable table, Predicate<DesiredWorker> isId, Target store) {
+  RecordConversion(OldStore old, DesiredTable table, Predicate<DesiredWorker> isId, Target store) {
     this.store = store;
     this.isId = isId;
     this.old = old;
@@ -143,7 +143,7 @@ public final class Conversion {
       return Optional.empty();
     }
     if (entry == null || (!isListed && !entry.isDesired())) {
-      return record.flatMap(Conversion::ofUnlisted);
+      return record.flatMap(RecordConversion::ofUnlisted);
     }
     String type = entry.workerType();
     Optional<ByteString> args = Optional.of(entry.args()).filter(_ -> !isId.test(entry));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ConversionTest implements Conversion.Target {
+class RecordConversionTest implements RecordConversion.Target {
   private static final ProcessName ID = new ProcessName("cart/ada");
   private static final ProcessName DECLARED = new ProcessName("till");
 
@@ -183,12 +183,12 @@ class ConversionTest implements Conversion.Target {
         branches);
   }
 
-  private Conversion conversion() {
-    return new Conversion(old, table, entry -> !entry.name().equals(DECLARED), this);
+  private RecordConversion conversion() {
+    return new RecordConversion(old, table, entry -> !entry.name().equals(DECLARED), this);
   }
 
   private void convertAll() throws StoreException {
-    Conversion conversion = conversion();
+    RecordConversion conversion = conversion();
     while (conversion.hasNext()) {
       conversion.step();
     }

@@ -1,0 +1,100 @@
+package io.roster.node.fleet.internal.upgrade;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.membership.Member;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
+import io.roster.node.fleet.internal.upgrade.format.Epoch;
+import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.WorkerNames;
+import java.util.List;
+import java.util.Optional;
+
+/** What a new node can tell about the workers of the old nodes. Thread-safe. */
+public final class OldWorkers {
+  private final Upgrade upgrade;
+  private final Upgrade.Host host;
+  private final DesiredList list;
+  private final OldStore old;
+
+  OldWorkers(Upgrade upgrade, Upgrade.Host host, DesiredList list, OldStore old) {
+    this.upgrade = upgrade;
+    this.host = host;
+    this.list = list;
+    this.old = old;
+  }
+
+  /** The process of a worker on an old node. */
+  Optional<Pid> processOf(ProcessName name) {
+    return host.names().claim(name).filter(OldWorkers::isOfOldWorker).map(Claim::owner);
+  }
+
+  private static boolean isOfOldWorker(Claim claim) {
+    return claim.isFenced() && !WorkerNames.isWorker(claim);
+  }
+
+  /** The node may lack the module with the entry's type. */
+  boolean isId(DesiredWorker entry) {
+    return host.type(entry.workerType())
+        .map(type -> type.idOf(entry.name()).isPresent())
+        .orElseGet(
+            () ->
+                entry.name().value().startsWith(entry.workerType() + "/")
+                    && entry.args().equals(host.emptyArgs()));
+  }
+
+  /** The shard that a worker of the old nodes is going to have. */
+  public Optional<ShardId> shardOf(ProcessName name) {
+    return list.findDesired(name)
+        .map(
+            entry ->
+                isId(entry)
+                    ? ShardId.of(entry.workerType(), name, host.store().shardsPerType())
+                    : ShardId.declared(name));
+  }
+
+  /** The workers of the old nodes, sorted by name. */
+  public List<WorkerView> all() {
+    Optional<NodeName> some = upgrade.oldNodes(Member::isUp).stream().findFirst();
+    return list.table.desired().stream().map(entry -> view(entry, some)).toList();
+  }
+
+  public Optional<WorkerView> find(ProcessName name) {
+    return list.findDesired(name)
+        .map(entry -> view(entry, upgrade.oldNodes(Member::isUp).stream().findFirst()));
+  }
+
+  /** This node does not know the ring of the old nodes, so any of them stands for it. */
+  private WorkerView view(DesiredWorker entry, Optional<NodeName> someOld) {
+    Optional<Claim> claim = host.names().claim(entry.name()).filter(OldWorkers::isOfOldWorker);
+    boolean isLost =
+        claim.filter(it -> Epoch.isLowest(it.metadata().getOrDefault(Claim.FENCE, ""))).isPresent();
+    Optional<Pid> pid = claim.filter(_ -> !isLost).map(Claim::owner);
+    return new WorkerView(
+        entry.name(),
+        entry.workerType(),
+        entry.generation(),
+        pid,
+        pid.map(Pid::nodeName).or(() -> someOld),
+        isLost,
+        claim.isEmpty() && isId(entry));
+  }
+
+  /** The states that the old nodes keep for an operator. Blocks. */
+  public List<Kept.Summary> kept() {
+    return (upgrade.isUnderWay() ? old.findKept() : List.<WorkerRecord>of())
+        .stream()
+            .flatMap(
+                record ->
+                    record.branches().stream()
+                        .filter(WorkerRecord.Branch::isKept)
+                        .map(
+                            branch -> RecordConversion.keptOf("", record.name(), branch).summary()))
+            .toList();
+  }
+}
