@@ -26,23 +26,11 @@ final class RunningWorkers {
 
   private static final int REMEMBERED_MAX = 10_000;
   private static final int MOVES_MAX = 256;
-  private static final long FIRST_DELAY_NANOS = Duration.ofMillis(200).toNanos();
-  private static final long DELAY_NANOS_MAX = Duration.ofSeconds(30).toNanos();
-
-  /** The first restart is immediate. Then the delay doubles. */
-  private record Delay(int failures, long sinceNanos, String reason) {
-    long nanos() {
-      return failures == 1
-          ? 0
-          : Math.min(DELAY_NANOS_MAX, FIRST_DELAY_NANOS << Math.min(failures - 2, 20));
-    }
-  }
 
   private final WorkerRuntime runtime;
 
   // Thread-safe.
-  private final Cache<ProcessName, Delay> delays =
-      CacheBuilder.newBuilder().maximumSize(REMEMBERED_MAX).build();
+  private final RestartDelays delays = new RestartDelays();
 
   /** Workers whose process or node has failed, and that have not run since. */
   private final Cache<ProcessName, Boolean> failed =
@@ -63,10 +51,7 @@ final class RunningWorkers {
 
   /** Why a worker must wait for its next start. Thread-safe, like the methods that take a slot. */
   Optional<String> delay(ProcessName worker) {
-    Delay delay = delays.getIfPresent(worker);
-    return delay != null && runtime.now() - delay.sinceNanos < delay.nanos()
-        ? Optional.of(delay.reason)
-        : Optional.empty();
+    return delays.reason(worker, runtime.now());
   }
 
   void onStarted(Slot slot, boolean hasRun) {
@@ -90,13 +75,13 @@ final class RunningWorkers {
 
   /** A worker that has never run is not kept, so there is nothing to delay. */
   void onFailedStart(Slot slot, String reason, boolean hasNeverRun) {
-    boolean isDelayed = hasNeverRun || delayRestart(slot.name(), reason);
+    boolean isDelayed = hasNeverRun || delays.add(slot.name(), reason, runtime.now());
     report(slot, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
   }
 
   void onExited(Slot slot, ExitReason reason, boolean hasServed) {
     if (hasServed || reason.equals(Slot.STOPPED)) {
-      delays.invalidate(slot.name());
+      delays.forget(slot.name());
     }
     if (reason.isRelinquished() || reason.equals(Slot.PASSIVATED) || reason.equals(Slot.STOPPED)) {
       return;
@@ -104,7 +89,7 @@ final class RunningWorkers {
     String text = WorkerFailures.describe(reason);
     boolean mayLoop = slot.lease().shard().isDeclared() || !hasServed;
     if (mayLoop && !reason.equals(Slot.REPLACED)) {
-      var _ = delayRestart(slot.name(), text);
+      var _ = delays.add(slot.name(), text, runtime.now());
     }
     if (!reason.isExpected()) {
       onFailed(slot.name());
@@ -119,15 +104,7 @@ final class RunningWorkers {
 
   /** A new worker of this name does not inherit a delay. Thread-safe. */
   void forget(ProcessName worker) {
-    delays.invalidate(worker);
-  }
-
-  private boolean delayRestart(ProcessName worker, String reason) {
-    long now = runtime.now();
-    Delay last = delays.getIfPresent(worker);
-    boolean isRecent = last != null && now - last.sinceNanos < last.nanos() + DELAY_NANOS_MAX;
-    delays.put(worker, new Delay(last != null && isRecent ? last.failures + 1 : 1, now, reason));
-    return isRecent;
+    delays.forget(worker);
   }
 
   private void report(Slot slot, String reason, Kind kind) {
