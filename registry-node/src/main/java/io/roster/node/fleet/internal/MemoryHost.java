@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal;
 
 import com.google.common.util.concurrent.RateLimiter;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryStore;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +42,6 @@ final class MemoryHost implements StoreClient {
   private static final long SURVEY_SOON_NANOS = Duration.ofMillis(500).toNanos();
   private static final long SURVEY_AGAIN_NANOS = Duration.ofMillis(50).toNanos();
 
-  private static final Duration LAST_SURVEY_TIMEOUT = Duration.ofSeconds(1);
-
   /** Longer than a failover. */
   private static final long OUTAGE_NANOS = Duration.ofSeconds(4).toNanos();
 
@@ -57,6 +57,7 @@ final class MemoryHost implements StoreClient {
   private final Partitions partitions;
   private final Optional<WorkersFile> file;
   private final RateLimiter notices = RateLimiter.create(0.1);
+  private volatile boolean isClosed;
   private volatile Optional<String> problem = Optional.empty();
   private volatile NodeTable.Side side = NodeTable.Side.NONE;
 
@@ -132,13 +133,36 @@ final class MemoryHost implements StoreClient {
     }
   }
 
-  /** Saves the latest declarations, if the node can still read them. Blocks. */
-  void close(boolean isRunning) {
-    if (isRunning && file.isPresent() && store.census.report().isPresent()) {
-      var saved = host.store.ask(_ -> surveyAndSave()).exceptionally(_ -> false);
-      var _ = Waits.await(saved, LAST_SURVEY_TIMEOUT, false);
-    }
+  /** Brings the data directory up to date, if the store answers. Never completes exceptionally. */
+  CompletableFuture<Boolean> save() {
+    return file.isPresent() && store.census.report().isPresent()
+        ? host.store.ask(_ -> surveyAndSave()).exceptionally(_ -> false)
+        : CompletableFuture.completedFuture(false);
+  }
+
+  void close() {
+    isClosed = true;
     file.ifPresent(WorkersFile::close);
+  }
+
+  /**
+   * Runs a query on the caller's thread, and repeats it during a failover.
+   *
+   * @param unknown the result before this node has found the store, and after it has closed
+   */
+  <T> T read(Query<T> query, T unknown) throws StoreException {
+    long startNanos = System.nanoTime();
+    while (!isClosed && store.census.report().isPresent()) {
+      try {
+        return query.on(store);
+      } catch (StoreException e) {
+        if (problem.isPresent() || System.nanoTime() - startNanos >= OUTAGE_NANOS) {
+          throw e;
+        }
+        Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
+      }
+    }
+    return unknown;
   }
 
   // Surveys

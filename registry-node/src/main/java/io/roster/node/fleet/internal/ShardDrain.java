@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.roster.core.signal.ExitReason;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.DrainReport;
@@ -112,7 +114,14 @@ final class ShardDrain {
     // During an upgrade it has no shard, and its requests to the store would wait for the switch.
     if (isLate || host.node.isEmpty() || host.upgrading().isPresent()) {
       running = null;
-      var _ = host.runtime.part.after(LINGER, () -> result.complete(progress));
+      // A leaving node gives up the memory store next, and cannot read its workers after that.
+      var saved = host.memory.map(MemoryHost::save).orElse(completedFuture(false));
+      var _ =
+          host.runtime.part.after(
+              LINGER,
+              () -> {
+                var _ = saved.thenRun(() -> result.complete(progress));
+              });
     }
   }
 }

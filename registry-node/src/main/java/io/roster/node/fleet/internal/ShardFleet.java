@@ -401,9 +401,8 @@ public final class ShardFleet implements NodeFleet {
       return;
     }
     isClosed = true;
-    boolean isRunning = runtime.system.isAlive(supervisor);
-    host.memory.ifPresent(memory -> memory.close(isRunning));
-    if (host.memory.isEmpty() && host.drain.isFinal() && isRunning) {
+    host.memory.ifPresent(MemoryHost::close);
+    if (host.memory.isEmpty() && host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
       leaveNodeTable();
     }
     String reason = "node " + runtime.self + " is closed";

@@ -59,8 +59,12 @@ final class StoredWorkers implements KeptStates {
     this.host = host;
   }
 
-  /** An interrupt would close the connection, so it is put aside. */
-  private <T> T read(StoreClient.Query<T> query) {
+  /**
+   * An interrupt would close the connection, so it is put aside.
+   *
+   * @param unknown see {@link MemoryHost#read}
+   */
+  private <T> T read(StoreClient.Query<T> query, T unknown) {
     Optional<Upgrade> upgrade = host.upgrading();
     if (upgrade.isPresent()) {
       throw new IllegalStateException("cannot read the store yet: " + upgrade.get().describe());
@@ -71,7 +75,9 @@ final class StoredWorkers implements KeptStates {
       if (host.node.isStoreAway() && host.store.problem().isPresent()) {
         throw new IllegalStateException(host.outage().orElse("the store cannot be reached"));
       }
-      return query.on(host.workers);
+      return host.memory.isPresent()
+          ? host.memory.get().read(query, unknown)
+          : query.on(host.workers);
     } catch (StoreException e) {
       throw new IllegalStateException("cannot read the store: " + e.getMessage(), e);
     } finally {
@@ -91,7 +97,7 @@ final class StoredWorkers implements KeptStates {
     return shard != null
         && (shard.isDeclared()
             || host.names.table.whereis(name).isPresent()
-            || read(store -> store.exists(shard.name(), name)));
+            || read(store -> store.exists(shard.name(), name), false));
   }
 
   Optional<NodeName> placeOf(ShardId shard) {
@@ -118,9 +124,10 @@ final class StoredWorkers implements KeptStates {
     checkArgument(
         limit >= 1 && limit <= PAGE_MAX, "expected a limit of 1 to %s, got: %s", PAGE_MAX, limit);
     var page = new TreeMap<String, WorkerView>(BY_BYTES);
-    Map<String, Long> counts = host.upgrading().isPresent() ? Map.of() : read(WorkerStore::counts);
+    Map<String, Long> counts =
+        host.upgrading().isPresent() ? Map.of() : read(WorkerStore::counts, Map.of());
     for (String type : counts.keySet()) {
-      for (var row : read(store -> store.scan(type, after, limit))) {
+      for (var row : read(store -> store.scan(type, after, limit), List.<WorkerStore.Listed>of())) {
         page.put(row.name().value(), viewOfId(type, row.name(), row.generation()));
       }
     }
@@ -225,7 +232,7 @@ final class StoredWorkers implements KeptStates {
     return host
         .upgrading()
         .map(upgrade -> upgrade.workers.kept())
-        .orElseGet(() -> read(store -> store.kept(KEPT_MAX)))
+        .orElseGet(() -> read(store -> store.kept(KEPT_MAX), List.of()))
         .stream()
         .map(
             it ->
@@ -240,7 +247,7 @@ final class StoredWorkers implements KeptStates {
 
   @Override
   public Optional<Object> read(ProcessName worker, String id) throws CodecException {
-    Kept kept = read(store -> store.findKept(worker, id)).orElse(null);
+    Kept kept = read(store -> store.findKept(worker, id), Optional.<Kept>empty()).orElse(null);
     if (kept == null) {
       return Optional.empty();
     }
@@ -256,6 +263,6 @@ final class StoredWorkers implements KeptStates {
   @Override
   public boolean discard(ProcessName worker, String id) {
     host.freeze.requireOff("discard a state of worker " + worker);
-    return read(store -> store.discard(worker, id));
+    return read(store -> store.discard(worker, id), false);
   }
 }

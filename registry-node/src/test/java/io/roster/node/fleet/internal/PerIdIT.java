@@ -217,6 +217,29 @@ final class PerIdIT {
   }
 
   @Test
+  void a_list_of_workers_waits_for_a_failover_of_the_store() {
+    add(caller, CART, "ada", 7);
+    var failures = new AtomicInteger(3);
+    fleet.cluster.delays = (_, kind) -> kind == Kind.SCAN && failures.getAndDecrement() > 0;
+
+    assertThat(caller.fleet.workers()).hasSize(1);
+  }
+
+  @Test
+  void a_node_knows_no_workers_before_it_has_found_the_store_and_after_it_has_closed() {
+    add(caller, CART, "ada", 7);
+    fleet.cluster.delays = (node, _) -> node.id.name().value().equals("new");
+    Node joining = fleet.cluster.start("new", 0);
+    fleet.cluster.kill(caller);
+
+    for (Node node : List.of(joining, caller)) {
+      assertThat(node.fleet.workers()).isEmpty();
+      assertThat(node.fleet.isDesired("cart/joe")).isFalse();
+      assertThat(node.fleet.keptStates().list()).isEmpty();
+    }
+  }
+
+  @Test
   void a_failed_init_fails_the_call_with_its_reason() {
     var result = caller.fleet.worker(CART, "throw").call(Tally.Numbers::new, TIMEOUT);
 

@@ -154,7 +154,9 @@ final class WorkerStartIT {
 
   private void runOnce(WorkerType<?, ?, ?> type) {
     try (var cluster = cluster(type)) {
-      cluster.start("a").fleet.start(NAME, "tally", "").orElseThrow();
+      Node a = cluster.start("a");
+      a.fleet.start(NAME, "tally", "").orElseThrow();
+      assertThat(a.fleet.drainToLeave()).succeedsWithin(TIMEOUT);
     }
   }
 }
