@@ -78,8 +78,12 @@ final class OperatedNodes implements AutoCloseable {
   /** {@code store} is a URL, or empty for none. Does not wait until the node is ready. */
   RosterNode launch(String name, String store, HostPort... seeds) throws NodeStartException {
     var options = NodeOptions.loopback(name, seeds);
+    return launch(store.isEmpty() ? options : options.withStore(store));
+  }
+
+  RosterNode launch(NodeOptions options) throws NodeStartException {
     var node =
-        RosterNode.builder(store.isEmpty() ? options : options.withStore(store))
+        RosterNode.builder(options)
             .module(context -> context.message("add", Add.class))
             .module(BUSY)
             .module(BRIEF)

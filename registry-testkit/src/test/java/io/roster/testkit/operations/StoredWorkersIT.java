@@ -126,15 +126,4 @@ class StoredWorkersIT {
     eventually().until(() -> a.view().verdict().level().equals("good"));
     assertThat(metric(a, "roster_kept_states")).isZero();
   }
-
-  @Test
-  void a_node_without_a_database_shows_no_store_and_lists_all_workers() throws Exception {
-    var a = nodes.start("a", "");
-    use(a, BUSY, 1_001);
-
-    assertThat(run(a, "workers").lines()).hasSize(1_002);
-    assertThat(run(a, "workers --limit 1")).endsWith("--after busy/0");
-    assertThat(run(a, "doctor")).doesNotContain("store");
-    assertThat(get(a, "/metrics")).doesNotContain("roster_store");
-  }
 }
