@@ -8,7 +8,6 @@ import io.roster.core.server.ReplyTo;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerType;
-import java.util.concurrent.Semaphore;
 
 /** A user module with a counter worker. */
 final class CounterModule implements RosterModule {
@@ -45,17 +44,6 @@ final class CounterModule implements RosterModule {
     }
   }
 
-  private final Semaphore starts;
-
-  CounterModule() {
-    this(new Semaphore(1));
-  }
-
-  /** Counters start only while {@code starts} has a permit. */
-  CounterModule(Semaphore starts) {
-    this.starts = starts;
-  }
-
   @Override
   public String name() {
     return "counters";
@@ -65,13 +53,6 @@ final class CounterModule implements RosterModule {
   public void install(ModuleContext context) {
     context.worker(
         WorkerType.of(
-            WORKER,
-            Counter.class,
-            Count.class,
-            (_, begin) -> {
-              starts.acquire();
-              starts.release();
-              return new Counter(begin.value());
-            }));
+            WORKER, Counter.class, Count.class, (_, begin) -> new Counter(begin.value())));
   }
 }

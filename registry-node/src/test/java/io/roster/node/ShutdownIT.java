@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,9 +63,7 @@ class ShutdownIT {
 
   @Test
   void workers_that_did_not_move_in_time_are_reported_as_stopped() throws Exception {
-    var starts = new Semaphore(1);
-    var blockable = new CounterModule(starts);
-    try (var a = RosterNode.builder(NodeOptions.loopback("a")).module(blockable).start()) {
+    try (var a = start("a")) {
       var options =
           NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withDrainTimeout(Duration.ZERO);
       var b = RosterNode.builder(options).module(new CounterModule()).start();
@@ -75,10 +72,13 @@ class ShutdownIT {
           .atMost(TIMEOUT)
           .until(() -> nodesOfWorkers(a).size() == 2 && isSettled(a) && isSettled(b));
       int here = b.fleet().stats().running();
-      starts.acquire(); // no move to a can finish
+      // A suspended process cannot complete its move.
+      b.fleet().workers().stream()
+          .map(worker -> worker.pid().orElseThrow())
+          .filter(pid -> pid.node().equals(b.id()))
+          .forEach(b.system()::suspend);
 
       var report = b.leave();
-      starts.release();
 
       assertThat(report.workersMoved()).isZero();
       assertThat(report.workersStopped()).isEqualTo(here).isPositive();
