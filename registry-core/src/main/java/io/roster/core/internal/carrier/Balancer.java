@@ -74,6 +74,7 @@ final class Balancer implements Runnable {
 
   private void balance() {
     carriers.ensureIo();
+    carriers.ensureShared();
     balancing.beginCheck(carriers.idle());
     for (Carrier carrier : carriers.carriers()) {
       int moved = balancing.toMove(carrier, carrier.turns(), carrier.waiting());

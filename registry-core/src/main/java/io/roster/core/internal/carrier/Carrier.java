@@ -1,5 +1,6 @@
 package io.roster.core.internal.carrier;
 
+import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,12 @@ final class Carrier extends Thread {
 
   /** Queues a task, or returns false if the queue is full. Call it only on this carrier. */
   boolean offer(Runnable task) {
-    return queue.offer(task);
+    boolean isQueued = queue.offer(task);
+    if (awaitsIo) {
+      VarHandle.fullFence();
+      pool.wakeBalancer(); // the I/O may go on to wait for that task
+    }
+    return isQueued;
   }
 
   @Nullable Runnable poll() {
@@ -153,6 +159,7 @@ final class Carrier extends Thread {
     var io = pool.io();
     if (awaitsIo && io != null) {
       io.wake();
+      pool.wakeBalancer(); // the I/O may be waiting for a lock
     } else {
       LockSupport.unpark(this);
     }

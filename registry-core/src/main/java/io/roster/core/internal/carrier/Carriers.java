@@ -48,6 +48,9 @@ public final class Carriers implements Executor {
   /** Consecutive checks in which no thread performed I/O. Confined to the balancer. */
   private int neglectedChecks;
 
+  /** The first shared task at the last check. Confined to the balancer. */
+  private @Nullable Runnable lastShared;
+
   Carriers(int min) {
     balancer = new Balancer(this, min);
     resize(min);
@@ -158,8 +161,18 @@ public final class Carriers implements Executor {
     return idle.size();
   }
 
+  /** A carrier that performs I/O counts as idle, but that may have given it tasks. */
   boolean areAllIdle() {
-    return active.get() == 0;
+    return active.get() == 0 && carriers.stream().allMatch(carrier -> carrier.waiting() == 0);
+  }
+
+  /** Wakes another carrier if the one that was woken for a shared task is held up in I/O. */
+  void ensureShared() {
+    Runnable first = shared.peek();
+    if (first != null && first.equals(lastShared)) {
+      wakeOne();
+    }
+    lastShared = first;
   }
 
   @Nullable CarrierIo io() {

@@ -2,8 +2,10 @@ package io.roster.core.internal.carrier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +15,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 @SuppressWarnings("ThreadPriorityCheck") // the tests are about yielding
@@ -40,6 +44,36 @@ class CarrierIoTest {
 
       var threads = ran.next(2);
       assertThat(threads.get(0)).isInstanceOf(Carrier.class).isSameAs(threads.get(1));
+    }
+  }
+
+  /** As when it needs a lock that a virtual thread holds. */
+  @ParameterizedTest
+  @CsvSource({"1, true", "1, false", "2, true", "2, false"})
+  void io_that_waits_for_a_thread_does_not_keep_it_from_running(int count, boolean isWokenByIo) {
+    var carriers = new Carriers(count);
+    carriers.startBalancer();
+    carriers.begin(wire);
+    var ran = new Probe<String>();
+
+    for (int i = 0; i < 3; i++) {
+      var released = new CompletableFuture<Boolean>();
+      LocalNode.eventually("the balancer sleeps", carriers::isAsleep);
+      wire.arrives(
+          () -> {
+            if (isWokenByIo) {
+              start(carriers, () -> released.complete(true));
+            }
+            ran.put("waits");
+            released.join();
+            ran.put("goes on");
+          });
+      assertThat(ran.next()).isEqualTo("waits");
+      if (!isWokenByIo) {
+        start(carriers, () -> released.complete(true));
+      }
+
+      assertThat(ran.next()).isEqualTo("goes on");
     }
   }
 
