@@ -24,19 +24,10 @@ class SameOnDatabaseTest {
   class ClusterClock extends ClusterClockTest {}
 
   @Nested
-  class EverydayTypes extends EverydayTypesTest {}
-
-  @Nested
   class HandlerFailure extends HandlerFailureTest {}
 
   @Nested
-  class MutableMessages extends MutableMessagesTest {}
-
-  @Nested
   class NodeWorkerRef extends NodeWorkerRefTest {}
-
-  @Nested
-  class RebuiltState extends RebuiltStateTest {}
 
   @Nested
   class SlowHandler extends SlowHandlerTest {}
@@ -46,4 +37,7 @@ class SameOnDatabaseTest {
 
   @Nested
   class WorkersGuide extends WorkersGuideTest {}
+
+  @Nested
+  class WorkersWithIds extends WorkersWithIdsTest {}
 }

@@ -135,6 +135,18 @@ final class Scripted {
     return worker.call((ReplyTo<List<String>> reply) -> ask(reply, script), TIMEOUT);
   }
 
+  /** Adds a word, and waits for the reply. */
+  void write(WorkerRef<Message> worker, String word) {
+    var _ =
+        call(
+                worker,
+                turn -> {
+                  turn.words().add(word);
+                  replyWords(turn);
+                })
+            .orElseThrow();
+  }
+
   List<String> read(WorkerRef<Message> worker) {
     return call(worker, Scripted::replyWords).orElseThrow();
   }

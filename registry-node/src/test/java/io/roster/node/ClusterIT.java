@@ -84,6 +84,7 @@ class ClusterIT {
           .contains("roster_gossip_pings_total{node=\"observed\"} 0.0")
           .contains("roster_views_disagree_seconds{node=\"observed\"} 0.0");
     }
+    assertThat(node.awaitReady(TIMEOUT)).isTrue();
     assertThat(node.view().readiness().checks())
         .extracting(NodeView.Check::name)
         .containsExactly("replaced", "joined", "linked", "arbiter", "healed");
