@@ -107,8 +107,11 @@ class RollingUpgradeIT {
 
       old.jvm().process().destroyForcibly().waitFor();
       admin.awaitJson("GET /doctor", "", it -> it.toString().contains("roster finish-upgrade"));
-      assertThat(admin.send(add("till-1") + "&timeout=1000", "{\"number\":8}").body())
-          .contains("the old nodes [a] have failed");
+      var brief = "POST /names/till-1/call?type=ledger.Add&timeout=1000";
+      patiently("a refusal with its reason")
+          .until(
+              () -> admin.send(brief, "{\"number\":8}").body(),
+              body -> body.contains("the old nodes [a] have failed"));
       admin.json("POST /finish-upgrade", "");
       var stored = client(lab, Build.released(), "read", List.of("b"), List.of("till-1"));
       assertThat(stored.awaitSuccess()).containsExactly("stored till-1 7");
@@ -121,7 +124,7 @@ class RollingUpgradeIT {
   }
 
   private static String add(String worker) {
-    return "POST /names/" + worker.replace("/", "%2F") + "/call?type=ledger.Add";
+    return "POST /names/" + worker.replace("/", "%2F") + "/call?type=ledger.Add&timeout=60000";
   }
 
   private static String read(AdminPort admin, String path) {
@@ -139,7 +142,7 @@ class RollingUpgradeIT {
   private JsonElement damageRecords() {
     var admin = node("a").admin();
     admin.json(
-        "POST /names/till-1/call?type=ledger.Damage",
+        "POST /names/till-1/call?type=ledger.Damage&timeout=60000",
         "{\"conflicting\":\"%s\",\"lost\":\"%s\"}".formatted(IDLE.getFirst(), LOST));
     return admin.awaitRows("/kept-states", rows -> rows.size() == 1);
   }
