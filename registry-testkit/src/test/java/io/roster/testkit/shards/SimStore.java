@@ -6,6 +6,7 @@ import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -27,7 +28,14 @@ final class SimStore implements StoreClient {
 
   @Override
   public void commit(Change change, Reply<Change.Result> reply) {
-    submit(store -> apply(store, change), reply, false);
+    // The memory store would answer a late check with a request for the row, which nobody reads.
+    boolean mayRestore = world.plan.isInMemory() && change.kind() == Change.Kind.CONFIRM;
+    long lateNanos = node.nowNanos() + Duration.ofMillis(10).toNanos();
+    submit(
+        store ->
+            mayRestore && node.nowNanos() > lateNanos ? Change.Result.FENCED : apply(store, change),
+        reply,
+        false);
   }
 
   private Change.Result apply(WorkerStore store, Change change) throws StoreException {

@@ -213,7 +213,11 @@ final class PartitionCommands {
   }
 
   private void release(ShardHeader lease) {
-    if (lease.equals(copy.headers.get(Keys.shard(lease)))) {
+    ShardHeader stored = copy.headers.get(Keys.shard(lease));
+    // The nodes remember a lease that this copy has lost, and would wait for its owner for ever.
+    boolean isLost =
+        writes.mayRestore(lease) && (stored == null || stored.getEpoch() < lease.getEpoch());
+    if (isLost || lease.equals(stored)) {
       record(Facts.of(lease.toBuilder().clearOwner().build()));
     }
   }
