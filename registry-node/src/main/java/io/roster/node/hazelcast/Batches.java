@@ -2,6 +2,7 @@ package io.roster.node.hazelcast;
 
 import com.google.common.collect.Lists;
 import com.hazelcast.core.HazelcastInstance;
+import io.roster.core.time.Ticker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,7 @@ import org.slf4j.LoggerFactory;
  * Submits operations to Hazelcast's partitions with group commit. Thread-safe.
  *
  * <p>Each partition has at most one batch in flight; operations that arrive meanwhile form the
- * next. A single operation is sent immediately, operations on one entry stay in order, and a
- * stalled partition delays no other.
+ * next. A single operation is sent immediately, and operations on one entry stay in order.
  */
 abstract class Batches<O, A> {
 
@@ -44,6 +44,12 @@ abstract class Batches<O, A> {
   private final String name;
   private final Supplier<@Nullable String> guard;
   private final Map<Integer, PartitionQueue<O, A>> queues = new ConcurrentHashMap<>();
+  private final Turns turns =
+      new Turns(
+          4 * Runtime.getRuntime().availableProcessors(),
+          Ticker.SYSTEM,
+          CompletableFuture.delayedExecutor(
+              Turns.LONG.toNanos(), TimeUnit.NANOSECONDS, Runnable::run));
   private volatile @Nullable HazelcastInternals hazelcast;
 
   /** When a connection between members was last lost. */
@@ -106,14 +112,20 @@ abstract class Batches<O, A> {
   }
 
   private void sendNext(int partition, PartitionQueue<O, A> queue) {
+    turns.await(turn -> send(partition, queue, turn));
+  }
+
+  private void send(int partition, PartitionQueue<O, A> queue, Turns.Turn turn) {
     List<Waiting<O, A>> sent = queue.next(this::size);
     if (sent.isEmpty()) {
+      turn.end();
       return;
     }
     var current = hazelcast;
     String reason = current == null ? "Hazelcast is being restarted" : guard.get();
     if (current == null || reason != null) {
       sent.forEach(one -> one.complete(unavailable(String.valueOf(reason))));
+      turn.end();
       sendNext(partition, queue);
       return;
     }
@@ -133,6 +145,7 @@ abstract class Batches<O, A> {
               if (flight.end()) {
                 boolean isFast = System.nanoTime() - flight.sinceNanos <= LOST_NANOS;
                 queue.onBatch(sent.size(), isFast && answers != null);
+                turn.end();
                 returned(sent, answers, failure);
                 sendNext(partition, queue);
               }
