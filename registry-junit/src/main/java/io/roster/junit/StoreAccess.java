@@ -3,7 +3,7 @@ package io.roster.junit;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
-import io.roster.node.fleet.internal.memory.Partitions;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * One node's access to the stores of its side. Operations pass through the node's inbox, so a
  * paused or killed node stores nothing, and no operation overlaps a split or a heal. Thread-safe.
  */
-final class StoreAccess implements NameStore, Partitions {
+final class StoreAccess implements NameStore, MemoryPartitions {
 
   private final Executor inbox;
   private final List<Consumer<Predicate<ProcessName>>> listeners = new CopyOnWriteArrayList<>();

@@ -7,8 +7,8 @@ import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.spi.impl.operationservice.BackupAwareOperation;
 import com.hazelcast.spi.impl.operationservice.BackupOperation;
 import com.hazelcast.spi.impl.operationservice.Operation;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.PartitionCopy;
-import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryCommands;
 import io.roster.proto.memory.wire.MemoryFact;
@@ -95,7 +95,7 @@ final class CopyOperations {
 
     @Override
     public int getAsyncBackupCount() {
-      return Partitions.COPIES - 2;
+      return MemoryPartitions.COPIES - 2;
     }
 
     @Override

@@ -7,8 +7,8 @@ import com.hazelcast.internal.partition.PartitionReplicationEvent;
 import com.hazelcast.internal.services.ManagedService;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.impl.operationservice.Operation;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.PartitionCopy;
-import io.roster.node.fleet.internal.memory.Partitions;
 import java.security.SecureRandom;
 import java.util.Properties;
 import java.util.Set;
@@ -34,11 +34,11 @@ final class CopyService implements ManagedService, MigrationAwareService {
 
   private final SecureRandom random = new SecureRandom();
   private final AtomicReferenceArray<PartitionCopy> copies =
-      new AtomicReferenceArray<>(Partitions.COUNT);
+      new AtomicReferenceArray<>(MemoryPartitions.COUNT);
   private final AtomicLong version = new AtomicLong();
 
   CopyService() {
-    IntStream.range(0, Partitions.COUNT).forEach(this::clear);
+    IntStream.range(0, MemoryPartitions.COUNT).forEach(this::clear);
   }
 
   PartitionCopy copy(int partition) {
@@ -57,7 +57,7 @@ final class CopyService implements ManagedService, MigrationAwareService {
 
   long bytes() {
     long bytes = saved.isEmpty() ? 0 : saved.stream().mapToLong(it -> it.copy.bytes()).sum();
-    for (int i = 0; i < Partitions.COUNT; i++) {
+    for (int i = 0; i < MemoryPartitions.COUNT; i++) {
       bytes += copies.get(i).bytes();
     }
     return bytes;
@@ -69,7 +69,7 @@ final class CopyService implements ManagedService, MigrationAwareService {
   /** The member is about to join another cluster. Backups are saved too, in case others fail. */
   @Override
   public void reset() {
-    for (int i = 0; i < Partitions.COUNT; i++) {
+    for (int i = 0; i < MemoryPartitions.COUNT; i++) {
       if (!copy(i).isBlank()) {
         saved.add(new Saved(i, copy(i)));
       }
@@ -87,7 +87,7 @@ final class CopyService implements ManagedService, MigrationAwareService {
   @Override
   public @Nullable Operation prepareReplicationOperation(PartitionReplicationEvent event) {
     PartitionCopy copy = copy(event.getPartitionId());
-    return event.getReplicaIndex() >= Partitions.COPIES || copy.isBlank()
+    return event.getReplicaIndex() >= MemoryPartitions.COPIES || copy.isBlank()
         ? null
         : new CopyOperations.Whole(copy.snapshot());
   }
@@ -110,7 +110,7 @@ final class CopyService implements ManagedService, MigrationAwareService {
   }
 
   private void keepAs(int partition, int replica) {
-    if (replica < 0 || replica >= Partitions.COPIES) {
+    if (replica < 0 || replica >= MemoryPartitions.COPIES) {
       var _ = clear(partition);
     }
   }

@@ -78,7 +78,7 @@ final class Failover {
   private final NodeId self;
   private final ScheduledExecutorService thread;
   private final Supplier<@Nullable HazelcastInstance> instance;
-  private final List<Batches<?, ?>> maps;
+  private final List<PartitionBatches<?, ?>> maps;
 
   private final Map<NodeName, Long> silentNanos = new HashMap<>();
   private final Set<Integer> lost = ConcurrentHashMap.newKeySet();
@@ -90,7 +90,7 @@ final class Failover {
       Ticker ticker,
       ScheduledExecutorService thread,
       Supplier<@Nullable HazelcastInstance> instance,
-      List<Batches<?, ?>> maps) {
+      List<PartitionBatches<?, ?>> maps) {
     this.membership = membership;
     this.ticker = ticker;
     this.self = membership.self().id();
@@ -278,7 +278,7 @@ final class Failover {
   void connectionLost(Address member) {
     later(0, () -> withMember(internals -> internals.abandonClaim(member)));
     connectionChanged(member);
-    maps.forEach(Batches::connectionLost);
+    maps.forEach(PartitionBatches::connectionLost);
     repeat(() -> failStalled(_ -> true));
   }
 

@@ -12,7 +12,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.node.fleet.internal.memory.Partitions;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.upgrade.OldStore;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
@@ -67,7 +67,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private final HazelcastNameStore names;
   final HazelcastRecordStore records;
   private final HazelcastPartitions partitions;
-  private final List<Batches<?, ?>> maps;
+  private final List<PartitionBatches<?, ?>> maps;
   private final MemberPort port;
   private final ScheduledExecutorService thread;
   private final Failover failover;
@@ -216,7 +216,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     return records;
   }
 
-  public Partitions partitions() {
+  public MemoryPartitions partitions() {
     return partitions;
   }
 
@@ -373,7 +373,7 @@ public final class HazelcastArbiter implements AutoCloseable {
       }
       port.logRefusals();
       mixedVersions.log(membership.members());
-      maps.forEach(Batches::refuseOverdue);
+      maps.forEach(PartitionBatches::refuseOverdue);
       records.tick();
       partitions.tick();
       var current = instance;

@@ -11,7 +11,7 @@ import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.spi.discovery.integration.DiscoveryService;
 import io.roster.core.identity.NodeId;
-import io.roster.node.fleet.internal.memory.Partitions;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -115,7 +115,7 @@ final class HazelcastConfigs {
     System.getProperties().putIfAbsent(STALE_JOIN_PREVENTION_DURATION_PROP, "1");
     // Off by default: Hazelcast logs dozens of harmless warnings whenever a node leaves.
     config.setProperty(LOGGING, System.getProperty(LOGGING, "none"));
-    config.setProperty("hazelcast.partition.count", String.valueOf(Partitions.COUNT));
+    config.setProperty("hazelcast.partition.count", String.valueOf(MemoryPartitions.COUNT));
     config.getMetricsConfig().setEnabled(false);
     config.getJetConfig().setEnabled(false);
     config

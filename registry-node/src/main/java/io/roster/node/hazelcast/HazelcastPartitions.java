@@ -13,7 +13,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
-import io.roster.node.fleet.internal.memory.Partitions;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryOutcome;
@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The partitions of the memory store on Hazelcast. Thread-safe. */
-final class HazelcastPartitions implements Partitions {
+final class HazelcastPartitions implements MemoryPartitions {
 
   /** The rest of the heap is for running workers, moving copies, and the application. */
   static final long BYTES_MAX = (long) (Runtime.getRuntime().maxMemory() * 0.45);
@@ -53,7 +53,7 @@ final class HazelcastPartitions implements Partitions {
   /** So many saved copies are in transit at once. Each is in the heap twice meanwhile. */
   private static final int JOINS_MAX = 4;
 
-  final Batches<Request, MemoryOutcome> batches;
+  final PartitionBatches<Request, MemoryOutcome> batches;
 
   private final Membership membership;
   private final Supplier<@Nullable String> guard;
@@ -264,7 +264,7 @@ final class HazelcastPartitions implements Partitions {
     lossListeners.add(listener);
   }
 
-  private final class CommandBatches extends Batches<Request, MemoryOutcome> {
+  private final class CommandBatches extends PartitionBatches<Request, MemoryOutcome> {
 
     CommandBatches() {
       super("workers", guard);

@@ -4,7 +4,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.transport.Transport;
-import io.roster.node.fleet.internal.memory.Partitions;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.names.internal.NameStore;
@@ -38,7 +38,7 @@ public record NodePorts(
    */
   public record Storage(
       Optional<Database> database,
-      Partitions partitions,
+      MemoryPartitions partitions,
       Function<String, Executor> threads,
       Optional<Upgrade.Setup> upgrade) {}
 }

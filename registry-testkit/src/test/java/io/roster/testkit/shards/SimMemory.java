@@ -7,8 +7,8 @@ import static java.util.stream.Collectors.toList;
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.LocalPartitions;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
-import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** One node's part in the memory store. The nodes of a side share their partitions. */
-final class SimMemory implements Partitions {
+final class SimMemory implements MemoryPartitions {
 
   private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(2);
 

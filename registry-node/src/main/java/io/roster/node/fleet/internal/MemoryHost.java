@@ -4,8 +4,8 @@ import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.Keys;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
-import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.shard.StoreClient;
 import io.roster.node.fleet.internal.store.Change;
@@ -54,7 +54,7 @@ final class MemoryHost implements StoreClient {
   final MemoryStore store;
 
   private final ShardHost host;
-  private final Partitions partitions;
+  private final MemoryPartitions partitions;
   private final Optional<WorkersFile> file;
   private final RateLimiter notices = RateLimiter.create(0.1);
   private volatile boolean isClosed;
@@ -119,7 +119,7 @@ final class MemoryHost implements StoreClient {
                     store.census.fill(),
                     it.bytes(),
                     it.ids(),
-                    Math.ceilDiv(100 * it.lost(), Partitions.COUNT),
+                    Math.ceilDiv(100 * it.lost(), MemoryPartitions.COUNT),
                     it.lostAtStop(),
                     it.kept()));
   }
@@ -227,7 +227,7 @@ final class MemoryHost implements StoreClient {
           "{}: {} of {} partitions of the memory store have no copy on the nodes that it reaches",
           host.runtime.self,
           report.lost(),
-          Partitions.COUNT);
+          MemoryPartitions.COUNT);
       restore(_ -> true);
     }
     if (report.kept() != kept && report.kept() > 0) {

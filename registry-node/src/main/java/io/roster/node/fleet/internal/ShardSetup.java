@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal;
 
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
-import io.roster.node.fleet.internal.memory.Partitions;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.function.Function;
  */
 public record ShardSetup(
     Optional<Database> database,
-    Partitions partitions,
+    MemoryPartitions partitions,
     Function<String, Executor> threads,
     Membership beforeMonitors,
     Nodes.Network network,

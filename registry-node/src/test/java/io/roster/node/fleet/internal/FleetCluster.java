@@ -29,8 +29,8 @@ import io.roster.net.wire.WireException;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.LocalPartitions;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
-import io.roster.node.fleet.internal.memory.Partitions;
 import io.roster.node.fleet.internal.shard.ShardNode.Standing;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -474,7 +474,7 @@ final class FleetCluster implements AutoCloseable {
   }
 
   /** A node's access to the memory store. It fails after the node is down. */
-  private final class SharedPartitions implements Partitions {
+  private final class SharedPartitions implements MemoryPartitions {
     private final Node node;
 
     SharedPartitions(Node node) {

@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.memory;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.memory.Partitions.Request;
+import io.roster.node.fleet.internal.memory.MemoryPartitions.Request;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryCommand.Kind;
@@ -57,7 +57,7 @@ public final class Census {
 
   private record Listing(long hash, List<MemoryFact> facts) {}
 
-  private final Partitions partitions;
+  private final MemoryPartitions partitions;
   private volatile long born;
   private volatile @Nullable Report report;
 
@@ -72,7 +72,7 @@ public final class Census {
   private long founding;
   private long waitingSinceMicros;
 
-  Census(Partitions partitions) {
+  Census(MemoryPartitions partitions) {
     this.partitions = partitions;
   }
 
@@ -120,7 +120,7 @@ public final class Census {
   }
 
   private static double shareOf(int nodes) {
-    return Math.min(1, (double) Partitions.COPIES / nodes);
+    return Math.min(1, (double) MemoryPartitions.COPIES / nodes);
   }
 
   /** Returns a survey in which every partition has a mark. */
@@ -131,7 +131,7 @@ public final class Census {
             .mapToLong(it -> it.getSurvey().getMark().getBorn())
             .filter(it -> it != 0)
             .toArray();
-    if (marks.length == Partitions.COUNT) {
+    if (marks.length == MemoryPartitions.COUNT) {
       return outcomes;
     }
     if (marks.length == 0 && partitions.isFounder()) {
@@ -152,7 +152,7 @@ public final class Census {
   private boolean list(List<MemoryOutcome> outcomes) throws StoreException {
     var revivals = new ArrayList<Request>();
     var readings = new ArrayList<Request>();
-    for (int i = 0; i < Partitions.COUNT; i++) {
+    for (int i = 0; i < MemoryPartitions.COUNT; i++) {
       Listing known = listings.getOrDefault(i, new Listing(0, List.of()));
       if (known.hash != outcomes.get(i).getSurvey().getDeclaredHash()) {
         readings.add(new Request(i, command(Kind.DECLARATIONS).build()));
@@ -225,7 +225,9 @@ public final class Census {
 
   static List<Request> toAll(MemoryCommand.Builder command) {
     MemoryCommand built = command.build();
-    return IntStream.range(0, Partitions.COUNT).mapToObj(it -> new Request(it, built)).toList();
+    return IntStream.range(0, MemoryPartitions.COUNT)
+        .mapToObj(it -> new Request(it, built))
+        .toList();
   }
 
   /** Blocks, and throws unless all have succeeded. */

@@ -60,14 +60,14 @@ public final class Keys {
   public static int partition(ShardId shard) {
     return shard.isDeclared()
         ? partition(shard.key())
-        : Math.floorMod(shard.name().hashCode() + (long) shard.index(), Partitions.COUNT);
+        : Math.floorMod(shard.name().hashCode() + (long) shard.index(), MemoryPartitions.COUNT);
   }
 
   /** A name alone decides it, whether its worker is declared or has an id. */
   static int partition(ProcessName worker) {
     String type = type(worker.value());
     return type.isEmpty()
-        ? Math.floorMod(worker.value().hashCode(), Partitions.COUNT)
+        ? Math.floorMod(worker.value().hashCode(), MemoryPartitions.COUNT)
         : partition(ShardId.of(type, worker, SHARDS));
   }
 }

@@ -14,7 +14,7 @@ import java.util.function.IntPredicate;
 public final class LocalPartitions {
 
   private final AtomicLong writers;
-  private final PartitionCopy[] copies = new PartitionCopy[Partitions.COUNT];
+  private final PartitionCopy[] copies = new PartitionCopy[MemoryPartitions.COUNT];
 
   public LocalPartitions() {
     this(new AtomicLong());
@@ -25,7 +25,7 @@ public final class LocalPartitions {
     lose(_ -> true);
   }
 
-  public synchronized MemoryOutcome run(Partitions.Request request, long nowMicros) {
+  public synchronized MemoryOutcome run(MemoryPartitions.Request request, long nowMicros) {
     PartitionCopy copy = copies[request.partition()];
     return copy.execute(List.of(request.command()), nowMicros).outcomes().getFirst();
   }
@@ -42,7 +42,7 @@ public final class LocalPartitions {
   /** Takes in the partitions of a side that nobody uses any more. */
   public synchronized void join(LocalPartitions other, NodeName node, long nowMicros) {
     for (int i = 0; i < copies.length; i++) {
-      var _ = run(new Partitions.Request(i, other.copies[i].toJoin(node)), nowMicros);
+      var _ = run(new MemoryPartitions.Request(i, other.copies[i].toJoin(node)), nowMicros);
     }
   }
 

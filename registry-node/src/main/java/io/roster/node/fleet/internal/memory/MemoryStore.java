@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.memory;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.memory.Partitions.Request;
+import io.roster.node.fleet.internal.memory.MemoryPartitions.Request;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
@@ -48,11 +48,11 @@ public final class MemoryStore implements WorkerStore {
 
   public final Census census;
 
-  private final Partitions partitions;
+  private final MemoryPartitions partitions;
   private final Supplier<Collection<Header>> known;
 
   /** {@code known} returns the headers that this node has heard of, which outlast a partition. */
-  public MemoryStore(Partitions partitions, Supplier<Collection<Header>> known) {
+  public MemoryStore(MemoryPartitions partitions, Supplier<Collection<Header>> known) {
     this.partitions = partitions;
     this.known = known;
     census = new Census(partitions);
@@ -274,7 +274,7 @@ public final class MemoryStore implements WorkerStore {
   /** Asks each partition for twice its share of a page, and for more only if that is needed. */
   @Override
   public List<Listed> scan(String type, String after, int limit) throws StoreException {
-    for (long share = Math.min(limit, 16 + 2L * limit / Partitions.COUNT); ; share *= 4) {
+    for (long share = Math.min(limit, 16 + 2L * limit / MemoryPartitions.COUNT); ; share *= 4) {
       var command = command(Kind.SCAN).setText(type).setNumber(share);
       command.getValueBuilder().setKey(after);
       var outcomes = census.call(Census.toAll(command));

@@ -80,7 +80,7 @@ public final class ShardNode {
 
     /**
      * Empty with a database. The memory store splits with the cluster, and each side works. Its
-     * side has the meaning of {@code Partitions.side}.
+     * side has the meaning of {@code MemoryPartitions.side}.
      */
     default Optional<NodeTable.Side> sideOfStore() {
       return Optional.empty();

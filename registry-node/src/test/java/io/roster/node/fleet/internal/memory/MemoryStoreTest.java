@@ -102,7 +102,7 @@ class MemoryStoreTest {
     partitions.lose(_ -> true);
 
     assertThat(b.load(CART).isLost()).isTrue();
-    assertThat(b.survey().lost()).isEqualTo(Partitions.COUNT);
+    assertThat(b.survey().lost()).isEqualTo(MemoryPartitions.COUNT);
     assertThat(StoreUser.on("new", partitions).load(CART).isLost()).isTrue();
     b.delete(CART);
     assertThat(b.load(CART).isLost()).isFalse();
@@ -257,7 +257,8 @@ class MemoryStoreTest {
   }
 
   /** One copy serves as every partition. */
-  private record Replicating(PartitionCopy primary, List<MemoryFact> sent) implements Partitions {
+  private record Replicating(PartitionCopy primary, List<MemoryFact> sent)
+      implements MemoryPartitions {
 
     @Override
     public void submit(Request request, Consumer<MemoryOutcome> done) {

@@ -42,7 +42,7 @@ public final class StoreUser {
 
   private final NodeId node;
 
-  public StoreUser(String name, Partitions partitions) {
+  public StoreUser(String name, MemoryPartitions partitions) {
     node = new NodeId(new NodeName(name), 1);
     store = new MemoryStore(partitions, leases::values);
   }
@@ -55,7 +55,7 @@ public final class StoreUser {
   }
 
   /** Reaches local partitions at once. */
-  record Direct(LocalPartitions local, long bytesMax, int nodes) implements Partitions {
+  record Direct(LocalPartitions local, long bytesMax, int nodes) implements MemoryPartitions {
 
     @Override
     public void submit(Request request, Consumer<MemoryOutcome> done) {

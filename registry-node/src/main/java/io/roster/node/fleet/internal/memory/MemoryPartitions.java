@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
  * The replicated partitions of the memory store, as one node reaches them. Thread-safe. A command
  * succeeds only when a second node has its effect, if there is one.
  */
-public interface Partitions {
+public interface MemoryPartitions {
 
   /** Part of the format: it decides where a worker is. */
   int COUNT = 61;

@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * <p>Each partition has at most one batch in flight; operations that arrive meanwhile form the
  * next. A single operation is sent immediately, and operations on one entry stay in order.
  */
-abstract class Batches<O, A> {
+abstract class PartitionBatches<O, A> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Batches.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionBatches.class);
   private static final long BATCH_BYTES_MAX = 4 << 20;
 
   /** How long an operation may wait for its partition. */
@@ -60,7 +60,7 @@ abstract class Batches<O, A> {
    *
    * @param guard returns why this member's results are unreliable, or null
    */
-  Batches(String name, Supplier<@Nullable String> guard) {
+  PartitionBatches(String name, Supplier<@Nullable String> guard) {
     this.name = name;
     this.guard = guard;
   }
