@@ -107,7 +107,14 @@ public final class Router {
       return false;
     }
     synchronized (route) {
-      boolean isAhead = route.epoch > stored.epoch();
+      // Two sides of a split can use the same epoch.
+      Header target = route.target;
+      boolean isRival =
+          target != null
+              && target.epoch() == stored.epoch()
+              && stored.owner().isPresent()
+              && !target.equals(stored);
+      boolean isAhead = route.epoch > stored.epoch() || isRival;
       if (isAhead) {
         route.epoch = 0;
         route.target = null;

@@ -496,7 +496,7 @@ public final class ShardNode {
       isReadDue = true;
       unheeded.addAll(host.peers()); // its copies may have changed their shards
     }
-    for (NodeId peer : unheeded) {
+    for (NodeId peer : List.copyOf(unheeded)) {
       if ((nodes.isEmpty() || nodes.contains(peer)) && unheeded.remove(peer)) {
         var _ = host.send(peer, new ShardMessage.Resend());
       }
