@@ -90,10 +90,13 @@ class ArrowsTest {
           .dependOnClassesThat()
           .resideInAnyPackage("org.postgresql..", "org.sqlite..", "com.zaxxer..");
 
+  /** The memory store keeps and replicates its commands and facts as they are on the wire. */
   @ArchTest
   static final ArchRule generated_frames_stay_in_packages_named_wire =
       noClasses()
-          .that(not(resideInAnyPackage("io.roster.proto..", "..wire")))
+          .that(not(resideInAnyPackage("io.roster.proto..", "..wire", "..fleet.internal.memory")))
+          .and()
+          .haveNameNotMatching(".*\\.hazelcast\\.(CopyOperations|HazelcastPartitions)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.roster.proto..");

@@ -6,6 +6,7 @@ import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
+import io.roster.node.fleet.internal.memory.WorkersFile;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.shard.StoreClient;
 import io.roster.node.fleet.internal.store.Change;

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.machine.Part;
 import io.roster.net.transport.Transport;
+import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.store.Header;
@@ -15,7 +16,6 @@ import io.roster.node.fleet.internal.upgrade.FleetRequest;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
 import io.roster.node.names.GlobalNames;
-import io.roster.proto.memory.wire.MemoryDeclaration;
 import io.roster.worker.WorkerType;
 import java.util.List;
 import java.util.Optional;
@@ -50,20 +50,12 @@ record UpgradeHost(ShardHost host) implements Upgrade.Host {
 
   @Override
   public void bury(List<DesiredWorker> stopped) throws StoreException {
-    host.memory
-        .orElseThrow()
-        .store
-        .census
-        .revive(Lists.transform(stopped, UpgradeHost::tombstoneOf), Optional.empty());
+    host.memory.orElseThrow().store.census.bury(Lists.transform(stopped, UpgradeHost::stopOf));
   }
 
-  private static MemoryDeclaration tombstoneOf(DesiredWorker entry) {
-    return MemoryDeclaration.newBuilder()
-        .setName(entry.name().value())
-        .setType(entry.workerType())
-        .setGeneration(entry.generation())
-        .setStoppedMillis(entry.stoppedMillis())
-        .build();
+  private static Census.Stop stopOf(DesiredWorker entry) {
+    return new Census.Stop(
+        entry.name(), entry.workerType(), entry.generation(), entry.stoppedMillis());
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.memory;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
@@ -6,7 +6,6 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.fleet.DesiredEntry;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * What a node with the memory store keeps in its data directory, for a start after all nodes were
  * stopped: the declared workers, and how many states there were. Thread-safe.
  */
-final class WorkersFile {
+public final class WorkersFile {
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkersFile.class);
 
@@ -52,13 +51,13 @@ final class WorkersFile {
   // Guarded by this.
   private Census.@Nullable Report written;
 
-  WorkersFile(Path directory, NodeName self) {
+  public WorkersFile(Path directory, NodeName self) {
     this.self = self;
     workers = directory.resolve("workers-" + self + ".bin");
     counts = directory.resolve("states-" + self + ".txt");
   }
 
-  List<ProcessName> names() {
+  public List<ProcessName> names() {
     return names;
   }
 
@@ -66,7 +65,7 @@ final class WorkersFile {
    * The first call that succeeds gives the store what the files have, and returns true. Each call
    * saves the report in the background.
    */
-  boolean update(Census census, Census.Report report, long nowMicros) throws StoreException {
+  public boolean update(Census census, Census.Report report, long nowMicros) throws StoreException {
     Saved last = latest;
     if (last == null) {
       restoreWorkers(census);
@@ -80,7 +79,7 @@ final class WorkersFile {
     return last == null;
   }
 
-  void close() {
+  public void close() {
     save();
   }
 
