@@ -19,6 +19,8 @@ import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcome.Result;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +51,7 @@ final class HazelcastPartitions implements MemoryPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastPartitions.class);
 
   private static final long CALL_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   /** So many saved copies are in transit at once. Each is in the heap twice meanwhile. */
   private static final int JOINS_MAX = 4;
@@ -187,8 +190,48 @@ final class HazelcastPartitions implements MemoryPartitions {
     }
   }
 
+  /**
+   * Repeats the requests that fail while others succeed. A busy cluster would rarely answer for all
+   * partitions in one attempt.
+   */
   @Override
   public List<MemoryOutcome> call(List<Request> requests) {
+    long version = copies.version();
+    long startNanos = System.nanoTime();
+    var outcomes = new ArrayList<>(attempt(requests));
+    while (true) {
+      List<Integer> failed =
+          IntStream.range(0, requests.size())
+              .filter(i -> hasFailed(outcomes.get(i)))
+              .boxed()
+              .toList();
+      if (failed.isEmpty()
+          || failed.size() == requests.size()
+          || System.nanoTime() - startNanos > CALL_NANOS) {
+        return outcomes;
+      }
+      Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
+      if (copies.version() != version
+          || obstacle() != null
+          || guard.get() != null
+          || later.isShutdown()) {
+        return outcomes;
+      }
+      Iterator<MemoryOutcome> next = attempt(Lists.transform(failed, requests::get)).iterator();
+      for (int index : failed) {
+        MemoryOutcome outcome = next.next();
+        if (outcome.getResult() != Result.UNAVAILABLE) { // an earlier attempt may have run
+          outcomes.set(index, outcome);
+        }
+      }
+    }
+  }
+
+  private static boolean hasFailed(MemoryOutcome outcome) {
+    return outcome.getResult() == Result.UNAVAILABLE || outcome.getResult() == Result.UNKNOWN;
+  }
+
+  private List<MemoryOutcome> attempt(List<Request> requests) {
     var outcomes = new AtomicReferenceArray<MemoryOutcome>(requests.size());
     var open = new CountDownLatch(requests.size());
     MemoryOutcome late = batches.indeterminate("a Hazelcast partition does not reply");

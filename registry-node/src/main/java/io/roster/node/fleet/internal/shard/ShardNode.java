@@ -518,9 +518,9 @@ public final class ShardNode {
   }
 
   private void beat() {
-    isBeating = true;
     beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
     NodeTable.Presence own = host.presence(Set.copyOf(reached), ++beats);
+    isBeating = true;
     ask(
         _ -> host.nodeTable().beat(own),
         roll -> {
