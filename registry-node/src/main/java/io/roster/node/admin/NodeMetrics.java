@@ -13,7 +13,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.SystemStats;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
@@ -143,7 +143,7 @@ final class NodeMetrics implements AutoCloseable {
     gauge(
         "roster.store.working",
         "1 if this node is among the nodes that run the workers",
-        () -> fleet.storeStatus().orElseThrow().standing() == ShardNode.Standing.WORKING ? 1 : 0);
+        () -> fleet.storeStatus().orElseThrow().standing() == Standing.WORKING ? 1 : 0);
     gauge(
         "roster.store.warnings",
         "Settings of the database that weaken the guarantees",

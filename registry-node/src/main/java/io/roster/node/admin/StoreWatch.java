@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,7 +44,7 @@ final class StoreWatch {
     return new StoreHealth(
         store.location(),
         store.problem().orElse(""),
-        store.standing() == ShardNode.Standing.OUTSIDE,
+        store.standing() == Standing.OUTSIDE,
         names(store.side().stream()),
         outsiders(store),
         store.ids(),
@@ -55,7 +55,7 @@ final class StoreWatch {
     long now = ticker.nowNanos();
     var since = new HashMap<NodeId, Long>();
     // Otherwise this node's own problem says more.
-    if (store.problem().isEmpty() && store.standing() != ShardNode.Standing.OUTSIDE) {
+    if (store.problem().isEmpty() && store.standing() != Standing.OUTSIDE) {
       membership.members().stream()
           .filter(member -> member.isUp() && !store.side().contains(member.id()))
           .forEach(it -> since.put(it.id(), outsideSinceNanos.getOrDefault(it.id(), now)));

@@ -11,7 +11,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Placement;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -450,7 +450,7 @@ final class ShardsSim {
     return headers.size() == SHARDS + 1
         && side.stream().flatMap(node -> node.links.values().stream()).noneMatch(it -> it.isBroken)
         && side.stream()
-            .allMatch(node -> node.node.side().equals(ids) && node.node.moves().isEmpty())
+            .allMatch(node -> node.node.side.nodes().equals(ids) && node.node.moves().isEmpty())
         && headers.stream().allMatch(header -> side.stream().allMatch(node -> knows(node, header)))
         && side.stream().mapToInt(node -> node.node.shards().size()).sum() == headers.size()
         && side.stream()
@@ -459,7 +459,7 @@ final class ShardsSim {
   }
 
   private boolean knows(SimShardNode node, Header header) {
-    return node.node.standing() == ShardNode.Standing.WORKING
+    return node.node.side.standing() == Standing.WORKING
         && header.owner().isPresent()
         && node.node.placement.place(header.type(), header.shard()).equals(header.owner())
         && node.router.target(header.shard()).equals(Optional.of(header));

@@ -88,7 +88,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
         () -> {
           node.onUp(describe());
           node.setTypes(Set.of(ShardsSim.PER_ID, ShardsSim.DECLARED));
-          node.admit();
+          node.side.admit();
         });
   }
 
@@ -165,9 +165,9 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   private void tick(long due) {
     if (due == tickNanos) {
       tickNanos = Long.MAX_VALUE;
-      boolean wasAway = node.isStoreAway() || wasStoreAway;
+      boolean wasAway = node.side.isStoreAway() || wasStoreAway;
       tickWithin(node.tick() ? 100 : 200);
-      wasStoreAway = node.isStoreAway();
+      wasStoreAway = node.side.isStoreAway();
       if (wasAway) {
         node.shards().forEach(it -> it.slots().forEach(slot -> slot.expire(Optional.empty())));
       }
@@ -308,7 +308,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
 
   @Override
   public boolean isStoreAway() {
-    return node.isStoreAway();
+    return node.side.isStoreAway();
   }
 
   @Override

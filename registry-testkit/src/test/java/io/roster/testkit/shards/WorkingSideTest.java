@@ -3,7 +3,7 @@ package io.roster.testkit.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.server.CallFailure;
-import io.roster.node.fleet.internal.shard.ShardNode.Standing;
+import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
@@ -67,7 +67,7 @@ class WorkingSideTest {
 
     world.simulation.runFor(Duration.ofSeconds(5));
     List<SimShardNode> working =
-        world.nodes().stream().filter(it -> it.node.standing() == Standing.WORKING).toList();
+        world.nodes().stream().filter(it -> it.node.side.standing() == Standing.WORKING).toList();
     assertThat(working).isIn(world.nodes().subList(1, 3), world.nodes().subList(3, 5));
     assertOnlySide(world, working);
   }

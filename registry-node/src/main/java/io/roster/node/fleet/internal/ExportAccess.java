@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class ExportAccess {
     long start = System.nanoTime();
     while (true) {
       var state = host.freeze.state();
-      var nodes = new TreeSet<>(host.node.side());
+      var nodes = new TreeSet<>(host.node.side.nodes());
       host.runtime.ports.membership().members().stream()
           .filter(Member::isUp)
           .forEach(member -> nodes.add(member.id()));
@@ -72,7 +72,7 @@ public final class ExportAccess {
       if (missing.isEmpty() && state.equals(host.freeze.state())) {
         return new Agreement(state.stamp(), state.isOn(), nodes);
       }
-      if (host.node.standing() == ShardNode.Standing.OUTSIDE) {
+      if (host.node.side.standing() == Standing.OUTSIDE) {
         throw new IllegalStateException(
             "node %s is cut off from the nodes that run the workers".formatted(host.runtime.self));
       }

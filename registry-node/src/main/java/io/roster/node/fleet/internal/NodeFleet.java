@@ -9,7 +9,7 @@ import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.worker.WorkerRef;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public interface NodeFleet extends Fleet {
    */
   record StoreStatus(
       String location,
-      ShardNode.Standing standing,
+      Standing standing,
       Optional<String> problem,
       Set<NodeId> side,
       Map<String, Long> ids,
@@ -89,8 +89,8 @@ public interface NodeFleet extends Fleet {
   KeptStates keptStates();
 
   /** Whether this node runs workers. */
-  default ShardNode.Standing standing() {
-    return ShardNode.Standing.WORKING;
+  default Standing standing() {
+    return Standing.WORKING;
   }
 
   /** Empty without a database. */

@@ -22,7 +22,7 @@ import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.shard.Shard;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.upgrade.FleetRequest;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
@@ -72,12 +72,12 @@ public final class ShardFleet implements NodeFleet {
 
   /** Whether the database lists nodes that this one may yet meet, or has not been read. */
   public boolean isLooking() {
-    return host.memory.isEmpty() && host.node.hasStrangers();
+    return host.memory.isEmpty() && host.node.side.hasStrangers();
   }
 
   @Override
-  public ShardNode.Standing standing() {
-    return host.node.standing();
+  public Standing standing() {
+    return host.node.side.standing();
   }
 
   /** {@code listener} gets the working side often, while this node is cut off from it. */

@@ -25,6 +25,7 @@ import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.shard.StoreClient;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
@@ -223,7 +224,7 @@ final class ShardHost implements ShardNode.Host {
     if (age >= ADMIT_NANOS_MAX
         || (age >= ADMIT_NANOS && !looks && links.heard.containsAll(others))) {
       isAdmitted = true;
-      node.admit();
+      node.side.admit();
     }
   }
 
@@ -232,10 +233,12 @@ final class ShardHost implements ShardNode.Host {
     Optional<String> before = outage;
     Optional<String> problem = problem();
     outage =
-        problem.isPresent() || node.isStoreAway()
+        problem.isPresent() || node.side.isStoreAway()
             ? Optional.of("the store cannot be reached: " + problem.orElse("no recent answer"))
             : Optional.empty();
-    if (problem.isPresent() != hasLoggedProblem) {
+    // A leaving node closes the memory store once it has no shards.
+    boolean isDone = node.isEmpty() && membership.self().metadata().leaving();
+    if (problem.isPresent() != hasLoggedProblem && !isDone) {
       hasLoggedProblem = problem.isPresent();
       if (hasLoggedProblem) {
         LOG.warn("{}: {}", runtime.self, outage.orElseThrow());
@@ -256,18 +259,18 @@ final class ShardHost implements ShardNode.Host {
   }
 
   private void watchStanding() {
-    ShardNode.Standing now = node.standing();
-    if (now == ShardNode.Standing.OUTSIDE && runtime.now() - sentAwayNanos >= SEND_AWAY_NANOS) {
+    Standing now = node.side.standing();
+    if (now == Standing.OUTSIDE && runtime.now() - sentAwayNanos >= SEND_AWAY_NANOS) {
       sentAwayNanos = runtime.now();
-      whileOutside.accept(node.side());
+      whileOutside.accept(node.side.nodes());
     }
-    if (isWorking != (now == ShardNode.Standing.WORKING)) {
+    if (isWorking != (now == Standing.WORKING)) {
       isWorking = !isWorking;
       LOG.info(
           "{}: runs {}; the working side is {}",
           runtime.self,
           isWorking ? "workers" : "no workers",
-          new TreeSet<>(node.side()));
+          new TreeSet<>(node.side.nodes()));
     }
   }
 
@@ -477,7 +480,7 @@ final class ShardHost implements ShardNode.Host {
 
   @Override
   public boolean isStoreAway() {
-    return node.isStoreAway();
+    return node.side.isStoreAway();
   }
 
   @Override

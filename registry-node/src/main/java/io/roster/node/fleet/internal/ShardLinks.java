@@ -158,7 +158,7 @@ final class ShardLinks {
 
   /** The end of a worker counts on any side. */
   private List<WorkerNames.Update> heeded(NodeId from, List<WorkerNames.Update> updates) {
-    return updates.isEmpty() || host.node.heeds(from)
+    return updates.isEmpty() || host.node.side.heeds(from)
         ? updates
         : updates.stream().filter(update -> update.serial() == 0).toList();
   }

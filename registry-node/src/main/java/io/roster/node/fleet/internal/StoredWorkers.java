@@ -72,7 +72,7 @@ final class StoredWorkers implements KeptStates {
     boolean wasInterrupted = Thread.interrupted();
     readers.acquireUninterruptibly();
     try {
-      if (host.node.isStoreAway() && host.store.problem().isPresent()) {
+      if (host.node.side.isStoreAway() && host.store.problem().isPresent()) {
         throw new IllegalStateException(host.outage().orElse("the store cannot be reached"));
       }
       return host.memory.isPresent()
@@ -219,9 +219,9 @@ final class StoredWorkers implements KeptStates {
     Reading last = reading;
     return new NodeFleet.StoreStatus(
         database.location(),
-        host.node.standing(),
+        host.node.side.standing(),
         host.store.problem(),
-        host.node.side(),
+        host.node.side.nodes(),
         last.ids,
         last.warnings,
         last.kept);

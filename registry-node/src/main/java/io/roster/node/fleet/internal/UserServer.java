@@ -168,7 +168,7 @@ final class UserServer<S, M, A> {
       return false;
     }
     S loaded = codec.decodeState(type, before.bytes());
-    return !codec.snapshot(type, loaded, null, Integer.MAX_VALUE).bytes().equals(after.bytes());
+    return !codec.encodeState(type, loaded).equals(after.bytes());
   }
 
   /** A state that was stored under a higher limit can still be read, and can shrink. */
@@ -183,7 +183,7 @@ final class UserServer<S, M, A> {
       }
       // An earlier version may have encoded the same state in fewer bytes.
       S before = codec.decodeState(type, previous.bytes());
-      int bytesBefore = codec.snapshot(type, before, null, Integer.MAX_VALUE).size();
+      int bytesBefore = codec.encodeState(type, before).size();
       if (bytesBefore <= bytesMax) {
         throw e;
       }

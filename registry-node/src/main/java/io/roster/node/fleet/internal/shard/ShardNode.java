@@ -8,13 +8,11 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
-import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens, moves and gives up the shards of one node. Confined to one thread, except for {@link
- * #find}, {@link #shards}, {@link #standing} and the thread-safe parts of its fields.
+ * #find}, {@link #shards} and the thread-safe parts of its fields.
  */
 public final class ShardNode {
 
@@ -61,44 +59,18 @@ public final class ShardNode {
   public record Moving(
       ShardId shard, NodeId peer, boolean isLeaving, List<ProcessName> workers, long startNanos) {}
 
-  /** Whether this node may run workers. */
-  public enum Standing {
-    /** Not yet, or not again yet. */
-    JOINING,
-    WORKING,
-    /** Another side of a split works. This node refuses all parcels. */
-    OUTSIDE
-  }
-
   /** What a node needs of its surroundings. Nothing blocks. */
-  public interface Host extends Shard.Host {
+  public interface Host extends Shard.Host, WorkingSide.Host {
 
     long nowNanos();
 
     /** The wall clock. */
     long nowMicros();
 
-    /**
-     * Empty with a database. The memory store splits with the cluster, and each side works. Its
-     * side has the meaning of {@code MemoryPartitions.side}.
-     */
-    default Optional<NodeTable.Side> sideOfStore() {
-      return Optional.empty();
-    }
-
     /** Whether moves would be slow now. */
     default boolean isRebalancing() {
       return false;
     }
-
-    /** That of the database. Only queries use it. */
-    NodeTable nodeTable();
-
-    /** This node's row. */
-    NodeTable.Presence presence(Set<NodeId> reaches, long beats);
-
-    /** Lets gossip try a node that uses the store, and is no member. */
-    void meet(NodeTable.Presence stranger);
 
     Ring ringOf(Map<NodeName, Integer> weights);
 
@@ -124,12 +96,12 @@ public final class ShardNode {
 
   public final Directory directory = new Directory();
   public final Placement placement;
+  public final WorkingSide side;
   final NodeId self;
 
   private final Host host;
   private final Router router;
   private final int shardsPerType;
-  private final Witness witness;
   private final Handovers handovers;
   private final Errands errands;
 
@@ -153,36 +125,14 @@ public final class ShardNode {
   /** Shards whose header is being read, with the generation that was known before. */
   private final Map<ShardId, Long> sought = new HashMap<>();
 
-  /** The other nodes that are up. */
-  private final Set<NodeId> reached = new HashSet<>();
-
-  /** The nodes of other sides whose announcements this one has dropped. */
-  private final Set<NodeId> unheeded = ConcurrentHashMap.newKeySet();
-
   private final List<Header> toAnnounce = new ArrayList<>();
   private final List<Header> toShare = new ArrayList<>();
   private final List<Header> toBury = new ArrayList<>();
 
-  private volatile Standing standing = Standing.JOINING;
-  private volatile boolean isStoreAway;
-  private volatile boolean hasStrangers = true;
-  private volatile Set<NodeId> side = Set.of();
-  private long sideVersion;
-
-  /** Whether this node has left its side of a split, and has not joined the other yet. */
-  private boolean isReturning;
-
-  private boolean isAdmitted;
   private boolean hasRead;
   private boolean isReadDue = true;
-  private boolean isBeating;
-  private long beats;
-  private long beatNanos;
   private long readNanos;
   private long changedNanos;
-
-  /** An opening was refused because this node is not on the side. */
-  private boolean awaitsRoll;
 
   private record Keeping(Header lease, Kept state, Runnable done) {}
 
@@ -216,11 +166,10 @@ public final class ShardNode {
     this.router = router;
     this.host = host;
     placement = new Placement(host::ringOf);
-    witness = new Witness(self, host.nowNanos());
+    side = new WorkingSide(this, router, host);
     handovers = new Handovers(this, host);
     errands = new Errands(host.store());
     unsaved = new Errands(host.store());
-    beatNanos = host.nowNanos();
     changedNanos = host.nowNanos();
   }
 
@@ -230,37 +179,6 @@ public final class ShardNode {
 
   public Collection<Shard> shards() {
     return Collections.unmodifiableCollection(shards.values());
-  }
-
-  public Standing standing() {
-    return standing;
-  }
-
-  /** The nodes that work, as far as this one knows. */
-  public Set<NodeId> side() {
-    return side;
-  }
-
-  /** Whether the store may have nodes that are alive and no members. */
-  public boolean hasStrangers() {
-    return hasStrangers;
-  }
-
-  public boolean isStoreAway() {
-    return isStoreAway;
-  }
-
-  /**
-   * Whether to believe what a node announces. Until the memory store has merged, the epochs of
-   * another side mean nothing here. Thread-safe.
-   */
-  public boolean heeds(NodeId peer) {
-    Set<NodeId> own = side;
-    if (own.isEmpty() || own.contains(peer) || hasWitness()) {
-      return true;
-    }
-    unheeded.add(peer);
-    return false;
   }
 
   public List<Moving> moves() {
@@ -283,22 +201,13 @@ public final class ShardNode {
 
   // Inputs. The host calls tick soon after any of them.
 
-  /** Nothing is opened before this: the node may belong to a cluster with another store. */
-  public void admit() {
-    isAdmitted = true;
-    beatNanos = host.nowNanos();
-  }
-
   public void onUp(Placement.Node node) {
-    if (!node.id().equals(self) && reached.add(node.id())) {
-      beatNanos = host.nowNanos();
-    }
+    side.onUp(node.id());
     onRings(placement.onUp(node));
   }
 
   public void onDown(NodeId node) {
-    reached.remove(node);
-    beatNanos = host.nowNanos();
+    side.onDown(node);
     onRings(placement.onDown(node));
     onLinkDown(node);
   }
@@ -319,7 +228,7 @@ public final class ShardNode {
   }
 
   public void onLinkDown(NodeId peer) {
-    unheeded.remove(peer);
+    side.onLinkDown(peer);
     router.onLinkDown(peer);
     handovers.onLinkDown(peer);
   }
@@ -327,8 +236,8 @@ public final class ShardNode {
   public void onMessage(NodeId from, ShardMessage message) {
     switch (message) {
       case ShardMessage.Types(var aliases) -> onRings(placement.onTypes(from, aliases));
-      case ShardMessage.Owns _, ShardMessage.Learned _ when !heeds(from) -> {}
-      case ShardMessage.Offer offer when !heeds(from) -> {
+      case ShardMessage.Owns _, ShardMessage.Learned _ when !side.heeds(from) -> {}
+      case ShardMessage.Offer offer when !side.heeds(from) -> {
         var _ = host.send(from, new ShardMessage.Declined(offer.lease()));
       }
       case ShardMessage.Resend() -> onLinkUp(from);
@@ -341,7 +250,7 @@ public final class ShardNode {
         headers.forEach(this::announceIfOpen);
       }
       case ShardMessage.Gone(var headers) -> headers.forEach(this::onGone);
-      case ShardMessage.SideChanged() -> beatNanos = host.nowNanos();
+      case ShardMessage.SideChanged() -> side.beatSoon();
       case ShardMessage.Handover step -> handovers.onMessage(from, step);
     }
   }
@@ -441,7 +350,7 @@ public final class ShardNode {
   /** Does what is due. Returns whether the next tick should follow soon. */
   public boolean tick() {
     long now = host.nowNanos();
-    host.sideOfStore().ifPresentOrElse(this::follow, this::witness);
+    side.tick();
     handovers.tick();
     lingering.keySet().removeIf(shard -> shard.size() == 0);
     lingering.forEach(
@@ -461,8 +370,7 @@ public final class ShardNode {
       directory.beginReading();
       errands.add(readings, true, true);
     }
-    boolean mayAct = standing == Standing.WORKING && hasRead && !awaitsRoll;
-    if (mayAct && !unreviewed.isEmpty() && placement.isComplete()) {
+    if (side.mayOpen() && hasRead && !unreviewed.isEmpty() && placement.isComplete()) {
       List<ShardId> due = List.copyOf(unreviewed);
       unreviewed.clear();
       due.stream().filter(shard -> !reconcile(shard)).forEach(unreviewed::add);
@@ -473,114 +381,17 @@ public final class ShardNode {
     return !waiting.isEmpty() || !handovers.isIdle();
   }
 
-  // The working side
-
-  private boolean hasWitness() {
-    return host.sideOfStore().isEmpty();
-  }
-
-  private void follow(NodeTable.Side now) {
-    if (now.version() != sideVersion) {
-      sideVersion = now.version();
-      isReturning = true;
-      abandon(Slot.REPLACED);
-    }
-    Set<NodeId> nodes = isAdmitted ? now.nodes() : Set.of();
-    if (!nodes.equals(side)) {
-      enter(nodes);
-    }
-    standing = nodes.contains(self) ? Standing.WORKING : Standing.JOINING;
-    if (isReturning && standing == Standing.WORKING) {
-      isReturning = false;
-      hasRead = false;
-      isReadDue = true;
-      unheeded.addAll(host.peers()); // its copies may have changed their shards
-    }
-    for (NodeId peer : List.copyOf(unheeded)) {
-      if ((nodes.isEmpty() || nodes.contains(peer)) && unheeded.remove(peer)) {
-        var _ = host.send(peer, new ShardMessage.Resend());
-      }
-    }
-  }
-
-  private void enter(Set<NodeId> nodes) {
-    side = nodes;
+  /** The working side has changed. */
+  void onSide(Set<NodeId> nodes) {
     isReadDue = true;
     var _ = placement.onSide(nodes);
     onRings(true);
   }
 
-  private void witness() {
-    if (isAdmitted && !isBeating && host.nowNanos() - beatNanos >= 0) {
-      beat();
-    }
-    updateStanding();
-  }
-
-  private void beat() {
-    beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
-    NodeTable.Presence own = host.presence(Set.copyOf(reached), ++beats);
-    isBeating = true;
-    ask(
-        _ -> host.nodeTable().beat(own),
-        roll -> {
-          awaitsRoll = false;
-          witness.onRoll(roll, reached, host.nowNanos()).ifPresent(this::propose);
-          List<NodeTable.Presence> strangers = witness.strangers(host.nowNanos());
-          hasStrangers = !strangers.isEmpty();
-          strangers.forEach(host::meet);
-        });
-  }
-
-  private void propose(NodeTable.Side next) {
-    isBeating = true;
-    ask(
-        _ -> host.nodeTable().choose(next),
-        stored -> {
-          witness.onSide(stored);
-          broadcast(new ShardMessage.SideChanged());
-        });
-  }
-
-  private <T> void ask(StoreClient.Query<T> query, Consumer<T> then) {
-    host.store()
-        .submitUrgent(
-            query,
-            new StoreClient.Reply<T>() {
-              @Override
-              public void onResult(T result) {
-                isBeating = false;
-                then.accept(result);
-                updateStanding();
-              }
-
-              @Override
-              public void onFailure(StoreException failure) {
-                isBeating = false;
-                witness.onFailure();
-              }
-            });
-  }
-
-  private void updateStanding() {
-    Set<NodeId> stored = witness.side().nodes();
-    if (!stored.equals(side)) {
-      enter(stored);
-      if (!stored.contains(self)) {
-        abandon(Slot.REPLACED);
-      }
-    }
-    // A node that has paused does not know yet whether the store is away.
-    isStoreAway = isAdmitted && witness.isStoreAway(host.nowNanos());
-    if (isAdmitted && witness.isOutside(reached, host.nowNanos())) {
-      standing = Standing.OUTSIDE;
-      router.refuse(
-          new CallFailure.NotSent(
-              "node %s is cut off from the nodes that run the workers".formatted(self.name())));
-    } else {
-      standing = side.contains(self) ? Standing.WORKING : Standing.JOINING;
-      router.refuse(null);
-    }
+  /** Opens nothing until it has read all headers again. */
+  void readAgain() {
+    hasRead = false;
+    isReadDue = true;
   }
 
   // Deciding
@@ -649,14 +460,14 @@ public final class ShardNode {
                 && !placement.hasSuspect()
                 && !host.isRebalancing());
     return isCalm
-        && !isStoreAway
+        && !side.isStoreAway()
         && handovers.hasRoom()
         && host.peers().contains(target.get())
         && handovers.begin(shard, target.get());
   }
 
   boolean mayTake(Header lease, int workers) {
-    return standing == Standing.WORKING
+    return side.standing() == Standing.WORKING
         && !placement.isLeaving(self)
         && placement.typesOf(self).contains(lease.type())
         && !busy.contains(lease.shard())
@@ -683,7 +494,9 @@ public final class ShardNode {
         onOwned(opening.next());
         continue;
       }
-      awaitsRoll |= hasWitness() && opening.over() == (header == null ? 0 : header.epoch());
+      if (opening.over() == (header == null ? 0 : header.epoch())) {
+        side.onRefused();
+      }
       find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());
       onStored(id, header, opening.next().generation());
@@ -796,7 +609,10 @@ public final class ShardNode {
       toShare.add(header);
     } else if (id.isDeclared()) {
       // The memory store also lacks the workers of another side that has not merged yet.
-      directory.find(id).filter(it -> hasWitness() || it.isOwnedBy(self)).ifPresent(toBury::add);
+      directory
+          .find(id)
+          .filter(it -> side.hasWitness() || it.isOwnedBy(self))
+          .ifPresent(toBury::add);
       directory.remove(id);
     } else {
       directory.remove(id);
@@ -882,7 +698,7 @@ public final class ShardNode {
     return Lists.partition(List.copyOf(headers), WorkerStore.BATCH_MAX);
   }
 
-  private void broadcast(ShardMessage message) {
+  void broadcast(ShardMessage message) {
     host.peers().forEach(peer -> host.send(peer, message));
   }
 }

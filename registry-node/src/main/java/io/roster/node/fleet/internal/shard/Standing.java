@@ -1,0 +1,10 @@
+package io.roster.node.fleet.internal.shard;
+
+/** Whether a node may run workers. */
+public enum Standing {
+  /** Not yet, or not again yet. */
+  JOINING,
+  WORKING,
+  /** Another side of a split works. This node refuses all parcels. */
+  OUTSIDE
+}

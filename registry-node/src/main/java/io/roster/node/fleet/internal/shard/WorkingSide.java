@@ -1,0 +1,258 @@
+package io.roster.node.fleet.internal.shard;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.server.CallFailure;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.StoreException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * The nodes that run workers, as one node sees them. With a database, the {@link Witness} chooses
+ * them. With the memory store, they are the nodes that share its copies. Confined to its node's
+ * thread, except for the public getters and {@link #heeds}.
+ */
+public final class WorkingSide {
+
+  /** Nothing blocks. */
+  public interface Host {
+
+    /**
+     * Empty with a database. The memory store splits with the cluster, and each side works. Its
+     * side has the meaning of {@code MemoryPartitions.side}.
+     */
+    default Optional<NodeTable.Side> sideOfStore() {
+      return Optional.empty();
+    }
+
+    /** That of the database. Only queries use it. */
+    NodeTable nodeTable();
+
+    /** This node's row. */
+    NodeTable.Presence presence(Set<NodeId> reaches, long beats);
+
+    /** Lets gossip try a node that uses the store, and is no member. */
+    void meet(NodeTable.Presence stranger);
+  }
+
+  private final ShardNode node;
+  private final ShardNode.Host host;
+  private final Router router;
+  private final Witness witness;
+
+  /** The other nodes that are up. */
+  private final Set<NodeId> reached = new HashSet<>();
+
+  /** The nodes of other sides whose announcements this one has dropped. */
+  private final Set<NodeId> unheeded = ConcurrentHashMap.newKeySet();
+
+  private volatile Standing standing = Standing.JOINING;
+  private volatile boolean isStoreAway;
+  private volatile boolean hasStrangers = true;
+  private volatile Set<NodeId> nodes = Set.of();
+  private long version;
+
+  /** Whether this node has left its side of a split, and has not joined the other yet. */
+  private boolean isReturning;
+
+  private boolean isAdmitted;
+  private boolean isBeating;
+  private long beats;
+  private long beatNanos;
+
+  /** An opening was refused because this node is not on the side. */
+  private boolean awaitsRoll;
+
+  WorkingSide(ShardNode node, Router router, ShardNode.Host host) {
+    this.node = node;
+    this.router = router;
+    this.host = host;
+    witness = new Witness(node.self, host.nowNanos());
+    beatNanos = host.nowNanos();
+  }
+
+  public Standing standing() {
+    return standing;
+  }
+
+  public Set<NodeId> nodes() {
+    return nodes;
+  }
+
+  /** Whether the store may have nodes that are alive and no members. */
+  public boolean hasStrangers() {
+    return hasStrangers;
+  }
+
+  public boolean isStoreAway() {
+    return isStoreAway;
+  }
+
+  /**
+   * Whether to believe what a node announces. Until the memory store has merged, the epochs of
+   * another side mean nothing here.
+   */
+  public boolean heeds(NodeId peer) {
+    Set<NodeId> own = nodes;
+    if (own.isEmpty() || own.contains(peer) || hasWitness()) {
+      return true;
+    }
+    unheeded.add(peer);
+    return false;
+  }
+
+  boolean contains(NodeId peer) {
+    return nodes.contains(peer);
+  }
+
+  boolean hasWitness() {
+    return host.sideOfStore().isEmpty();
+  }
+
+  boolean mayOpen() {
+    return standing == Standing.WORKING && !awaitsRoll;
+  }
+
+  /** Nothing is opened before this: the node may belong to a cluster with another store. */
+  public void admit() {
+    isAdmitted = true;
+    beatSoon();
+  }
+
+  void onUp(NodeId peer) {
+    if (!peer.equals(node.self) && reached.add(peer)) {
+      beatSoon();
+    }
+  }
+
+  void onDown(NodeId peer) {
+    reached.remove(peer);
+    beatSoon();
+  }
+
+  void onLinkDown(NodeId peer) {
+    unheeded.remove(peer);
+  }
+
+  /** The store has refused an opening although no other node has opened the shard. */
+  void onRefused() {
+    awaitsRoll |= hasWitness();
+  }
+
+  void beatSoon() {
+    beatNanos = host.nowNanos();
+  }
+
+  void tick() {
+    host.sideOfStore().ifPresentOrElse(this::follow, this::askWitness);
+  }
+
+  private void enter(Set<NodeId> next) {
+    nodes = next;
+    node.onSide(next);
+  }
+
+  // In memory
+
+  private void follow(NodeTable.Side now) {
+    if (now.version() != version) {
+      version = now.version();
+      isReturning = true;
+      node.abandon(Slot.REPLACED);
+    }
+    Set<NodeId> next = isAdmitted ? now.nodes() : Set.of();
+    if (!next.equals(nodes)) {
+      enter(next);
+    }
+    standing = contains(node.self) ? Standing.WORKING : Standing.JOINING;
+    if (isReturning && standing == Standing.WORKING) {
+      isReturning = false;
+      node.readAgain();
+      unheeded.addAll(host.peers()); // its copies may have changed their shards
+    }
+    for (NodeId peer : List.copyOf(unheeded)) {
+      if ((next.isEmpty() || next.contains(peer)) && unheeded.remove(peer)) {
+        var _ = host.send(peer, new ShardMessage.Resend());
+      }
+    }
+  }
+
+  // With a database
+
+  private void askWitness() {
+    if (isAdmitted && !isBeating && host.nowNanos() - beatNanos >= 0) {
+      beat();
+    }
+    updateStanding();
+  }
+
+  private void beat() {
+    beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
+    NodeTable.Presence own = host.presence(Set.copyOf(reached), ++beats);
+    ask(
+        _ -> host.nodeTable().beat(own),
+        roll -> {
+          awaitsRoll = false;
+          witness.onRoll(roll, reached, host.nowNanos()).ifPresent(this::propose);
+          List<NodeTable.Presence> strangers = witness.strangers(host.nowNanos());
+          hasStrangers = !strangers.isEmpty();
+          strangers.forEach(host::meet);
+        });
+  }
+
+  private void propose(NodeTable.Side next) {
+    ask(
+        _ -> host.nodeTable().choose(next),
+        stored -> {
+          witness.onSide(stored);
+          node.broadcast(new ShardMessage.SideChanged());
+        });
+  }
+
+  private <T> void ask(StoreClient.Query<T> query, Consumer<T> then) {
+    isBeating = true;
+    host.store()
+        .submitUrgent(
+            query,
+            new StoreClient.Reply<T>() {
+              @Override
+              public void onResult(T result) {
+                isBeating = false;
+                then.accept(result);
+                updateStanding();
+              }
+
+              @Override
+              public void onFailure(StoreException failure) {
+                isBeating = false;
+                witness.onFailure();
+              }
+            });
+  }
+
+  private void updateStanding() {
+    Set<NodeId> stored = witness.side().nodes();
+    if (!stored.equals(nodes)) {
+      enter(stored);
+      if (!contains(node.self)) {
+        node.abandon(Slot.REPLACED);
+      }
+    }
+    // A node that has paused does not know yet whether the store is away.
+    isStoreAway = isAdmitted && witness.isStoreAway(host.nowNanos());
+    if (isAdmitted && witness.isOutside(reached, host.nowNanos())) {
+      standing = Standing.OUTSIDE;
+      router.refuse(
+          new CallFailure.NotSent(
+              "node %s is cut off from the nodes that run the workers"
+                  .formatted(node.self.name())));
+    } else {
+      standing = contains(node.self) ? Standing.WORKING : Standing.JOINING;
+      router.refuse(null);
+    }
+  }
+}
