@@ -24,7 +24,7 @@ final class CopyOperations {
   private CopyOperations() {}
 
   /** An operation that is one protobuf message. */
-  private abstract static class OnCopy extends Operation implements IdentifiedDataSerializable {
+  abstract static class OnCopy extends Operation implements IdentifiedDataSerializable {
 
     abstract MessageLite message();
 
@@ -157,7 +157,7 @@ final class CopyOperations {
     }
   }
 
-  private abstract static class WithFacts extends OnCopy {
+  abstract static class WithFacts extends OnCopy {
 
     private List<MemoryFact> facts;
 

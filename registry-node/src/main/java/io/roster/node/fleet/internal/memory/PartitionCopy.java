@@ -22,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,7 @@ public final class PartitionCopy {
   private long writer;
   private long seq;
   private long generation;
-  private volatile long bytes;
+  private final AtomicLong bytes = new AtomicLong();
 
   /** {@code writers} returns numbers that no other copy gets, and never zero. */
   public PartitionCopy(LongSupplier writers) {
@@ -104,7 +105,7 @@ public final class PartitionCopy {
 
   /** An estimate of its heap. */
   public long bytes() {
-    return bytes;
+    return bytes.get();
   }
 
   public synchronized Executed execute(List<MemoryCommand> commands, long nowMicros) {
@@ -227,7 +228,7 @@ public final class PartitionCopy {
     if (value.hasKept()) {
       delete(value);
       kept.put(key, Stream.concat(keptOf(key).stream(), Stream.of(value)).toList());
-      bytes += weigh(key, value.getState());
+      bytes.addAndGet(weigh(key, value.getState()));
       return;
     }
     ByteString state = value.hasState() ? value.getState() : null;
@@ -260,7 +261,7 @@ public final class PartitionCopy {
     var rest = new ArrayList<MemoryValue>();
     for (MemoryValue state : keptOf(key)) {
       if (state.getKept().getId().equals(value.getKept().getId())) {
-        bytes -= weigh(key, state.getState());
+        bytes.addAndGet(-weigh(key, state.getState()));
       } else {
         rest.add(state);
       }
@@ -274,13 +275,13 @@ public final class PartitionCopy {
   }
 
   private void account(@Nullable MemoryDeclaration worker, int sign) {
-    bytes += worker == null ? 0 : sign * weigh(worker.getName(), worker.getArgs());
+    bytes.addAndGet(worker == null ? 0 : sign * weigh(worker.getName(), worker.getArgs()));
   }
 
   private void account(String key, @Nullable Entry before, @Nullable Entry after) {
-    bytes +=
+    bytes.addAndGet(
         (after == null ? 0 : weigh(key, after.state))
-            - (before == null ? 0 : weigh(key, before.state));
+            - (before == null ? 0 : weigh(key, before.state)));
     boolean had = before != null && before.state != null;
     boolean has = after != null && after.state != null;
     if (had != has) {
@@ -295,6 +296,6 @@ public final class PartitionCopy {
 
   private static long weigh(String key, @Nullable ByteString state) {
     long size = state == null ? 0 : state.size();
-    return ROW_BYTES + key.length() + (size < LARGE_BYTES ? size : ((size + 16 >> 20) + 1) << 20);
+    return ROW_BYTES + key.length() + (size < LARGE_BYTES ? size : (((size + 16) >> 20) + 1) << 20);
   }
 }
