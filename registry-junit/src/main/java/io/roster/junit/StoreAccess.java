@@ -13,6 +13,7 @@ import io.roster.proto.memory.wire.MemoryOutcome;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,8 +30,8 @@ final class StoreAccess implements NameStore, MemoryPartitions {
   /** Changed on the loop. */
   volatile Side side;
 
-  /** How often this node has given up its side. Changed on the loop. */
-  volatile int merges;
+  /** How often this node has given up its side. */
+  final AtomicInteger merges = new AtomicInteger();
 
   private final Membership members;
 
@@ -68,7 +69,7 @@ final class StoreAccess implements NameStore, MemoryPartitions {
   @Override
   public NodeTable.Side side() {
     var up = members.members().stream().filter(Member::isUp).map(Member::id);
-    return new NodeTable.Side(merges, up.collect(Collectors.toUnmodifiableSet()));
+    return new NodeTable.Side(merges.get(), up.collect(Collectors.toUnmodifiableSet()));
   }
 
   @Override

@@ -130,7 +130,9 @@ final class Topology implements AutoCloseable {
             if (merged.add(node.stores.side)) {
               largest.merge(node.stores.side, node.name());
             }
-            node.stores.merges += node.stores.side.equals(largest) ? 0 : 1;
+            if (!node.stores.side.equals(largest)) {
+              node.stores.merges.incrementAndGet();
+            }
             node.stores.side = largest;
           }
           update();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.Request;
+import io.roster.core.internal.process.Request.Outcome;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -50,6 +51,22 @@ class RefusedCallTest {
     assertThat(failure.certainlyNotRun()).isTrue();
     assertThat(server.call(Tape.Read::new, LocalNode.DEADLINE).orElseThrow())
         .containsExactly("goes on");
+  }
+
+  @ParameterizedTest(name = "handled: {0}")
+  @ValueSource(booleans = {false, true})
+  void a_refusal_says_not_run_only_if_no_earlier_handler_has_run(boolean wasHandled) {
+    Request request = Request.of(nodes.a());
+    if (wasHandled) {
+      request.markHandled();
+    }
+
+    request.refuse(new Outcome.NotSent("no owner"));
+
+    assertThat(CallResult.<Object>of(request.awaitDeadline(LocalNode.DEADLINE)))
+        .isInstanceOfSatisfying(
+            CallResult.Failed.class,
+            failed -> assertThat(failed.failure().certainlyNotRun()).isEqualTo(!wasHandled));
   }
 
   @ParameterizedTest(name = "of node {0}")
