@@ -26,16 +26,21 @@ final class NodeBeans {
 
   @Bean
   @ConditionalOnMissingBean({NodeOptions.class, RosterNode.class})
-  NodeOptions rosterNodeOptions(Environment environment, ObjectProvider<DataSource> dataSources) {
-    var settings = new RosterSettings(environment);
-    var options = NodeProperties.read(settings);
-    if (!settings.get(RosterSettings.USE_DATA_SOURCE, Bindable.of(Boolean.class)).orElse(false)) {
+  NodeOptions rosterNodeOptions(Environment environment) {
+    return NodeProperties.read(new RosterSettings(environment));
+  }
+
+  private static NodeOptions withDataSource(NodeOptions options, ApplicationContext context) {
+    var settings = new RosterSettings(context.getEnvironment());
+    if (!settings.get(RosterSettings.USE_DATA_SOURCE, Bindable.of(Boolean.class)).orElse(false)
+        || options.storeDataSource().isPresent()) {
       return options;
     }
     if (options.storeUrl().isPresent()) {
       throw new RosterStartupException(
           "expected either roster.store or roster.use-data-source=true, got: both");
     }
+    ObjectProvider<DataSource> dataSources = context.getBeanProvider(DataSource.class);
     DataSource dataSource = dataSources.getIfUnique();
     if (dataSource == null) {
       throw new RosterStartupException(
@@ -52,7 +57,7 @@ final class NodeBeans {
     ObjectSource beans =
         type -> Optional.ofNullable(context.getBeanProvider(type).getIfAvailable());
     var builder =
-        RosterNode.builder(options)
+        RosterNode.builder(withDataSource(options, context))
             .withoutShutdownHook()
             .module(setup -> setup.provide(ObjectSource.class, beans));
     modules.orderedStream().forEach(builder::module);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.client.RosterClient;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.spring.TallyApplication.Count;
 import io.roster.spring.TallyApplication.Signature;
 import io.roster.spring.TallyApplication.Tally;
@@ -14,6 +15,7 @@ import io.roster.worker.Workers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,9 +115,21 @@ class RosterAutoConfigurationIT {
   void the_data_source_is_used_only_on_request_and_not_together_with_a_url() {
     var node = nodeWithDataSource("jdbc:sqlite::memory:");
 
-    node.run(context -> assertThat(context.getBean(NodeOptions.class).storeDataSource()).isEmpty());
+    node.run(context -> assertThat(storeOf(context.getBean(RosterNode.class))).isEmpty());
     node.withPropertyValues("roster.use-data-source=true", "roster.store=jdbc:sqlite:other.db")
         .run(context -> assertThat(context).getFailure().hasMessageContaining("got: both"));
+  }
+
+  @Test
+  void the_data_source_is_also_used_with_options_of_the_application(@TempDir Path folder) {
+    nodeWithDataSource("jdbc:sqlite:" + folder.resolve("own.db"))
+        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own"))
+        .withPropertyValues("roster.use-data-source=true")
+        .run(context -> assertThat(storeOf(context.getBean(RosterNode.class))).isPresent());
+  }
+
+  private static Optional<NodeFleet.StoreStatus> storeOf(RosterNode node) {
+    return ((NodeFleet) node.fleet()).storeStatus();
   }
 
   private ApplicationContextRunner nodeWithDataSource(String url) {
