@@ -61,7 +61,13 @@ record Views(
         strangers.add(node);
       }
     }
-    boolean agree = expected.equals(new TreeSet<>(hazelcast));
+    var staying = new TreeSet<>(hazelcast);
+    members.stream()
+        .filter(member -> member.isUp() && member.metadata().leaving())
+        .map(member -> member.id().toString())
+        .filter(node -> !expected.contains(node)) // it hands its copies over
+        .forEach(staying::remove);
+    boolean agree = expected.equals(staying);
     boolean hasExtras = !gone.isEmpty() || !strangers.isEmpty();
     return new Views(
         expected,

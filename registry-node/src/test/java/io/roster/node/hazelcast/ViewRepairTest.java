@@ -24,18 +24,21 @@ class ViewRepairTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
   private static final Duration BOUND = Duration.ofSeconds(30);
 
-  /* Words such as "a#1" (up, joined), "b#1?" (up, not joined), "c#1-" (dead). */
+  /* Words such as "a#1" (up, joined), "b#1?" (up, not joined), "c#1-" (dead), "d#1>?" (leaving). */
   static List<Member> gossip(String words) {
     var members = new ArrayList<Member>();
     for (var word : words.split(" ", -1)) {
-      var id = word.replaceAll("[?-]", "").split("#", -1);
+      var id = word.replaceAll("[?>-]", "").split("#", -1);
       members.add(
           new Member(
               new NodeId(new NodeName(id[0]), Long.parseLong(id[1])),
               ADDRESS,
               word.endsWith("-") ? MemberState.DEAD : MemberState.ALIVE,
               1,
-              NodeMetadata.PLAIN.withArbiter(ADDRESS).withArbiterReady(!word.endsWith("?"))));
+              NodeMetadata.PLAIN
+                  .withArbiter(ADDRESS)
+                  .withArbiterReady(!word.endsWith("?"))
+                  .withLeaving(word.contains(">"))));
     }
     return members;
   }
@@ -61,6 +64,9 @@ class ViewRepairTest {
           // a node is expected only after it reports its join
           "a, a#1 b#1?, a#1, true, NEVER",
           "a, a#1 b#1?, a#1 b#1, false, NEVER",
+          // a hand-over of copies may take minutes
+          "a, a#1 b#1>?, a#1 b#1, true, NEVER",
+          "a, a#1 b#1>?, a#1, true, NEVER",
           // the smaller part restarts
           "c, a#1 b#1 c#1, c#1, false, FIRST",
           "a, a#1 b#1 c#1, a#1 b#1, false, NEVER",
