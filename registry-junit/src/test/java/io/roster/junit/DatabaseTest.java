@@ -4,12 +4,14 @@ import static io.roster.junit.Baskets.add;
 import static io.roster.junit.Baskets.items;
 import static io.roster.junit.Scripted.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.supervisor.Restart;
 import io.roster.junit.Scripted.Message;
 import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.worker.Durability;
 import io.roster.worker.RosterModule;
@@ -84,6 +86,23 @@ class DatabaseTest {
             .containsExactly("before", "during");
       }
       assertThat(cluster.node().keptStates().list()).isEmpty();
+    }
+  }
+
+  @Test
+  void the_other_side_neither_starts_nor_stops_workers() {
+    try (var cluster = start(3, words.declared)) {
+      cluster.node().fleet().start("old", words.declared, "").orElseThrow();
+
+      cluster.split("a");
+
+      var outside = cluster.node("a").fleet();
+      assertThatThrownBy(() -> outside.stop("old")).hasMessageContaining("cut off");
+      assertThat(outside.start("new", words.declared, "")).isInstanceOf(WorkerStart.Failed.class);
+      cluster.heal();
+      assertThat(cluster.node().fleet().workers())
+          .map(it -> it.name().value())
+          .containsExactly("old");
     }
   }
 

@@ -3,7 +3,9 @@ package io.roster.junit;
 import static io.roster.junit.Scripted.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
@@ -15,8 +17,10 @@ import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.worker.WorkerRef;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -24,7 +28,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Workers while their database is away, or has been restored. */
@@ -36,6 +42,9 @@ class StoreOutageTest {
   private final Scripted words = new Scripted();
   private final InMemoryDatabase database = new InMemoryDatabase("test", TestStore.SHARDS);
   private volatile boolean isAway;
+
+  /** Whether the next commit applies, and then fails. */
+  private final AtomicBoolean losesAnswer = new AtomicBoolean();
 
   private TestCluster start() {
     Database failing = failing(Database.class);
@@ -53,6 +62,13 @@ class StoreOutageTest {
             (_, method, args) -> {
               if (isAway && method.getExceptionTypes().length > 0) {
                 throw new StoreException("connection refused", false, null);
+              }
+              if (method.getName().equals("loadSome")) {
+                return database.load(List.of((WorkerStore.Load) ((List<?>) args[0]).getFirst()));
+              }
+              if (method.getName().equals("commit") && losesAnswer.getAndSet(false)) {
+                var _ = method.invoke(database, args);
+                throw new StoreException("connection reset", true, null);
               }
               try {
                 return method.getName().equals("nodes")
@@ -121,6 +137,51 @@ class StoreOutageTest {
           .hasMessageContaining("connection refused");
       isAway = false;
       assertThat(words.read(cluster.worker(words.perId, "0"))).containsExactly("before");
+    }
+  }
+
+  @Test
+  void a_stop_fails_instead_of_waiting_in_memory() {
+    try (var cluster = start()) {
+      var fleet = cluster.node().fleet();
+
+      isAway = true;
+
+      await()
+          .atMost(Scripted.TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> fleet.stop("declared"))
+                      .hasMessageContaining("connection refused"));
+    }
+  }
+
+  @Test
+  void only_an_id_whose_write_may_still_arrive_leaves_a_row_when_it_is_deleted() {
+    ShardId shard = ShardId.of("words", words.perId.nameOf("0"), TestStore.SHARDS);
+    List<String> ids =
+        Stream.iterate(0, n -> n + 1)
+            .map(String::valueOf)
+            .filter(
+                id -> ShardId.of("words", words.perId.nameOf(id), TestStore.SHARDS).equals(shard))
+            .limit(2)
+            .toList();
+    try (var cluster = start()) {
+      cluster.settle();
+      losesAnswer.set(true);
+      ids.forEach(
+          id -> add(cluster.worker(words.perId, id), "one", Scripted.TIMEOUT).join().orElseThrow());
+
+      ids.forEach(id -> cluster.node().fleet().stop(words.perId.nameOf(id)));
+
+      await().atMost(Scripted.TIMEOUT).until(() -> database.counts().isEmpty());
+      Header lease = database.headers(List.of(shard)).getFirst();
+      assertThat(
+              database.load(
+                  Lists.transform(
+                      ids, id -> new WorkerStore.Load(lease, words.perId.nameOf(id), false))))
+          .map(Row::version)
+          .containsExactly(2L, 0L);
     }
   }
 

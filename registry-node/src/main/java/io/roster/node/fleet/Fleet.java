@@ -57,12 +57,12 @@ public interface Fleet extends Workers, AutoCloseable {
 
   /**
    * Stops a worker and deletes its state, without waiting. This node can start it again at once;
-   * other nodes can after the stop has reached them. With a database, it waits up to two seconds
-   * for the deletion of an id.
+   * other nodes can after the stop has reached them. Only for the deletion of an id, it waits up to
+   * two seconds.
    *
    * @return whether the worker was desired
-   * @throws IllegalStateException while an export has frozen the cluster; for an id, also if the
-   *     database is away or this node is cut off
+   * @throws IllegalStateException while an export has frozen the cluster, the database is away, or
+   *     this node is cut off from the nodes that use it
    */
   boolean stop(ProcessName name);
 
@@ -95,8 +95,7 @@ public interface Fleet extends Workers, AutoCloseable {
   CompletableFuture<CallResult<Pid>> locate(ProcessName name, Optional<Pid> gone, Duration timeout);
 
   /**
-   * All desired workers, sorted by name. With a database, it reads every id: prefer {@link
-   * #workers(String, int)}.
+   * All desired workers, sorted by name. It reads every id: prefer {@link #workers(String, int)}.
    *
    * @throws IllegalStateException if the database does not answer
    */

@@ -3,7 +3,9 @@ package io.roster.node.hazelcast;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +37,26 @@ final class Departure {
         };
     return await(isOver, () -> List.of(unjoined.getAsInt()), ticker)
         .map(why -> gaveUp(unjoined.getAsInt(), why));
+  }
+
+  /**
+   * Waits until no node is left that could take this member's copies, and has not joined it.
+   * Returns why it has given up.
+   */
+  static Optional<String> awaitHeir(Supplier<List<NodeName>> unjoined, Ticker ticker) {
+    BooleanSupplier isOver =
+        () -> {
+          if (!unjoined.get().isEmpty()) {
+            Uninterruptibles.sleepUninterruptibly(POLL);
+          }
+          return unjoined.get().isEmpty();
+        };
+    return await(isOver, List::of, ticker)
+        .map(
+            _ ->
+                gaveUp(
+                    MemoryPartitions.COUNT,
+                    "none of the nodes %s has joined it in Hazelcast".formatted(unjoined.get())));
   }
 
   private static String gaveUp(int partitions, String why) {

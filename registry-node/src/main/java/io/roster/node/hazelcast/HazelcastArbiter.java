@@ -285,13 +285,30 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   /**
+   * If this member is alone, waits for a node that is about to join or merge. Otherwise {@link
+   * #leave} would have nobody to give the copies to.
+   */
+  public void awaitHeir() {
+    leaveFailure = Departure.awaitHeir(this::possibleHeirs, ticker).orElse(null);
+  }
+
+  private List<NodeName> possibleHeirs() {
+    return members().size() > 1
+        ? List.of()
+        : membership.members().stream()
+            .filter(it -> it.isUp() && !it.id().equals(self) && !it.metadata().leaving())
+            .map(it -> it.id().name())
+            .toList();
+  }
+
+  /**
    * Migrates this member's entries, then closes. Waits for as long as that makes progress. Call it
    * before leaving gossip, or the other members drop this one with its entries.
    */
   public void leave() {
-    leaveFailure = Departure.awaitMerge(partitions::unjoined, ticker).orElse(null);
+    leaveFailure = Departure.awaitMerge(partitions::unjoined, ticker).orElse(leaveFailure);
     isLeaving = true;
-    membership.updateMetadata(metadata -> metadata.withArbiterReady(false));
+    membership.updateMetadata(metadata -> metadata.withArbiterReady(false).withLeaving(true));
     var current = instance;
     if (current != null) {
       // Failures of other members are still handled meanwhile.

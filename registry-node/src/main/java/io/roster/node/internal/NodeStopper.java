@@ -1,8 +1,8 @@
 package io.roster.node.internal;
 
 import io.roster.core.identity.Pid;
+import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.hazelcast.internal.HazelcastVersion;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -113,10 +113,12 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
 
   private void handOverCopies() {
     var node = parts.system().node();
-    if (parts.fleet().storeStatus().isEmpty()
-        && parts.arbiter().members().size() == 1
-        && HazelcastVersion.areMixed(parts.membership().members())) {
-      LOG.error("{}: its states are lost, because no other node has its Hazelcast version", node);
+    if (parts.fleet().memoryStatus().filter(store -> store.bytes() > 0).isPresent()) {
+      parts.arbiter().awaitHeir();
+      if (parts.arbiter().members().size() == 1
+          && parts.membership().members().stream().anyMatch(it -> it.state() == MemberState.DEAD)) {
+        LOG.warn("{}: no node that it reaches has a copy of its states", node);
+      }
     }
     parts.arbiter().leave();
     var level = leaveFailure().isPresent() ? Level.ERROR : Level.WARN;

@@ -1,7 +1,9 @@
 package io.roster.node.hazelcast;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +42,18 @@ class DepartureTest {
 
     assertThat(Departure.awaitMerge(() -> 0, fast)).isEmpty();
     assertThat(Departure.awaitMerge(() -> 3, fast).orElseThrow()).contains("of 3 partitions");
+  }
+
+  @Test
+  void a_member_that_is_alone_waits_for_a_node_that_may_join_and_reports_if_none_does() {
+    var polls = new AtomicLong();
+    var other = List.of(new NodeName("b"));
+    Ticker fast = () -> Duration.ofSeconds(seconds.addAndGet(60)).toNanos();
+
+    assertThat(Departure.awaitHeir(() -> polls.incrementAndGet() < 5 ? other : List.of(), () -> 0))
+        .isEmpty();
+    assertThat(polls).hasValueGreaterThan(4);
+    assertThat(Departure.awaitHeir(() -> other, fast).orElseThrow()).contains("nodes [b]");
   }
 
   /** A partition moves every five seconds until {@code lastMove}. */

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -61,7 +63,7 @@ final class PostgresInsert {
     List<Kept> kept = workers.stream().flatMap(it -> it.kept().stream()).toList();
     return new Object[] {
       cluster.id(),
-      workers.getFirst().newHeader().generation(),
+      ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
       Imported.VERSION_STEP,
       shards.stream().map(ShardId::name).toArray(String[]::new),
       shards.stream().mapToInt(ShardId::index).toArray(),

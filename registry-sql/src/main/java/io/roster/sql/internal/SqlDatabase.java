@@ -45,6 +45,11 @@ final class SqlDatabase implements Database {
   /** A batch returns rows up to this size. Larger ones are loaded one by one. */
   private static final int BATCHED_ROW_BYTES_MAX = 16 << 10;
 
+  /** So many larger rows, and their bytes, end a batch of {@link #loadSome}. */
+  private static final int LARGE_ROWS_MAX = 64;
+
+  private static final int LARGE_BYTES_MAX = 16 << 20;
+
   private final Backend backend;
   private final ClusterKey cluster;
   private final int shardsPerType;
@@ -191,13 +196,27 @@ final class SqlDatabase implements Database {
 
   @Override
   public List<Row> load(List<Load> loads) throws StoreException {
+    var rows = new ArrayList<Row>(loads.size());
+    while (rows.size() < loads.size()) {
+      rows.addAll(loadSome(loads.subList(rows.size(), loads.size())));
+    }
+    return rows;
+  }
+
+  @Override
+  public List<Row> loadSome(List<Load> loads) throws StoreException {
     return backend.call(
         READ,
         session -> {
           List<Found> found = find(session, loads, BATCHED_ROW_BYTES_MAX);
           var rows = new ArrayList<Row>(loads.size());
-          for (int i = 0; i < loads.size(); i++) {
-            rows.add(complete(session, loads.get(i), found.get(i)));
+          long bytes = 0;
+          for (int i = 0; i < loads.size() && bytes < LARGE_BYTES_MAX; i++) {
+            Found next = found.get(i);
+            rows.add(complete(session, loads.get(i), next));
+            if (next.bytes() > BATCHED_ROW_BYTES_MAX) {
+              bytes += Math.max(next.bytes(), LARGE_BYTES_MAX / LARGE_ROWS_MAX);
+            }
           }
           return rows;
         });

@@ -10,6 +10,8 @@ import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,7 +93,7 @@ final class SqliteCommit {
   }
 
   private boolean declare(long type, Imported worker) throws SQLException {
-    Header header = worker.newHeader();
+    Header header = worker.newHeader(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
     int rows =
         session.update(
             SqlRequest.DECLARE.sqliteStatements().getFirst(),

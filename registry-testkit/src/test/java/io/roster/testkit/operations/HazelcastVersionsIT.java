@@ -5,6 +5,7 @@ import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
 import static io.roster.testkit.operations.OperatedNodes.eventually;
 import static io.roster.testkit.operations.OperatedNodes.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -94,6 +95,13 @@ class HazelcastVersionsIT {
     eventually().until(() -> log.stream().anyMatch(line -> line.matches("WARN .*" + mixture)));
     assertThat(log).anyMatch(line -> line.startsWith("WARN Hazelcast 5.8.0 is untested"));
     assertThat(add(a)).isEqualTo(2);
+
+    eventually().until(() -> b.names().whereis(BUSY.nameOf("1")).isPresent());
+    a.leave();
+
+    assertThat(a.leaveFailure().orElseThrow()).contains("none of the nodes [b] has joined");
+    eventually().untilAsserted(() -> assertThat(run(b, "doctor")).contains("100 % of the ids"));
+    assertThatThrownBy(() -> add(b)).hasMessageContaining("cannot be reached");
   }
 
   private static void upgradeHazelcast() {

@@ -32,4 +32,25 @@ class LateAnswerTest {
     assertThat(world.database.headers(List.of(shard))).hasSize(1);
     assertThat(world.nodes()).allMatch(node -> node.router.target(shard).isPresent());
   }
+
+  @Test
+  void a_stop_that_reaches_the_store_late_leaves_the_next_worker_of_that_name_alone() {
+    var world = new ShardsSim(new Simulation(1), new ShardsSim.Plan(2, true));
+    SimShardNode stopper = world.nodes().getFirst();
+    SimShardNode starter = world.nodes().getLast();
+    ProcessName name = ShardsSim.WORKERS.getFirst();
+    var shard = List.of(ShardId.declared(name));
+
+    stopper.storeCuts++;
+    stopper.execute(() -> stopper.node.undeclare(name));
+    world.simulation.runFor(Duration.ofSeconds(10));
+    starter.execute(
+        () -> starter.node.declare(name, ShardsSim.DECLARED, ByteString.EMPTY, _ -> {}));
+    world.simulation.runFor(Duration.ofSeconds(10));
+    assertThat(world.database.headers(shard)).hasSize(1);
+    stopper.storeCuts--;
+    world.simulation.runFor(Duration.ofSeconds(10));
+
+    assertThat(world.database.headers(shard)).hasSize(1);
+  }
 }

@@ -279,7 +279,7 @@ final class ShardsSim {
     return () -> start(node.id.name());
   }
 
-  private Runnable join() {
+  Runnable join() {
     if (nodes.size() < 5) {
       var _ = start(nextName());
     }

@@ -16,6 +16,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.shard.StoreClient;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -61,11 +62,13 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   /** The other nodes that its gossip sees. */
   final Set<NodeId> up = new LinkedHashSet<>();
 
+  InMemoryDatabase database;
   int side;
   int storeCuts;
   Duration answerDelay = Duration.ZERO;
   boolean isAlive = true;
   boolean isLeaving;
+  boolean isRefused;
 
   private final SimStore store;
   private final Optional<SimMemory> memory;
@@ -79,6 +82,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   SimShardNode(ShardsSim world, NodeId id) {
     this.world = world;
     this.id = id;
+    database = world.database;
     clockSkewMicros = world.random.nextLong(60_000_000);
     store = new SimStore(world, this);
     router = new Router(id, this);
@@ -99,7 +103,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   /** Reads or writes the store of this node's side at once. */
   <T> T query(StoreClient.Query<T> query) {
     try {
-      return query.on(memory.isPresent() ? memory().store : world.database);
+      return query.on(memory.isPresent() ? memory().store : database);
     } catch (StoreException e) {
       throw new AssertionError(e);
     }
@@ -245,7 +249,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
 
   @Override
   public NodeTable nodeTable() {
-    return world.database;
+    return database;
   }
 
   @Override
@@ -255,6 +259,14 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
 
   @Override
   public void meet(NodeTable.Presence stranger) {}
+
+  @Override
+  public void onOtherDatabase(NodeId peer) {
+    if (database.equals(world.database)) {
+      throw new AssertionError(id + " takes the database of " + peer + " for another one");
+    }
+    isRefused = true;
+  }
 
   @Override
   public Ring ringOf(Map<NodeName, Integer> weights) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.InMemoryDatabase;
+import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
@@ -117,6 +119,43 @@ class WorkingSideTest {
     assertThat(cut.node.shards()).isEmpty();
     cut.storeCuts--;
     world.awaitCalm();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void a_node_without_the_database_and_the_other_nodes_gives_up_its_shards(long seed) {
+    ShardsSim world = cluster(3, seed);
+    SimShardNode cut =
+        world.nodes().stream().filter(it -> !it.node.isEmpty()).findFirst().orElseThrow();
+
+    cut.storeCuts++;
+    Runnable heal = world.split(List.of(cut));
+    world.simulation.runFor(Duration.ofSeconds(6));
+
+    assertThat(cut.node.shards()).isEmpty();
+    cut.storeCuts--;
+    heal.run();
+    world.awaitCalm();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void a_new_node_on_a_backup_of_the_database_opens_no_shard_and_is_refused(long seed) {
+    ShardsSim world = cluster(3, seed);
+    var backup = new InMemoryDatabase(world.database.id(), ShardsSim.SHARDS);
+    world.nodes().forEach(node -> backup.beat(node.presence(node.up, 1)));
+    var _ = backup.choose(new NodeTable.Side(1, world.nodes().getFirst().node.side.nodes()));
+    world.simulation.runFor(Duration.ofSeconds(10));
+    List<Header> before = world.database.headers();
+
+    var _ = world.join();
+    SimShardNode added = world.nodes().getLast();
+    added.database = backup;
+    world.simulation.runFor(Duration.ofSeconds(10));
+
+    assertThat(backup.headers()).isEmpty();
+    assertThat(world.database.headers()).isEqualTo(before);
+    assertThat(added.isRefused).isTrue();
   }
 
   private static void assertOnlySide(ShardsSim world, List<SimShardNode> side) {

@@ -12,6 +12,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.internal.Databases;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,17 @@ abstract class SqlStoreContract extends StoreContract {
   @Override
   Database connect(String clusterName) throws StoreException {
     return Databases.open(options().withCluster(clusterName).withStore(url())).orElseThrow();
+  }
+
+  @Test
+  void a_batch_of_loads_ends_after_16_mib() throws StoreException {
+    var changes =
+        IntStream.range(0, 20).mapToObj(i -> put(lease, "x" + i, 0, "s".repeat(1 << 20))).toList();
+    assertThat(store.commit(changes)).containsOnly(Change.Result.COMMITTED);
+
+    var loads = changes.stream().map(it -> new WorkerStore.Load(lease, it.name(), true)).toList();
+
+    assertThat(store.loadSome(loads)).hasSize(16);
   }
 
   @Test

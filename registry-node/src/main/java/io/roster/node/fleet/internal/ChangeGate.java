@@ -14,8 +14,8 @@ interface ChangeGate {
   Optional<String> refuseChange(int bytesBefore, int bytesAfter);
 
   /** If so, no output may leave before the end of its handler. */
-  default boolean refusesAll() {
-    return refuseChange(0, 0).isPresent();
+  default boolean mayRefuse() {
+    return refuseChange(0, 1).isPresent();
   }
 
   default void checkDeletion() {

@@ -3,11 +3,11 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
-import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,7 @@ public final class ExportAccess {
   /** Throws if the memory store has lost states, or they are beyond a split. It asks now. */
   public void requireAllStates() throws StoreException {
     if (host.memory.isPresent()
-        && host.memory.get().store.census.survey(host.nowMicros()).lost() > 0) {
+        && host.memory.get().store.census.survey(host.nowMicros()).lostPercent() > 0) {
       throw new IllegalStateException(
           "some states are lost or beyond a split: heal it, or run 'roster workers accept-loss'");
     }
@@ -72,9 +72,9 @@ public final class ExportAccess {
       if (missing.isEmpty() && state.equals(host.freeze.state())) {
         return new Agreement(state.stamp(), state.isOn(), nodes);
       }
-      if (host.node.side.standing() == Standing.OUTSIDE) {
-        throw new IllegalStateException(
-            "node %s is cut off from the nodes that run the workers".formatted(host.runtime.self));
+      Optional<String> cutOff = host.cutOff();
+      if (cutOff.isPresent()) {
+        throw new IllegalStateException(cutOff.get());
       }
       if (System.nanoTime() - start > WAIT_MAX.toNanos()) {
         throw new IllegalStateException(

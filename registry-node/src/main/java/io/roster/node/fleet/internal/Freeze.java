@@ -1,12 +1,14 @@
 package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.net.membership.Member;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -126,8 +128,17 @@ final class Freeze {
       saving = new ArrayList<>(host.slots().map(Slot::save).toList());
     }
     saving.removeIf(BooleanSupplier::getAsBoolean);
-    if (saving.isEmpty() && !host.node.hasErrands()) {
+    if (saving.isEmpty() && !host.node.hasErrands() && sharesStore()) {
       publish(new ShardTraffic.Frozen(own.store(), own.stamp(), own.isOn(), true));
     }
+  }
+
+  /** After a split, the memory store merges later than gossip. */
+  private boolean sharesStore() {
+    Set<NodeId> side = host.node.side.nodes();
+    return host.memory.isEmpty()
+        || host.runtime.ports.membership().members().stream()
+            .filter(Member::isUp)
+            .allMatch(member -> side.contains(member.id()));
   }
 }

@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal;
 
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
@@ -16,6 +17,7 @@ import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.proto.memory.wire.MemoryDeclaration;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,8 +77,18 @@ final class MemoryHost implements StoreClient {
     this.host = host;
     partitions = host.setup.partitions();
     store = new MemoryStore(partitions, () -> host.node.directory.all());
-    file = options.dataDirectory().map(directory -> new WorkersFile(directory, host.runtime.self));
+    file =
+        options
+            .dataDirectory()
+            .map(directory -> new WorkersFile(directory, host.runtime.self, this::isId));
     surveyNanos = host.nowNanos() - SURVEY_NANOS;
+  }
+
+  private boolean isId(MemoryDeclaration saved) {
+    var name = new ProcessName(saved.getName());
+    return host.upgrade
+        .filter(it -> it.workers.isId(saved.getType(), name, saved.getArgs()))
+        .isPresent();
   }
 
   void start() {
@@ -120,7 +132,7 @@ final class MemoryHost implements StoreClient {
                     store.census.fill(),
                     it.bytes(),
                     it.ids(),
-                    Math.ceilDiv(100 * it.lost(), MemoryPartitions.COUNT),
+                    it.lostPercent(),
                     it.lostAtStop(),
                     it.kept()));
   }

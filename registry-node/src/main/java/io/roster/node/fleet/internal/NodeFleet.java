@@ -71,53 +71,39 @@ public interface NodeFleet extends Fleet {
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout);
 
   /** See {@link NameResolver#route}. */
-  default Optional<WorkerRoute> route(ProcessName name, String workerType) {
-    return Optional.empty();
-  }
+  Optional<WorkerRoute> route(ProcessName name, String workerType);
 
-  /** Like {@link #isDesired}, but with a database, any id counts. */
+  /** Like {@link #isDesired}, but any id counts. */
   boolean isWorker(ProcessName name);
 
-  /** Like {@link #workers()}, but with a database, it leaves out idle ids, and is not sorted. */
+  /** Like {@link #workers()}, but it leaves out idle ids, and is not sorted. */
   List<WorkerView> activeWorkers();
 
-  /** Like {@link #activeWorkers()}, but with a database, only those ids that are wanted. */
-  default List<WorkerView> activeWorkers(Predicate<ProcessName> isWantedId) {
-    return activeWorkers();
-  }
+  /** Like {@link #activeWorkers()}, but only those ids that are wanted. */
+  List<WorkerView> activeWorkers(Predicate<ProcessName> isWantedId);
 
   KeptStates keptStates();
 
   /** Whether this node runs workers. */
-  default Standing standing() {
-    return Standing.WORKING;
-  }
+  Standing standing();
 
   /** Empty without a database. */
-  default Optional<StoreStatus> storeStatus() {
-    return Optional.empty();
-  }
+  Optional<StoreStatus> storeStatus();
 
   /** Like {@link #storeStatus}, but waits up to three seconds for current counts and warnings. */
-  default Optional<StoreStatus> readStoreStatus() {
-    return Optional.empty();
-  }
+  Optional<StoreStatus> readStoreStatus();
 
   /** Empty with a database, and until the store has answered. At most two seconds old. */
-  default Optional<MemoryStatus> memoryStatus() {
-    return Optional.empty();
-  }
+  Optional<MemoryStatus> memoryStatus();
 
   /**
    * Lets the ids whose states are lost start empty, and clears {@link MemoryStatus#lostAtStop}.
    * Blocks, and throws {@link IllegalStateException} if the store does not answer.
    */
-  default void acceptLoss() {}
+  void acceptLoss();
 
   /** For exports and imports. Empty while nodes of an earlier version may run the workers. */
-  default Optional<ExportAccess> exportAccess() {
-    return Optional.empty();
-  }
+  Optional<ExportAccess> exportAccess();
 
   /** Present while nodes of an older version have the workers, or might. */
   Optional<Upgrade> upgrade();

@@ -377,7 +377,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
               : server.handle(item);
       while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
           && system.isAlive(self.pid())) {
-        if (type.durability().holdsAnswers() || refusesAll()) {
+        if (type.durability().holdsAnswers() || mayRefuse()) {
           server.continueWith(after);
         } else {
           accept(after);
@@ -591,7 +591,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
   /** Sends the output that waits only for the end of the handler. Runs beside user code. */
   private void stopHolding() {
-    if (!type.durability().holdsAnswers() && !refusesAll()) {
+    if (!type.durability().holdsAnswers() && !mayRefuse()) {
       output.stopHolding();
     }
   }

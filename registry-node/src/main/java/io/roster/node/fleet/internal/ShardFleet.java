@@ -246,6 +246,10 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public boolean stop(ProcessName name) {
     host.freeze.requireOff("stop worker " + name);
+    Optional<String> obstacle = host.cutOff().or(host::certainOutage);
+    if (obstacle.isPresent()) {
+      throw new IllegalStateException("cannot stop worker " + name + ": " + obstacle.get());
+    }
     boolean wasDesired = isDesired(name);
     delete(name);
     return wasDesired;
@@ -264,11 +268,6 @@ public final class ShardFleet implements NodeFleet {
     } else {
       routed(shard, name, "").stop();
     }
-  }
-
-  /** Makes all nodes see these declared workers, which were inserted into the store. */
-  public void notice(List<ProcessName> declared) {
-    host.execute(() -> host.node.notice(declared));
   }
 
   // What there is

@@ -288,6 +288,21 @@ final class ShardHost implements ShardNode.Host {
     return outage;
   }
 
+  /** Why this node cannot start or stop workers, if that is because of a split. */
+  Optional<String> cutOff() {
+    return node.side.standing() == Standing.OUTSIDE
+        ? Optional.of(
+            "node %s is cut off from the nodes that run the workers".formatted(runtime.self))
+        : Optional.empty();
+  }
+
+  /** Like {@link #outage}, but only if a request to the database has failed or hangs. */
+  Optional<String> certainOutage() {
+    return node.side.isStoreAway() && store.problem().isPresent()
+        ? outage.or(() -> Optional.of("the store cannot be reached"))
+        : Optional.empty();
+  }
+
   /** See {@link ChangeGate#refuseChange}. */
   Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
     Optional<String> frozen = freeze.refusal();
@@ -389,6 +404,12 @@ final class ShardHost implements ShardNode.Host {
   }
 
   @Override
+  public void onOtherDatabase(NodeId peer) {
+    String own = setup.database().orElseThrow().location();
+    runtime.onOtherStore(peer, own, "another copy of that database");
+  }
+
+  @Override
   public Ring ringOf(Map<NodeName, Integer> weights) {
     return new Ring(weights);
   }
@@ -419,6 +440,10 @@ final class ShardHost implements ShardNode.Host {
     return upgrading()
         .map(Upgrade::describe)
         .or(() -> outage)
+        .or(
+            () ->
+                Optional.of("node " + runtime.self + " is joining the store")
+                    .filter(_ -> node.side.nodes().isEmpty()))
         .or(() -> unplaced(shard).map(why -> "no node can run it: " + why))
         .orElseGet(() -> "shard " + shard + " did not run on a connected node in time");
   }

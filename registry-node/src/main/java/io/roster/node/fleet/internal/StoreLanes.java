@@ -10,13 +10,13 @@ import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -51,6 +51,7 @@ final class StoreLanes implements StoreClient {
 
   private record Failure(String reason, long nanos) {}
 
+  /** Requests beyond the results are sent again. */
   @FunctionalInterface
   private interface Call<I, R> {
     List<R> run(List<I> requests) throws StoreException;
@@ -75,7 +76,7 @@ final class StoreLanes implements StoreClient {
     this.threads = threads;
     this.afterReply = afterReply;
     commits = new Lane<>("commit", store::commit, StoreLanes::oneLeasePerShard);
-    loads = new Lane<>("load", store::load, () -> _ -> true);
+    loads = new Lane<>("load", store::loadSome, () -> _ -> true);
     queries = new Lane<>("store", this::query, StoreLanes::onlyOne);
     urgent = new Lane<>("beat", this::query, StoreLanes::onlyOne);
   }
@@ -186,7 +187,7 @@ final class StoreLanes implements StoreClient {
     /** Creates the test of whether a further request fits into a batch. */
     private final Supplier<Predicate<I>> batching;
 
-    private final Queue<Item<I, R>> queue = new ConcurrentLinkedQueue<>();
+    private final Deque<Item<I, R>> queue = new ConcurrentLinkedDeque<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private volatile boolean isCalling;
     private volatile long callNanos;
@@ -228,8 +229,9 @@ final class StoreLanes implements StoreClient {
         return;
       }
       Iterator<R> result = results.iterator();
-      answer(batch, reply -> reply.onResult(result.next()));
-      if (batch.size() >= BUSY_BATCH && batch.size() < WorkerStore.BATCH_MAX) {
+      batch.subList(results.size(), batch.size()).reversed().forEach(queue::addFirst);
+      answer(batch.subList(0, results.size()), reply -> reply.onResult(result.next()));
+      if (results.size() >= BUSY_BATCH && results.size() < WorkerStore.BATCH_MAX) {
         var _ = part.timers().after(LINGER, this::resume);
       } else {
         resume();

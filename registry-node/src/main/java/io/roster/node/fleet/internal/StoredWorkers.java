@@ -72,8 +72,9 @@ final class StoredWorkers implements KeptStates {
     boolean wasInterrupted = Thread.interrupted();
     readers.acquireUninterruptibly();
     try {
-      if (host.node.side.isStoreAway() && host.store.problem().isPresent()) {
-        throw new IllegalStateException(host.outage().orElse("the store cannot be reached"));
+      Optional<String> outage = host.certainOutage();
+      if (outage.isPresent()) {
+        throw new IllegalStateException(outage.get());
       }
       return host.memory.isPresent()
           ? host.memory.get().read(query, unknown)

@@ -90,7 +90,7 @@ final class WorkerBoundary implements Boundary {
   /** The call must not overtake an earlier cast to the same server. */
   @Override
   public void beforeCall() {
-    if (holdsBriefly && !process.refusesAll()) {
+    if (holdsBriefly && !process.mayRefuse()) {
       output.flush();
     }
   }

@@ -76,6 +76,10 @@ final class FleetCluster implements AutoCloseable {
   private final Map<NodeName, Node> nodes = new ConcurrentHashMap<>();
   private final LoopbackNetwork network = new LoopbackNetwork();
   volatile boolean isStoreRebalancing;
+  volatile long storeBytesMax = Long.MAX_VALUE;
+
+  /** Whether gossip sees the nodes of the other side. */
+  private volatile boolean isReconnected;
 
   /** Runs in every tick of a fleet. */
   volatile Runnable onTick = () -> {};
@@ -144,6 +148,7 @@ final class FleetCluster implements AutoCloseable {
 
   /** Splits {@code some} from the others. Each side declares the other dead. */
   void cut(Node... some) {
+    isReconnected = false;
     otherStore = new InMemoryNameStore();
     otherStore.merge(store);
     synchronized (sides) {
@@ -168,6 +173,18 @@ final class FleetCluster implements AutoCloseable {
       otherSide = Set.of();
     }
     repairs.forEach(Runnable::run);
+    if (!isReconnected) {
+      reconnect(separated);
+    }
+  }
+
+  /** Ends a split for gossip and links. The stores stay apart until {@link #heal}. */
+  void reconnect() {
+    isReconnected = true;
+    reconnect(otherSide);
+  }
+
+  private void reconnect(Set<Node> separated) {
     for (Node node : separated) {
       for (Node other : others(node)) {
         if (!separated.contains(other)) {
@@ -358,7 +375,9 @@ final class FleetCluster implements AutoCloseable {
 
       @Override
       public List<Member> members() {
-        return side().map(n -> n.as(MemberState.ALIVE)).toList();
+        return (isReconnected ? nodes().stream() : side())
+            .map(n -> n.as(MemberState.ALIVE))
+            .toList();
       }
 
       @Override
@@ -531,7 +550,7 @@ final class FleetCluster implements AutoCloseable {
 
     @Override
     public long bytesMax() {
-      return Long.MAX_VALUE;
+      return storeBytesMax;
     }
   }
 

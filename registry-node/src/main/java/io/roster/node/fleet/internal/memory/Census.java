@@ -18,9 +18,11 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +39,21 @@ public final class Census {
   /** A founder marks all partitions within this time, unless it has failed. */
   private static final long FOUNDING_MICROS = 5_000_000;
 
+  /** Copies and declared workers together may take this multiple of the limit for copies. */
+  private static final double WITH_DECLARED = 5.0 / 3;
+
+  /** The heap for a declared worker besides its state: where it runs, and on every node. */
+  private static final int PROCESS_BYTES = 2_000;
+
+  private static final int LISTING_BYTES = 1_000;
+
   /**
    * The result of a survey.
    *
    * @param born when the store was founded, in microseconds since 1970
    * @param states how many there are, with those of declared workers
    * @param lost the number of partitions that are not whole
+   * @param lostRows the states in whole partitions that were lost before the upgrade to shards
    * @param declared the same list until the declarations change
    */
   public record Report(
@@ -51,9 +62,17 @@ public final class Census {
       long states,
       Map<String, Long> ids,
       int lost,
+      long lostRows,
       long lostAtStop,
       long kept,
-      List<MemoryDeclaration> declared) {}
+      List<MemoryDeclaration> declared) {
+
+    /** The share of all ids without a state that can be reached, rounded up. */
+    public int lostPercent() {
+      long ofRows = Math.ceilDiv(100 * lostRows, Math.max(1, states));
+      return Math.clamp(Math.ceilDiv(100 * lost, MemoryPartitions.COUNT) + ofRows, 0, 100);
+    }
+  }
 
   /** The end of a declared worker, at a time in milliseconds since 1970. */
   public record Stop(ProcessName worker, String type, long generation, long millis) {}
@@ -61,6 +80,7 @@ public final class Census {
   private record Listing(long hash, List<MemoryFact> facts) {}
 
   private final MemoryPartitions partitions;
+  private final BooleanSupplier knowsShards;
   private volatile long born;
   private volatile @Nullable Report report;
 
@@ -70,12 +90,18 @@ public final class Census {
   private volatile double share = 1;
   private volatile long bytesMax = Long.MAX_VALUE;
 
+  /** The heap that declared workers take on a node after the death of another. */
+  private volatile long declaredBytes;
+
   // Guarded by this.
   private final Map<Integer, Listing> listings = new TreeMap<>();
   private long founding;
+  private Kind foundingKind = Kind.FOUND;
   private long waitingSinceMicros;
 
-  Census(MemoryPartitions partitions) {
+  /** {@code knowsShards} tells whether this node has heard of a store that had workers. */
+  Census(MemoryPartitions partitions, BooleanSupplier knowsShards) {
+    this.knowsShards = knowsShards;
     this.partitions = partitions;
   }
 
@@ -87,8 +113,9 @@ public final class Census {
   /** The share of its limit that the fullest node would use after the death of another. */
   public double fill() {
     Report last = report;
-    return Math.max(last == null ? 0 : last.bytes * share, partitions.localBytes() * growth)
-        / bytesMax;
+    double copies =
+        Math.max(last == null ? 0 : last.bytes * share, partitions.localBytes() * growth);
+    return Math.max(copies, (copies + declaredBytes) / WITH_DECLARED) / bytesMax;
   }
 
   public boolean isFull() {
@@ -115,11 +142,25 @@ public final class Census {
             all.stream().flatMap(it -> it.getStatesMap().values().stream()).reduce(0L, Long::sum),
             idsOf(outcomes),
             (int) outcomes.stream().filter(MemoryOutcome::getLost).count(),
+            all.stream().mapToLong(MemorySurvey::getLostRows).sum(),
             all.getFirst().getMark().getLostStates(),
             all.stream().mapToLong(MemorySurvey::getKept).sum(),
             list(outcomes) || last == null ? declared() : last.declared);
+    declaredBytes = weighDeclared(next, all, Math.max(1, nodes - 1));
     report = next;
     return next;
+  }
+
+  /** Unlike ids, they cannot be passivated. Each has its state as bytes and as objects. */
+  private static long weighDeclared(Report report, List<MemorySurvey> all, int survivors) {
+    long states = all.stream().mapToLong(MemorySurvey::getDeclaredBytes).sum();
+    LongSummaryStatistics args =
+        report.declared.stream()
+            .filter(it -> it.getStoppedMillis() == 0)
+            .mapToLong(it -> it.getArgs().size())
+            .summaryStatistics();
+    long running = 2 * states + args.getCount() * PROCESS_BYTES;
+    return running / survivors + args.getCount() * LISTING_BYTES + args.getSum();
   }
 
   private static double shareOf(int nodes) {
@@ -137,11 +178,13 @@ public final class Census {
     if (marks.length == MemoryPartitions.COUNT) {
       return outcomes;
     }
-    if (marks.length == 0 && partitions.isFounder()) {
-      founding = founding == 0 ? nowMicros : founding;
+    if (marks.length == 0 && partitions.isFounder() && founding == 0) {
+      founding = nowMicros;
+      // The nodes that had the copies are gone, and a survey marks the partitions as lost.
+      foundingKind = knowsShards.getAsBoolean() ? Kind.SURVEY : Kind.FOUND;
     }
     if (founding != 0 && Arrays.stream(marks).allMatch(it -> it == founding)) {
-      return callAnyway(toAll(command(Kind.FOUND).setBorn(founding)));
+      return callAnyway(toAll(command(foundingKind).setBorn(founding)));
     }
     waitingSinceMicros =
         marks.length == 0 || waitingSinceMicros == 0 ? nowMicros : waitingSinceMicros;

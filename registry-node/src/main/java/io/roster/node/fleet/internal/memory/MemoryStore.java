@@ -21,6 +21,8 @@ import io.roster.proto.memory.wire.MemoryFact;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcome.Result;
 import io.roster.proto.memory.wire.MemoryValue;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -55,7 +57,7 @@ public final class MemoryStore implements WorkerStore {
   public MemoryStore(MemoryPartitions partitions, Supplier<Collection<Header>> known) {
     this.partitions = partitions;
     this.known = known;
-    census = new Census(partitions);
+    census = new Census(partitions, () -> known.get().stream().anyMatch(it -> it.epoch() != 0));
   }
 
   @Override
@@ -250,12 +252,15 @@ public final class MemoryStore implements WorkerStore {
   private List<Imported.Result> insert(List<Imported> workers, boolean isFull)
       throws StoreException {
     var requests = new ArrayList<Request>();
+    long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     for (Imported worker : workers) {
       ShardId shard = worker.shard(Keys.SHARDS);
       var command = command(Kind.INSERT).setAgain(isFull);
       var value = command.getValueBuilder().setKey(Keys.of(shard, worker.name()));
       worker.state().ifPresent(value::setState);
-      worker.args().ifPresent(args -> command.addFacts(declaration(worker.newHeader(), args)));
+      worker
+          .args()
+          .ifPresent(args -> command.addFacts(declaration(worker.newHeader(nowMicros), args)));
       worker.kept().forEach(state -> command.addFacts(Facts.put(Facts.write(state))));
       requests.add(new Request(Keys.partition(shard), command.build()));
     }

@@ -114,6 +114,8 @@ final class PartitionCommands {
     return MemorySurvey.newBuilder()
         .setMark(copy.mark)
         .setBytes(copy.bytes())
+        .setDeclaredBytes(copy.declaredBytes)
+        .setLostRows(copy.lost.size())
         .putAllStates(copy.counts)
         .setKept(copy.kept.values().stream().mapToLong(List::size).sum())
         .setDeclaredHash(declarations().mapToLong(PartitionCommands::hash).sum());
@@ -338,6 +340,7 @@ final class PartitionCommands {
     List.copyOf(copy.headers.values()).stream()
         .filter(it -> Keys.shard(it).isDeclared() && !copy.declared.containsKey(it.getName()))
         .forEach(writes::stop);
+    List.copyOf(copy.lost).forEach(key -> record(Facts.delete(key)));
     var next = copy.mark.toBuilder().setWhole(true).setLostStates(0).setLostMicros(nowMicros);
     record(Facts.of(next.build()));
   }

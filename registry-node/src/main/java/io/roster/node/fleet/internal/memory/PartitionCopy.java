@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.memory;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
+import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryDeclaration;
@@ -14,6 +15,7 @@ import io.roster.proto.shards.wire.ShardHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -81,6 +84,12 @@ public final class PartitionCopy {
 
   /** The number of states by {@link Keys#type}. */
   final Map<String, Long> counts = new HashMap<>();
+
+  /** The keys of the rows that have {@link Row#LOST_STATE}. */
+  final Set<String> lost = new HashSet<>();
+
+  /** The size of the states of declared workers. */
+  long declaredBytes;
 
   final SequencedMap<Long, Long> seen = new LinkedHashMap<>();
 
@@ -287,11 +296,23 @@ public final class PartitionCopy {
     if (had != has) {
       counts.merge(Keys.type(key), has ? 1L : -1L, (sum, one) -> sum + one == 0 ? null : sum + one);
     }
+    if (Keys.isDeclared(key)) {
+      declaredBytes += sizeOf(after) - sizeOf(before);
+    }
+    if (after != null && Row.LOST_STATE.equals(after.state)) {
+      lost.add(key);
+    } else if (!lost.isEmpty()) {
+      lost.remove(key);
+    }
     if (after != null && !has) {
       erased.addLast(key);
     } else if (before != null && !had) {
       erased.remove(key);
     }
+  }
+
+  private static int sizeOf(@Nullable Entry row) {
+    return row == null || row.state == null ? 0 : row.state.size();
   }
 
   private static long weigh(String key, @Nullable ByteString state) {

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class WorkersFile {
   private final Path workers;
   private final Path counts;
   private final NodeName self;
+  private final Predicate<MemoryDeclaration> isId;
 
   /** Those of the file that were not stopped. */
   private volatile List<ProcessName> names = List.of();
@@ -51,7 +53,9 @@ public final class WorkersFile {
   // Guarded by this.
   private Census.@Nullable Report written;
 
-  public WorkersFile(Path directory, NodeName self) {
+  /** An old node has also saved the ids of types that it lacked. {@code isId} finds these. */
+  public WorkersFile(Path directory, NodeName self, Predicate<MemoryDeclaration> isId) {
+    this.isId = isId;
     this.self = self;
     workers = directory.resolve("workers-" + self + ".bin");
     counts = directory.resolve("states-" + self + ".txt");
@@ -95,10 +99,12 @@ public final class WorkersFile {
         ProcessName name = new ProcessName(entry.getName());
         var worker = MemoryDeclaration.newBuilder().setName(name.value());
         worker.setGeneration(entry.getGeneration()).setType(entry.getWorkerType());
+        if (isId.test(worker.setArgs(entry.getArgs()).build())) {
+          continue;
+        }
         if (isStopped) {
-          worker.setStoppedMillis(Math.max(1, entry.getStoppedMillis()));
+          worker.clearArgs().setStoppedMillis(Math.max(1, entry.getStoppedMillis()));
         } else {
-          worker.setArgs(entry.getArgs());
           running.add(name);
         }
         (entry.getStatus() == DesiredStatus.DESIRED_STATUS_NEW ? fresh : others)
@@ -179,8 +185,9 @@ public final class WorkersFile {
       frame.getUpdateBuilder().addAllEntries(Lists.transform(report.declared(), this::entryOf));
       replace(workers, frame.build().toByteString());
     }
+    long states = report.states() + report.lostAtStop(); // until that loss is accepted
     String line =
-        FORMAT + " " + Longs.join(" ", report.born(), next.micros, report.states(), report.bytes());
+        FORMAT + " " + Longs.join(" ", report.born(), next.micros, states, report.bytes());
     replace(counts, ByteString.copyFromUtf8(line + "\n"));
     written = report;
   }

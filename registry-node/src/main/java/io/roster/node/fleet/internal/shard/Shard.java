@@ -56,6 +56,8 @@ public final class Shard {
     LOST
   }
 
+  private static final int UNCERTAIN_MAX = 1_000;
+
   final Host host;
   final boolean holdsAnswers;
   private final Map<ProcessName, Slot> slots = new LinkedHashMap<>();
@@ -65,7 +67,9 @@ public final class Shard {
 
   private volatile Header lease;
   private volatile Phase phase = Phase.ARRIVING;
-  private boolean hasUncertainWrite;
+
+  /** The workers with a write of unknown result under this lease. If it is full, all count. */
+  private final Set<ProcessName> uncertain = new HashSet<>();
 
   /** {@code holdsAnswers} is that of its type's durability. */
   public Shard(Header lease, boolean holdsAnswers, Host host) {
@@ -182,6 +186,9 @@ public final class Shard {
   /** Opens or continues, perhaps under a new lease that has followed the last one directly. */
   synchronized void open(Header current) {
     if (phase != Phase.LOST && phase != Phase.ENDING) {
+      if (current.epoch() != lease.epoch()) {
+        uncertain.clear();
+      }
       lease = current;
       enter(Phase.OPEN);
     }
@@ -242,12 +249,14 @@ public final class Shard {
   }
 
   /** Whether an earlier attempt to write may still be on its way to the store. */
-  boolean hasUncertainWrite() {
-    return hasUncertainWrite;
+  boolean hasUncertainWrite(ProcessName worker) {
+    return uncertain.size() >= UNCERTAIN_MAX || uncertain.contains(worker);
   }
 
-  void onUncertainWrite() {
-    hasUncertainWrite = true;
+  void onUncertainWrite(ProcessName worker) {
+    if (uncertain.size() < UNCERTAIN_MAX) {
+      uncertain.add(worker);
+    }
   }
 
   void onAdvanced(Slot slot, boolean isAtRest) {

@@ -8,6 +8,9 @@ import java.util.Set;
 /** What the {@link ShardNode}s of a cluster tell each other. A link may lose any of it. */
 public sealed interface ShardMessage extends ShardTraffic {
 
+  /** How often the sender has refreshed its row. Zero while it cannot. */
+  record Beats(long count) implements ShardMessage {}
+
   /** The types that the sender can run. */
   record Types(Set<String> aliases) implements ShardMessage {}
 

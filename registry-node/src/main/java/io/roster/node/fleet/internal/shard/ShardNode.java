@@ -136,6 +136,9 @@ public final class ShardNode {
 
   private record Keeping(Header lease, Kept state, Runnable done) {}
 
+  /** It may reach the store late, and must then spare a worker that was declared since. */
+  private record Removal(ShardId shard, long generationMax) {}
+
   private record Declaring(WorkerStore.Declaration worker, Consumer<Header> done) {}
 
   private final Errands.Kind<WorkerStore.Opening, List<Header>> openings =
@@ -145,10 +148,8 @@ public final class ShardNode {
   private final Errands.Kind<Declaring, List<Header>> declarations =
       new Errands.Kind<>(
           all -> store -> store.declare(Lists.transform(all, Declaring::worker)), this::onDeclared);
-  private final Errands.Kind<ShardId, List<Header>> removals =
-      new Errands.Kind<>(
-          all -> store -> removeExactly(store, store.headers(all)),
-          (_, gone) -> gone.forEach(this::bury));
+  private final Errands.Kind<Removal, List<Header>> removals =
+      new Errands.Kind<>(all -> store -> remove(store, all), (_, gone) -> gone.forEach(this::bury));
   private final Errands.Kind<Header, List<Header>> burials =
       new Errands.Kind<>(
           all -> store -> removeExactly(store, all), (_, gone) -> toBury.addAll(gone));
@@ -220,6 +221,7 @@ public final class ShardNode {
 
   /** A node with the same store is linked, and may have missed anything. */
   public void onLinkUp(NodeId peer) {
+    side.onLinkUp(peer);
     var _ = host.send(peer, new ShardMessage.Types(placement.typesOf(self)));
     List<Header> open =
         shards.values().stream().filter(Shard::takesParcels).map(Shard::lease).toList();
@@ -240,6 +242,7 @@ public final class ShardNode {
       case ShardMessage.Offer offer when !side.heeds(from) -> {
         var _ = host.send(from, new ShardMessage.Declined(offer.lease()));
       }
+      case ShardMessage.Beats(long count) -> side.onBeats(from, count);
       case ShardMessage.Resend() -> onLinkUp(from);
       case ShardMessage.Owns(var leases) -> {
         leases.forEach(this::learn);
@@ -309,8 +312,11 @@ public final class ShardNode {
   public void undeclare(ProcessName name) {
     ShardId shard = ShardId.declared(name);
     // Its owner hears of the stop before the store fences it, and so knows the reason.
-    errands.add(removals, shard, shard);
-    directory.find(shard).ifPresent(this::bury);
+    Optional<Header> known = directory.find(shard);
+    long generation =
+        known.map(Header::generation).orElseGet(() -> directory.nextEpoch(host.nowMicros()));
+    errands.add(removals, shard, new Removal(shard, generation));
+    known.ifPresent(this::bury);
   }
 
   /** A declared worker has deleted itself from the store. */
@@ -626,12 +632,25 @@ public final class ShardNode {
       Header header = current.get(declaring.worker.header().shard());
       if (header == null) { // it has ended between two statements
         errands.add(declarations, declaring.worker.header().shard(), declaring);
+      } else if (directory.isBuried(header)
+          && header.generation() != declaring.worker.header().generation()) {
+        errands.add(burials, header.shard(), header); // its stop has not reached the store yet
+        errands.add(declarations, header.shard(), declaring);
       } else {
         learn(header);
         toShare.add(header);
         declaring.done.accept(header);
       }
     }
+  }
+
+  private static List<Header> remove(WorkerStore store, List<Removal> all) throws StoreException {
+    Map<ShardId, Removal> wanted = Maps.uniqueIndex(all, Removal::shard);
+    return removeExactly(
+        store,
+        store.headers(Lists.transform(all, Removal::shard)).stream()
+            .filter(it -> it.generation() <= requireNonNull(wanted.get(it.shard())).generationMax)
+            .toList());
   }
 
   private static List<Header> removeExactly(WorkerStore store, List<Header> workers)

@@ -569,7 +569,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private void writeIfDue() {
     Snapshot state = latest;
     if (deletes) {
-      boolean erases = shard.hasUncertainWrite() && !shard.lease().shard().isDeclared();
+      boolean erases = shard.hasUncertainWrite(name) && !shard.lease().shard().isDeclared();
       begin(erases ? Change.Kind.ERASE : Change.Kind.DELETE, new Stored(ByteString.EMPTY));
       return;
     }
@@ -676,7 +676,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
       }
       if (failure.mayHaveApplied() && write.kind() != Change.Kind.CONFIRM) {
         isUncertain = true;
-        shard.onUncertainWrite();
+        shard.onUncertainWrite(name);
         write = write.repeated();
       }
       if (!isCutOff) {

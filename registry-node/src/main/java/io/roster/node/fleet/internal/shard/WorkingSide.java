@@ -4,8 +4,11 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,7 +40,19 @@ public final class WorkingSide {
 
     /** Lets gossip try a node that uses the store, and is no member. */
     void meet(NodeTable.Presence stranger);
+
+    /** An older node writes to another database with the same id, so one of the two is a copy. */
+    void onOtherDatabase(NodeId peer);
   }
+
+  /** A crash of the database loses fewer beats than this. */
+  private static final int BEATS_LOST_MAX = 25;
+
+  /** How long the row of a peer may lack its beats, and a node may keep its shards outside. */
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** What an older node has said about its row, and when. */
+  private record Claim(long beats, long nanos) {}
 
   private final ShardNode node;
   private final ShardNode.Host host;
@@ -49,6 +64,9 @@ public final class WorkingSide {
 
   /** The nodes of other sides whose announcements this one has dropped. */
   private final Set<NodeId> unheeded = ConcurrentHashMap.newKeySet();
+
+  /** Those that this node has not found in its database. It opens nothing meanwhile. */
+  private final Map<NodeId, Claim> claims = new HashMap<>();
 
   private volatile Standing standing = Standing.JOINING;
   private volatile boolean isStoreAway;
@@ -62,7 +80,9 @@ public final class WorkingSide {
   private boolean isAdmitted;
   private boolean isBeating;
   private long beats;
+  private long storedBeats;
   private long beatNanos;
+  private long outsideNanos;
 
   /** An opening was refused because this node is not on the side. */
   private boolean awaitsRoll;
@@ -114,7 +134,7 @@ public final class WorkingSide {
   }
 
   boolean mayOpen() {
-    return standing == Standing.WORKING && !awaitsRoll;
+    return standing == Standing.WORKING && !awaitsRoll && claims.isEmpty();
   }
 
   /** Nothing is opened before this: the node may belong to a cluster with another store. */
@@ -134,8 +154,24 @@ public final class WorkingSide {
     beatSoon();
   }
 
+  void onLinkUp(NodeId peer) {
+    if (hasWitness()) {
+      var _ = host.send(peer, new ShardMessage.Beats(isStoreAway ? 0 : storedBeats));
+    }
+  }
+
   void onLinkDown(NodeId peer) {
     unheeded.remove(peer);
+    claims.remove(peer);
+  }
+
+  void onBeats(NodeId peer, long count) {
+    if (count > BEATS_LOST_MAX
+        && peer.incarnation() < node.self.incarnation()
+        && host.peers().contains(peer)) {
+      claims.put(peer, new Claim(count - BEATS_LOST_MAX, host.nowNanos()));
+      beatSoon();
+    }
   }
 
   /** The store has refused an opening although no other node has opened the shard. */
@@ -193,14 +229,29 @@ public final class WorkingSide {
   private void beat() {
     beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
     NodeTable.Presence own = host.presence(Set.copyOf(reached), ++beats);
+    long askedNanos = host.nowNanos();
     ask(
         _ -> host.nodeTable().beat(own),
         roll -> {
           awaitsRoll = false;
+          storedBeats = own.beats();
+          checkClaims(roll, askedNanos);
           witness.onRoll(roll, reached, host.nowNanos()).ifPresent(this::propose);
           List<NodeTable.Presence> strangers = witness.strangers(host.nowNanos());
           hasStrangers = !strangers.isEmpty();
           strangers.forEach(host::meet);
+        });
+  }
+
+  private void checkClaims(NodeTable.Roll roll, long askedNanos) {
+    for (NodeTable.Presence row : roll.nodes()) {
+      claims.computeIfPresent(row.node(), (_, claim) -> row.beats() >= claim.beats ? null : claim);
+    }
+    claims.forEach(
+        (peer, claim) -> {
+          if (askedNanos - claim.nanos >= PATIENCE_NANOS) {
+            host.onOtherDatabase(peer);
+          }
         });
   }
 
@@ -245,6 +296,11 @@ public final class WorkingSide {
     // A node that has paused does not know yet whether the store is away.
     isStoreAway = isAdmitted && witness.isStoreAway(host.nowNanos());
     if (isAdmitted && witness.isOutside(reached, host.nowNanos())) {
+      if (standing != Standing.OUTSIDE) {
+        outsideNanos = host.nowNanos();
+      } else if (host.nowNanos() - outsideNanos >= PATIENCE_NANOS) {
+        node.abandon(Slot.REPLACED); // without the store, it would never learn of the new side
+      }
       standing = Standing.OUTSIDE;
       router.refuse(
           new CallFailure.NotSent(

@@ -4,8 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,9 +48,8 @@ public record Imported(
     return args.isPresent() ? ShardId.declared(name) : ShardId.of(type, name, shardsPerType);
   }
 
-  /** The header that declares it now. Like any other, it takes its generation from the clock. */
-  public Header newHeader() {
-    long generation = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+  /** The header that declares it. Like any other, it should take its generation from the clock. */
+  public Header newHeader(long generation) {
     return new Header(ShardId.declared(name), type, generation, generation, Optional.empty());
   }
 

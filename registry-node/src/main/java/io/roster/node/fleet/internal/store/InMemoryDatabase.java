@@ -37,6 +37,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
   private final SequencedMap<NodeId, Presence> nodes = new LinkedHashMap<>();
   private Side side = Side.NONE;
   private long generations;
+  private long lastDeclared;
 
   public InMemoryDatabase(String id, int shardsPerType) {
     this.id = id;
@@ -81,6 +82,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
     for (Declaration worker : workers) {
       if (headers.putIfAbsent(worker.header().shard(), worker.header()) == null) {
         args.put(worker.header().shard(), worker.args());
+        lastDeclared = Math.max(lastDeclared, worker.header().generation());
       }
     }
     return headers(workers.stream().map(worker -> worker.header().shard()).toList());
@@ -181,7 +183,8 @@ public final class InMemoryDatabase implements Database, NodeTable {
 
   private Imported.Result insert(Imported worker) {
     ShardId shard = worker.shard(shardsPerType);
-    Header header = shard.isDeclared() ? worker.newHeader() : Header.unopened(shard);
+    Header header =
+        shard.isDeclared() ? worker.newHeader(lastDeclared + 1) : Header.unopened(shard);
     var declared = Optional.ofNullable(headers.get(shard)).filter(_ -> shard.isDeclared());
     Row row = load(new Load(header, worker.name(), false));
     if (declared.isPresent() || row.state().isPresent()) {

@@ -61,6 +61,11 @@ public interface WorkerStore {
   /** One row for each request, in their order. A store may ignore the lease's epoch. */
   List<Row> load(List<Load> loads) throws StoreException;
 
+  /** Like {@link #load}, but if the rows are large, only for one or more of the first requests. */
+  default List<Row> loadSome(List<Load> loads) throws StoreException {
+    return load(loads);
+  }
+
   /** One result for each change, in their order. A refused change does not affect the others. */
   List<Change.Result> commit(List<Change> changes) throws StoreException;
 

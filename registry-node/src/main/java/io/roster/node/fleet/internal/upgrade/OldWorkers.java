@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.upgrade;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -38,14 +39,15 @@ public final class OldWorkers {
     return claim.isFenced() && !WorkerNames.isWorker(claim);
   }
 
-  /** The node may lack the module with the entry's type. */
   boolean isId(DesiredWorker entry) {
-    return host.type(entry.workerType())
-        .map(type -> type.idOf(entry.name()).isPresent())
-        .orElseGet(
-            () ->
-                entry.name().value().startsWith(entry.workerType() + "/")
-                    && entry.args().equals(host.emptyArgs()));
+    return isId(entry.workerType(), entry.name(), entry.args());
+  }
+
+  /** Whether an entry of an old node's list is an id. This node may lack its type. */
+  public boolean isId(String alias, ProcessName name, ByteString args) {
+    return host.type(alias)
+        .map(type -> type.idOf(name).isPresent())
+        .orElseGet(() -> name.value().startsWith(alias + "/") && args.equals(host.emptyArgs()));
   }
 
   /** The shard that a worker of the old nodes is going to have. */

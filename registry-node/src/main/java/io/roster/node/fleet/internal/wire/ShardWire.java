@@ -62,6 +62,7 @@ public final class ShardWire {
       case ShardMessage.Owns(var leases) -> frame.setOwns(write(leases));
       case ShardMessage.Learned(var headers) -> frame.setLearned(write(headers));
       case ShardMessage.Gone(var headers) -> frame.setGone(write(headers));
+      case ShardMessage.Beats(long count) -> frame.setBeats(count);
       case ShardMessage.Resend() -> frame.setResend(true);
       case ShardMessage.SideChanged() -> frame.setSideChanged(true);
       case ShardMessage.Offer(Header lease, var workers) ->
@@ -113,6 +114,7 @@ public final class ShardWire {
       case OWNS -> new ShardMessage.Owns(read(frame.getOwns(), true));
       case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));
       case GONE -> new ShardMessage.Gone(read(frame.getGone(), false));
+      case BEATS -> new ShardMessage.Beats(frame.getBeats());
       case RESEND -> new ShardMessage.Resend();
       case SIDE_CHANGED -> new ShardMessage.SideChanged();
       case OFFER -> {

@@ -221,6 +221,46 @@ class MemoryStoreTest {
   }
 
   @Test
+  void declared_workers_count_with_their_processes_because_they_cannot_be_passivated() {
+    var user = new StoreUser("a", new StoreUser.Direct(partitions, 1_000_000, 2));
+    user.survey();
+    user.declare(JOB, "");
+
+    user.write(JOB, "x".repeat(499_000));
+    assertThat(user.survey().bytes()).isLessThan(500_000);
+    assertThat(user.store.census.isFull()).isFalse();
+
+    IntStream.range(0, 60).forEach(i -> user.declare(new ProcessName("job" + i), ""));
+    assertThat(user.survey().bytes()).isLessThan(520_000);
+    assertThat(user.store.census.isFull()).isTrue();
+  }
+
+  @Test
+  void a_node_that_has_heard_of_running_shards_does_not_take_their_ids_for_new() {
+    a.write(CART, "one");
+    var heir =
+        new StoreUser("heir", new StoreUser.Direct(new LocalPartitions(), Long.MAX_VALUE, 1));
+    heir.leases.putAll(a.leases);
+
+    assertThat(heir.survey().lost()).isEqualTo(MemoryPartitions.COUNT);
+    assertThat(heir.load(CART).isLost()).isTrue();
+  }
+
+  @Test
+  void a_state_that_was_lost_before_an_upgrade_shows_until_the_loss_is_accepted()
+      throws StoreException {
+    a.write(id(2), "two");
+    var _ = a.store.adopt(List.of(row(CART, Row.LOST_STATE.toStringUtf8())));
+    assertThat(a.survey().lostPercent()).isEqualTo(50);
+
+    a.store.census.acceptLoss();
+
+    assertThat(a.survey().lostPercent()).isZero();
+    assertThat(a.read(CART)).isEmpty();
+    assertThat(a.read(id(2))).containsExactly("two");
+  }
+
+  @Test
   void a_backup_that_applies_the_facts_equals_its_primary() {
     var primary = new PartitionCopy(() -> 7);
     var backup = new PartitionCopy(() -> 8);
