@@ -34,7 +34,7 @@ public final class LoadCluster implements AutoCloseable {
   private static final int STEADY_STEPS = 2;
 
   /** The ids of a warm-up stay in the memory store, so their number needs a limit. */
-  private static final int NEW_ID_STEPS_IN_MEMORY = 30;
+  private static final int NEW_ID_STEPS_IN_MEMORY = 15;
 
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
 
@@ -150,10 +150,17 @@ public final class LoadCluster implements AutoCloseable {
     return median("own " + rig.plan().round());
   }
 
-  /** Warms up with callers that each have their own id, unless it has done that before. */
+  /**
+   * Warms up with callers that each have their own id, unless it has done that before. Many callers
+   * leave the JIT compilers no processor, so at first they take turns with a single one.
+   */
   public void warmUp() throws InterruptedException {
     if (!isWarm) {
-      warmUp("calls/s", "own " + rig.plan().round(), rig.plan().warmUp());
+      Duration round = rig.plan().round();
+      var step = List.of("own-alone " + round, "own " + round);
+      Duration half = rig.plan().warmUp().dividedBy(2);
+      warmUp("calls/s", step, half, Integer.MAX_VALUE);
+      warmUp("calls/s", "own " + round, half);
       isWarm = true;
     }
   }
@@ -163,7 +170,9 @@ public final class LoadCluster implements AutoCloseable {
     warmUp();
     warmUp(
         "new ids/s",
-        "brief " + Math.ceilDiv(rig.plan().ids(), 10),
+        List.of(
+            "brief-alone " + Math.ceilDiv(rig.plan().ids(), 50),
+            "brief " + Math.ceilDiv(rig.plan().ids(), 10)),
         rig.plan().warmUp().dividedBy(3),
         rig.store().isMemory() ? NEW_ID_STEPS_IN_MEMORY : Integer.MAX_VALUE);
     var _ = first().ask("passivated");
@@ -171,10 +180,11 @@ public final class LoadCluster implements AutoCloseable {
 
   /** Repeats a request until the JIT compilers are idle or the time is over. */
   public void warmUp(String unit, String request, Duration limit) throws InterruptedException {
-    warmUp(unit, request, limit, Integer.MAX_VALUE);
+    warmUp(unit, List.of(request), limit, Integer.MAX_VALUE);
   }
 
-  private void warmUp(String unit, String request, Duration limit, int stepsMax)
+  /** Each step sends these requests, and reports the answer to the last. */
+  private void warmUp(String unit, List<String> requests, Duration limit, int stepsMax)
       throws InterruptedException {
     long begun = System.nanoTime();
     var reported = Duration.ZERO;
@@ -183,7 +193,10 @@ public final class LoadCluster implements AutoCloseable {
     boolean isOver = false;
     for (int step = 1; !isOver; step++) {
       long stepBegun = System.nanoTime();
-      double figure = first().ask(request);
+      double figure = 0;
+      for (String request : requests) {
+        figure = first().ask(request);
+      }
       double before = compiled;
       compiled = sum("compiling");
       steady = compiled - before <= COMPILING_MAX * since(stepBegun).toMillis() ? steady + 1 : 0;

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
@@ -50,8 +51,10 @@ public final class LoadServer {
     this.own = new Tally("own-", callers, false);
     this.latest = own;
     on("own", time -> callOwn(Duration.parse(time)));
-    on("new", ids -> callNew(Integer.parseInt(ids), false));
-    on("brief", ids -> callNew(Integer.parseInt(ids), true));
+    on("own-alone", time -> callOwnAlone(Duration.parse(time)));
+    on("new", ids -> callNew(Integer.parseInt(ids), false, callers));
+    on("brief", ids -> callNew(Integer.parseInt(ids), true, callers));
+    on("brief-alone", ids -> callNew(Integer.parseInt(ids), true, 1));
     on("sample", _ -> callOnce(latest, sample(latest.size())));
     on("heap", _ -> Harness.liveHeapBytes());
     on("compiling", _ -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
@@ -113,16 +116,30 @@ public final class LoadServer {
     return calls.sum() / LoadCluster.secondsSince(begun);
   }
 
-  private double callNew(int ids, boolean isBrief) throws Exception {
+  /** One caller calls the ids of all callers in turn. Returns the number of calls. */
+  private double callOwnAlone(Duration time) throws Exception {
+    long end = System.nanoTime() + time.toNanos();
+    var calls = new AtomicInteger();
+    IntSupplier caller =
+        () -> System.nanoTime() - end > 0 ? CounterCalls.DONE : calls.getAndIncrement() % callers;
+    counters.increment(own, List.of(caller));
+    return calls.get();
+  }
+
+  private double callNew(int ids, boolean isBrief, int active) throws Exception {
     tallies++;
     latest = new Tally("new" + tallies + "-", ids, isBrief);
-    return callOnce(latest, IntStream.range(0, ids).toArray());
+    return callOnce(latest, IntStream.range(0, ids).toArray(), active);
   }
 
   /** Calls each of these counters once, and returns the calls per second. */
   public double callOnce(Tally tally, int[] indexes) throws Exception {
+    return callOnce(tally, indexes, callers);
+  }
+
+  private double callOnce(Tally tally, int[] indexes, int active) throws Exception {
     long begun = System.nanoTime();
-    counters.increment(tally, CounterCalls.sharing(callers, indexes));
+    counters.increment(tally, CounterCalls.sharing(active, indexes));
     return indexes.length / LoadCluster.secondsSince(begun);
   }
 }

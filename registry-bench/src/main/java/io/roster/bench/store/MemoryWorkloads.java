@@ -55,8 +55,9 @@ public final class MemoryWorkloads implements AutoCloseable {
                 .versus(earlier, EarlierRoster.NEW_IDS, NO_GOAL)
                 .versus(pekko, DurablePeer.NEW_IDS, 3),
             Workload.rate("first calls, passivated a second later", _ -> running.passivatedRate())
-                .versus(pekko, DurablePeer.NEW_IDS, 1.5));
-    var others = StoreWorkloads.heapJoinAndKill(running, ids);
+                .versus(pekko, DurablePeer.NEW_IDS, 1.5),
+            StoreWorkloads.heap(running));
+    var others = StoreWorkloads.joinAndKill(running, ids);
     return new Group("running", Stream.concat(calls.stream(), others.stream()).toList());
   }
 

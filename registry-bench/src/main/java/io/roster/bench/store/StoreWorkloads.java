@@ -81,19 +81,22 @@ final class StoreWorkloads implements AutoCloseable {
                 .versus(batching, DurablePeer.NEW_IDS, 3),
             Workload.rate("first calls, passivated a second later", _ -> passivatedRate())
                 .versus(batching, DurablePeer.NEW_IDS, 1.5)
-                .versus(unpassivated, FIGURE, 0.5));
+                .versus(unpassivated, FIGURE, 0.5),
+            heap(running).withGoal(new Threshold.AtMost(2_500)));
     return new Group(
-        "running", Stream.concat(calls.stream(), heapJoinAndKill(running, ids).stream()).toList());
+        "running", Stream.concat(calls.stream(), joinAndKill(running, ids).stream()).toList());
+  }
+
+  static Workload heap(RunningCluster running) {
+    return Workload.of(
+        "heap for a running id, on all nodes",
+        Unit.BYTES,
+        _ -> running.firstCalls.get().bytesPerId());
   }
 
   /** The rows that have the same goals with every store. */
-  static List<Workload> heapJoinAndKill(RunningCluster running, String ids) {
+  static List<Workload> joinAndKill(RunningCluster running, String ids) {
     return List.of(
-        Workload.of(
-                "heap for a running id, on all nodes",
-                Unit.BYTES,
-                _ -> running.firstCalls.get().bytesPerId())
-            .withGoal(new Threshold.AtMost(2_500)),
         seconds("join among " + ids + " ids: it has its share", () -> running.join.get().share())
             .withGoal(new Threshold.AtMost(5)),
         seconds("join: longest call", () -> running.join.get().longestCall())
