@@ -12,6 +12,7 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChange;
+import japicmp.model.JApiMethod;
 import java.io.IOException;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
@@ -131,6 +132,9 @@ final class ApiBreaks {
       constructor.getParameters().forEach(it -> parts.add(Map.entry(" constructor", it)));
     }
     for (var method : type.getMethods()) {
+      if (isNewElementWithDefault(method)) {
+        continue;
+      }
       var label = " " + method.getName() + "()";
       parts.add(Map.entry(label, method));
       parts.add(Map.entry(label, method.getReturnType()));
@@ -147,6 +151,13 @@ final class ApiBreaks {
       }
     }
     return changes;
+  }
+
+  /** japicmp takes it for an abstract method, although every use of its annotation stays valid. */
+  private static boolean isNewElementWithDefault(JApiMethod method) {
+    return method.getOldMethod().isEmpty()
+        && method.getNewMethod().orElseThrow().getMethodInfo2().getAttribute("AnnotationDefault")
+            != null;
   }
 
   private static boolean isBreak(String type, JApiCompatibilityChange change) {

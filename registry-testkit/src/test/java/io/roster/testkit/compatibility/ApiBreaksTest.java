@@ -28,6 +28,7 @@ class ApiBreaksTest {
           enum T { A }                         | enum T { A, B }                                         | constant B
           enum T { A, B }                      | enum T { A }                                            | FIELD_REMOVED
           interface T {}                       | interface T { void m(); }                               | METHOD_ADDED_TO_INTERFACE
+          @interface T {}                      | @interface T { int m(); }                               | METHOD_ABSTRACT_ADDED
           interface T {}                       | interface T extends Runnable {}                         | inherits the abstract run()
           abstract class T {}                  | abstract class T implements Runnable {}                 | METHOD_ABSTRACT_ADDED
           interface T { default void m() {} }  | interface T { void m(); }                               | METHOD_NOW_ABSTRACT
@@ -61,6 +62,7 @@ class ApiBreaksTest {
           interface T { void m(); }            | interface T { void m(); default void n() {} static void o() {} }
           interface T {} class U implements T {} | interface T { default void m() {} } class U implements T {}
           interface T { void m(); }            | interface T { default void m() {} }
+          @interface T {}                      | @interface T { int m() default 1; }
           interface T { void run(); }          | interface T extends Runnable { void run(); }
           class T {}                           | class T implements Runnable { public void run() {} }
           class T { Class<Long> m(Class<Long> a) { return a; } } | class T { Class<?> m(Class<?> a) { return a; } }
