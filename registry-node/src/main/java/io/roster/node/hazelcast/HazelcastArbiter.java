@@ -13,7 +13,7 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
-import io.roster.node.fleet.internal.upgrade.OldStore;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.MemberPort;
@@ -212,7 +212,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     return names;
   }
 
-  public OldStore records() {
+  public RecordStore records() {
     return records;
   }
 

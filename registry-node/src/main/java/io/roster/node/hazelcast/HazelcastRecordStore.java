@@ -5,7 +5,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Ticker;
-import io.roster.node.fleet.internal.upgrade.OldStore;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.upgrade.format.RecordAnswer;
 import io.roster.node.fleet.internal.upgrade.format.RecordOperation;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This member's share of the records of old nodes, and the marker of the upgrade from them. */
-final class HazelcastRecordStore implements OldStore {
+final class HazelcastRecordStore implements RecordStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastRecordStore.class);
 

@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.upgrade;
+package io.roster.node.fleet.internal.record;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
@@ -10,7 +10,7 @@ import java.util.Set;
  * The records of old nodes, and the marker that says how far the upgrade is. Thread-safe. A method
  * may block for some seconds, and throws a {@link RuntimeException} if the cluster does not answer.
  */
-public interface OldStore {
+public interface RecordStore {
 
   /** The marker. Its names are stored. */
   enum Progress {

@@ -6,6 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
@@ -21,9 +22,9 @@ public final class OldWorkers {
   private final Upgrade upgrade;
   private final Upgrade.Host host;
   private final DesiredList list;
-  private final OldStore old;
+  private final RecordStore old;
 
-  OldWorkers(Upgrade upgrade, Upgrade.Host host, DesiredList list, OldStore old) {
+  OldWorkers(Upgrade upgrade, Upgrade.Host host, DesiredList list, RecordStore old) {
     this.upgrade = upgrade;
     this.host = host;
     this.list = list;

@@ -9,6 +9,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
@@ -51,7 +52,7 @@ public final class RecordConversion {
 
   private final Target store;
   private final Predicate<DesiredWorker> isId;
-  private final OldStore old;
+  private final RecordStore old;
   private final DesiredTable table;
   private final List<ProcessName> names;
 
@@ -62,7 +63,8 @@ public final class RecordConversion {
   private int batchSize = 1;
 
   /** {@code isId} tells the entries of ids from those of declared workers. */
-  RecordConversion(OldStore old, DesiredTable table, Predicate<DesiredWorker> isId, Target store) {
+  RecordConversion(
+      RecordStore old, DesiredTable table, Predicate<DesiredWorker> isId, Target store) {
     this.store = store;
     this.isId = isId;
     this.old = old;

@@ -12,12 +12,13 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
+import io.roster.node.fleet.internal.record.RecordStore;
+import io.roster.node.fleet.internal.record.RecordStore.Progress;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.fleet.internal.upgrade.OldStore.Progress;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An <em>old</em> node has a link protocol below {@link #PROTOCOL}. It would start an id that it
  * does not know with an empty state, so old and new nodes never run workers at the same time. The
- * marker in the {@link OldStore} says whose turn it is:
+ * marker in the {@link RecordStore} says whose turn it is:
  *
  * <pre>
  * none -> FRESH                             no old node is known
@@ -101,7 +102,7 @@ public final class Upgrade {
    * @param hasSeeds whether the node should look for others before it decides alone
    */
   public record Setup(
-      OldStore old, Membership membership, Runnable refuseOldNodes, boolean hasSeeds) {}
+      RecordStore old, Membership membership, Runnable refuseOldNodes, boolean hasSeeds) {}
 
   /** An upgrade in words, and whether any node runs workers. */
   public record Status(boolean isServing, String detail) {}
@@ -110,7 +111,7 @@ public final class Upgrade {
 
   private final Setup setup;
   private final Host host;
-  private final OldStore old;
+  private final RecordStore old;
   private final DesiredList list;
   private final Forwarder forwarder;
   private final long startNanos = System.nanoTime();

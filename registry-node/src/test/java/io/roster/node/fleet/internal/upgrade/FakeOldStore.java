@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Maps;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The store of a cluster without an old member. Thread-safe. */
-final class FakeOldStore implements OldStore {
+final class FakeOldStore implements RecordStore {
   final AtomicReference<@Nullable Progress> marker = new AtomicReference<>();
   final AtomicInteger polls = new AtomicInteger();
 
