@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal;
 
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.Keys;
@@ -17,7 +18,6 @@ import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.proto.memory.wire.MemoryDeclaration;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Optional;
@@ -84,11 +84,8 @@ final class MemoryHost implements StoreClient {
     surveyNanos = host.nowNanos() - SURVEY_NANOS;
   }
 
-  private boolean isId(MemoryDeclaration saved) {
-    var name = new ProcessName(saved.getName());
-    return host.upgrade
-        .filter(it -> it.workers.isId(saved.getType(), name, saved.getArgs()))
-        .isPresent();
+  private boolean isId(String type, ProcessName name, ByteString args) {
+    return host.upgrade.filter(it -> it.workers.isId(type, name, args)).isPresent();
   }
 
   void start() {

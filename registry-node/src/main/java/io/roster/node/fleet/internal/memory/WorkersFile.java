@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,12 +36,18 @@ public final class WorkersFile {
   /** The first word of the file of counts. */
   private static final String FORMAT = "1";
 
+  /** Finds the ids that an old node has saved because it lacked their type. */
+  @FunctionalInterface
+  public interface Ids {
+    boolean isId(String type, ProcessName name, ByteString args);
+  }
+
   private record Saved(Census.Report report, long micros) {}
 
   private final Path workers;
   private final Path counts;
   private final NodeName self;
-  private final Predicate<MemoryDeclaration> isId;
+  private final Ids ids;
 
   /** Those of the file that were not stopped. */
   private volatile List<ProcessName> names = List.of();
@@ -53,9 +58,8 @@ public final class WorkersFile {
   // Guarded by this.
   private Census.@Nullable Report written;
 
-  /** An old node has also saved the ids of types that it lacked. {@code isId} finds these. */
-  public WorkersFile(Path directory, NodeName self, Predicate<MemoryDeclaration> isId) {
-    this.isId = isId;
+  public WorkersFile(Path directory, NodeName self, Ids ids) {
+    this.ids = ids;
     this.self = self;
     workers = directory.resolve("workers-" + self + ".bin");
     counts = directory.resolve("states-" + self + ".txt");
@@ -99,12 +103,13 @@ public final class WorkersFile {
         ProcessName name = new ProcessName(entry.getName());
         var worker = MemoryDeclaration.newBuilder().setName(name.value());
         worker.setGeneration(entry.getGeneration()).setType(entry.getWorkerType());
-        if (isId.test(worker.setArgs(entry.getArgs()).build())) {
+        if (ids.isId(entry.getWorkerType(), name, entry.getArgs())) {
           continue;
         }
         if (isStopped) {
-          worker.clearArgs().setStoppedMillis(Math.max(1, entry.getStoppedMillis()));
+          worker.setStoppedMillis(Math.max(1, entry.getStoppedMillis()));
         } else {
+          worker.setArgs(entry.getArgs());
           running.add(name);
         }
         (entry.getStatus() == DesiredStatus.DESIRED_STATUS_NEW ? fresh : others)

@@ -28,8 +28,7 @@ class WorkersFileTest {
   private Census.Report run(Consumer<StoreUser> work) throws StoreException {
     StoreUser user = StoreUser.on("a", new LocalPartitions());
     var file =
-        new WorkersFile(
-            directory, new NodeName("a"), worker -> worker.getType().equals(StoreUser.TYPE));
+        new WorkersFile(directory, new NodeName("a"), (type, _, _) -> type.equals(StoreUser.TYPE));
     var _ = file.update(user.store.census, user.survey(), StoreUser.nextMicros());
     work.accept(user);
     Census.Report last = user.survey();
