@@ -72,7 +72,7 @@ class RollingUpgradeIT {
       assertThat(node("a").admin().awaitRows("/workers", _ -> true).toString())
           .doesNotContain("\"node\":\"a\"", "\"node\":\"b\"");
       int beforeSwitch = writer.lines().size();
-      replace(lab, "c", writer);
+      replace(lab, "c", writer, "states reachable");
       awaitWrites(writer, BUSY);
       var waits = numbers(writer.lines().stream().skip(beforeSwitch).toList(), "waited");
       System.out.printf(
@@ -89,6 +89,7 @@ class RollingUpgradeIT {
       assertThat(admin.send(add(LOST), "{\"number\":2}").body()).contains("cannot be reached");
       admin.json("DELETE /workers/" + LOST.replace("/", "%2F"), "");
       admin.json(add(LOST), "{\"number\":3}");
+      awaitHealthy();
     }
   }
 
@@ -131,11 +132,11 @@ class RollingUpgradeIT {
     return admin.json("POST /names/" + path + "/call?type=ledger.Read", "").toString();
   }
 
-  private void replace(Lab lab, String name, Jvm writer) throws Exception {
+  private void replace(Lab lab, String name, Jvm writer, String... failing) throws Exception {
     awaitWrites(writer, BUSY);
     node(name).jvm().stop();
     start(lab, Build.current(), name);
-    awaitHealthy();
+    awaitHealthy(failing);
   }
 
   /** Returns the kept states. */
@@ -200,7 +201,8 @@ class RollingUpgradeIT {
     return Objects.requireNonNull(nodes.get(name));
   }
 
-  private void awaitHealthy() throws IOException {
+  /** Waits until {@code doctor} reports exactly these checks as failing. */
+  private void awaitHealthy(String... failing) throws IOException {
     for (var node : nodes.values()) {
       node.awaitReady();
     }
@@ -208,7 +210,13 @@ class RollingUpgradeIT {
       node.admin().awaitRows("/nodes", others -> others.size() == NODES.size() - 1);
       node.admin()
           .awaitRows(
-              "/doctor", checks -> checks.stream().allMatch(it -> it.get("ok").getAsBoolean()));
+              "/doctor",
+              checks ->
+                  checks.stream()
+                      .filter(it -> !it.get("ok").getAsBoolean())
+                      .map(it -> it.get("name").getAsString())
+                      .toList()
+                      .equals(List.of(failing)));
     }
   }
 
