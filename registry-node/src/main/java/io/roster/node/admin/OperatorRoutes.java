@@ -10,7 +10,6 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
-import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
@@ -49,11 +48,13 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     routes.post("/undrain", _ -> undrain());
     routes.post("/accept-loss", _ -> acceptLoss());
     routes.post("/workers/{name}", this::startWorker);
-    routes.delete("/workers/{name}", it -> isFrozen() ? Answer.conflict(FROZEN) : stopWorker(it));
+    routes.delete(
+        "/workers/{name}",
+        it -> parts.fleet().isFrozen() ? Answer.conflict(FROZEN) : stopWorker(it));
     routes.get("/kept-states/{worker}/{id}", this::readState);
     routes.delete(
         "/kept-states/{worker}/{id}",
-        it -> isFrozen() ? Answer.conflict(FROZEN) : discardState(it));
+        it -> parts.fleet().isFrozen() ? Answer.conflict(FROZEN) : discardState(it));
   }
 
   private Object examine(LiveView view, NodeScans scans) {
@@ -63,7 +64,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     if (parts.fleet().storeStatus().isEmpty()) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
     }
-    if (isFrozen()) {
+    if (parts.fleet().isFrozen()) {
       checks.add(new NodeView.Check("not frozen", false, FROZEN));
     }
     parts
@@ -85,10 +86,6 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     } catch (IllegalStateException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));
     }
-  }
-
-  private boolean isFrozen() {
-    return parts.fleet().exportAccess().filter(ExportAccess::isFrozen).isPresent();
   }
 
   private Object call(Request request) {

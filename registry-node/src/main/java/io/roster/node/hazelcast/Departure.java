@@ -28,14 +28,10 @@ final class Departure {
 
   /** Waits until the member has passed on what it saved in a merge. Returns why it has not. */
   static Optional<String> awaitMerge(IntSupplier unjoined, Ticker ticker) {
-    BooleanSupplier isOver =
-        () -> {
-          if (unjoined.getAsInt() > 0) {
-            Uninterruptibles.sleepUninterruptibly(POLL);
-          }
-          return unjoined.getAsInt() == 0;
-        };
-    return await(isOver, () -> List.of(unjoined.getAsInt()), ticker)
+    return await(
+            () -> holdsSoon(() -> unjoined.getAsInt() == 0),
+            () -> List.of(unjoined.getAsInt()),
+            ticker)
         .map(why -> gaveUp(unjoined.getAsInt(), why));
   }
 
@@ -44,19 +40,20 @@ final class Departure {
    * Returns why it has given up.
    */
   static Optional<String> awaitHeir(Supplier<List<NodeName>> unjoined, Ticker ticker) {
-    BooleanSupplier isOver =
-        () -> {
-          if (!unjoined.get().isEmpty()) {
-            Uninterruptibles.sleepUninterruptibly(POLL);
-          }
-          return unjoined.get().isEmpty();
-        };
-    return await(isOver, List::of, ticker)
+    return await(() -> holdsSoon(() -> unjoined.get().isEmpty()), List::of, ticker)
         .map(
             _ ->
                 gaveUp(
                     MemoryPartitions.COUNT,
                     "none of the nodes %s has joined it in Hazelcast".formatted(unjoined.get())));
+  }
+
+  /** Whether the condition is true now, or after one pause. */
+  private static boolean holdsSoon(BooleanSupplier condition) {
+    if (!condition.getAsBoolean()) {
+      Uninterruptibles.sleepUninterruptibly(POLL);
+    }
+    return condition.getAsBoolean();
   }
 
   private static String gaveUp(int partitions, String why) {

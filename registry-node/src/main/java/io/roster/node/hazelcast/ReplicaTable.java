@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Address;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.partition.IPartition;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -12,9 +13,6 @@ import java.util.stream.Stream;
 /** A member's partition table, through Hazelcast's internal API. Works while it shuts down. */
 record ReplicaTable(Node node) {
 
-  /** The owner and two backups. The table lists further replicas, which hold no data. */
-  private static final int COPIES = 3;
-
   /** The members of all replicas of all partitions. A failed migration changes none. */
   List<Optional<Address>> replicas() {
     return Stream.of(node.getPartitionService().getInternalPartitions())
@@ -22,12 +20,13 @@ record ReplicaTable(Node node) {
         .toList();
   }
 
-  /** The number of partitions of which this member has a copy. */
+  /** The number of partitions of which this member has a copy. Further replicas hold no data. */
   int held() {
     var self = Optional.of(node.getThisAddress());
     return (int)
         Stream.of(node.getPartitionService().getInternalPartitions())
-            .filter(partition -> replicas(partition, COPIES).anyMatch(self::equals))
+            .filter(
+                partition -> replicas(partition, MemoryPartitions.COPIES).anyMatch(self::equals))
             .count();
   }
 

@@ -10,7 +10,6 @@ import io.roster.net.membership.MemberState;
 import io.roster.node.admin.picture.AdminFrame.Load;
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
@@ -270,7 +269,7 @@ public final class ClusterPicture {
     readMillis = now;
     int stuck = (int) missing.values().stream().filter(at -> now - at > START_MILLIS).count();
     int moving = chronicle.hasRecentMoves(now) ? misplaced(sample) : 0;
-    boolean isFrozen = parts.fleet().exportAccess().filter(ExportAccess::isFrozen).isPresent();
+    boolean isFrozen = parts.fleet().isFrozen();
     return new Findings.Workers(
         runningOn, idle, stuck, unreachable, moving, cannotStart, states, isFrozen);
   }

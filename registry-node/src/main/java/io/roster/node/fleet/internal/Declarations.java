@@ -56,7 +56,7 @@ final class Declarations {
 
   private void declare(
       ProcessName name, String type, ByteString args, CompletableFuture<WorkerStart> result) {
-    Optional<String> refusal = host.cutOff().or(() -> host.refuseChange(0, 1));
+    Optional<String> refusal = host.node.side.cutOff().or(() -> host.refuseChange(0, 1));
     if (refusal.isPresent()) {
       refuseIfNew(name, refusal.get(), result);
       return;

@@ -72,7 +72,7 @@ public final class ExportAccess {
       if (missing.isEmpty() && state.equals(host.freeze.state())) {
         return new Agreement(state.stamp(), state.isOn(), nodes);
       }
-      Optional<String> cutOff = host.cutOff();
+      Optional<String> cutOff = host.node.side.cutOff();
       if (cutOff.isPresent()) {
         throw new IllegalStateException(cutOff.get());
       }

@@ -105,6 +105,11 @@ public interface NodeFleet extends Fleet {
   /** For exports and imports. Empty while nodes of an earlier version may run the workers. */
   Optional<ExportAccess> exportAccess();
 
+  /** Whether an export has frozen the cluster. */
+  default boolean isFrozen() {
+    return exportAccess().filter(ExportAccess::isFrozen).isPresent();
+  }
+
   /** Present while nodes of an older version have the workers, or might. */
   Optional<Upgrade> upgrade();
 

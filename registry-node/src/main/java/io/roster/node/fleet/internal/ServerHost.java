@@ -158,11 +158,6 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
    */
   abstract void proceed(Object item);
 
-  @Override
-  public Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
-    return Optional.empty();
-  }
-
   /** {@link #handled} has grown. {@code stop} is the reason if the handler wants to exit. */
   abstract void onHandled(@Nullable ExitReason stop);
 

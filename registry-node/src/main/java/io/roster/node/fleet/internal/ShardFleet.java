@@ -246,7 +246,7 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public boolean stop(ProcessName name) {
     host.freeze.requireOff("stop worker " + name);
-    Optional<String> obstacle = host.cutOff().or(host::certainOutage);
+    Optional<String> obstacle = host.node.side.cutOff().or(host::certainOutage);
     if (obstacle.isPresent()) {
       throw new IllegalStateException("cannot stop worker " + name + ": " + obstacle.get());
     }

@@ -288,14 +288,6 @@ final class ShardHost implements ShardNode.Host {
     return outage;
   }
 
-  /** Why this node cannot start or stop workers, if that is because of a split. */
-  Optional<String> cutOff() {
-    return node.side.standing() == Standing.OUTSIDE
-        ? Optional.of(
-            "node %s is cut off from the nodes that run the workers".formatted(runtime.self))
-        : Optional.empty();
-  }
-
   /** Like {@link #outage}, but only if a request to the database has failed or hangs. */
   Optional<String> certainOutage() {
     return node.side.isStoreAway() && store.problem().isPresent()

@@ -103,13 +103,8 @@ public final class Shard {
     if (epoch != lease.epoch() || !takesParcels()) {
       return false;
     }
-    if (parcel.type().isEmpty() || parcel.type().equals(lease.type())) {
+    if (!failIfOtherType(parcel, lease.type())) {
       dispatch(parcel);
-    } else {
-      parcel.fail(
-          new CallFailure.NotSent(
-              "expected worker %s to have type %s, got: %s"
-                  .formatted(parcel.worker(), parcel.type(), lease.type())));
     }
     return true;
   }
@@ -136,6 +131,18 @@ public final class Shard {
       }
     }
     slot.take(parcel);
+  }
+
+  /** Fails a parcel that expects another type than its worker has. Returns whether it did. */
+  public static boolean failIfOtherType(Parcel parcel, String type) {
+    if (parcel.type().isEmpty() || parcel.type().equals(type)) {
+      return false;
+    }
+    parcel.fail(
+        new CallFailure.NotSent(
+            "expected worker %s to have type %s, got: %s"
+                .formatted(parcel.worker(), parcel.type(), type)));
+    return true;
   }
 
   public static CallFailure.NotSent cannotStart(ProcessName worker, String reason) {

@@ -99,6 +99,14 @@ public final class WorkingSide {
     return standing;
   }
 
+  /** The reason for refusals, while another side of a split works. */
+  public Optional<String> cutOff() {
+    return standing == Standing.OUTSIDE
+        ? Optional.of(
+            "node %s is cut off from the nodes that run the workers".formatted(node.self.name()))
+        : Optional.empty();
+  }
+
   public Set<NodeId> nodes() {
     return nodes;
   }
@@ -302,10 +310,7 @@ public final class WorkingSide {
         node.abandon(Slot.REPLACED); // without the store, it would never learn of the new side
       }
       standing = Standing.OUTSIDE;
-      router.refuse(
-          new CallFailure.NotSent(
-              "node %s is cut off from the nodes that run the workers"
-                  .formatted(node.self.name())));
+      router.refuse(new CallFailure.NotSent(cutOff().orElseThrow()));
     } else {
       standing = contains(node.self) ? Standing.WORKING : Standing.JOINING;
       router.refuse(null);

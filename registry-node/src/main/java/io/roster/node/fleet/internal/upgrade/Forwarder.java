@@ -194,11 +194,7 @@ final class Forwarder {
   }
 
   private boolean deliver(DesiredWorker entry, Parcel parcel) {
-    if (!parcel.type().isEmpty() && !parcel.type().equals(entry.workerType())) {
-      parcel.fail(
-          new CallFailure.NotSent(
-              "expected worker %s to have type %s, got: %s"
-                  .formatted(entry.name(), parcel.type(), entry.workerType())));
+    if (Shard.failIfOtherType(parcel, entry.workerType())) {
       return true;
     }
     Optional<Pid> process = processOf(entry.name());
