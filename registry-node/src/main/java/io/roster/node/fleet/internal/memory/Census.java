@@ -99,7 +99,10 @@ public final class Census {
   private Kind foundingKind = Kind.FOUND;
   private long waitingSinceMicros;
 
-  /** {@code knowsShards} tells whether this node has heard of a store that had workers. */
+  /**
+   * {@code knowsShards} returns whether this node knows a shard that a store has opened or
+   * declared.
+   */
   Census(MemoryPartitions partitions, BooleanSupplier knowsShards) {
     this.knowsShards = knowsShards;
     this.partitions = partitions;

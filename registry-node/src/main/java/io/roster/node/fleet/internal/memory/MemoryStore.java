@@ -53,7 +53,7 @@ public final class MemoryStore implements WorkerStore {
   private final MemoryPartitions partitions;
   private final Supplier<Collection<Header>> known;
 
-  /** {@code known} returns the headers that this node has heard of, which outlast a partition. */
+  /** {@code known} returns this node's cached headers. They replace those of a lost partition. */
   public MemoryStore(MemoryPartitions partitions, Supplier<Collection<Header>> known) {
     this.partitions = partitions;
     this.known = known;

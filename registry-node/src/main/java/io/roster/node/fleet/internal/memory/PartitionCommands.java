@@ -148,7 +148,7 @@ final class PartitionCommands {
     }
   }
 
-  /** Frees rows without a state. Only a partition that is not whole needs them for ever. */
+  /** Deletes expired rows without a state. A lost partition keeps them, as proof of deletions. */
   private void purge() {
     while (copy.mark.getWhole() && !copy.erased.isEmpty()) {
       String oldest = copy.erased.getFirst();
@@ -216,7 +216,7 @@ final class PartitionCommands {
 
   private void release(ShardHeader lease) {
     ShardHeader stored = copy.headers.get(Keys.shard(lease));
-    // The nodes remember a lease that this copy has lost, and would wait for its owner for ever.
+    // Nodes cache leases that this copy has lost. Without a release, they wait indefinitely.
     boolean isLost =
         writes.mayRestore(lease) && (stored == null || stored.getEpoch() < lease.getEpoch());
     if (isLost || lease.equals(stored)) {

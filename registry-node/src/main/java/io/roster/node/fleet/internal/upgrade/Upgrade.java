@@ -405,7 +405,9 @@ public final class Upgrade {
     forwarder.tick();
   }
 
-  /** Returns whether the peer is an old node that must not hear of this node's store. */
+  /**
+   * Returns whether the peer is an old node, which must not receive the id of this node's store.
+   */
   public boolean onLinkUp(NodeId peer) {
     if (!mayRun) {
       host.part().execute(() -> list.greet(peer));
