@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.NodeName;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.spring.TallyApplication.Requests;
@@ -17,8 +18,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,8 +51,9 @@ class ApplicationsIT {
     var b = start("roster.name=b", seed(a));
     var client =
         start("roster.client.addresses=" + HostPort.of(b.getBean(RosterNode.class).linkAddress()));
-    var onA = idOfAWorkerOn("a", b);
-    var onB = idOfAWorkerOn("b", a);
+    // Once b runs a worker, its ring has both nodes. Until then, a also runs b's share.
+    var onB = idOfAWorkerOn("b", a, b);
+    var onA = idOfAWorkerOn("a", b, b);
 
     assertThat(get(client, "/count/" + onA)).endsWith("2");
     assertThat(get(client, "/count/" + onB)).endsWith("2");
@@ -90,13 +93,19 @@ class ApplicationsIT {
     assertThat(get(old, "/actuator/health/roster")).contains("DOWN", "has replaced this node");
   }
 
-  /** The worker has had one call. */
-  private String idOfAWorkerOn(String node, ConfigurableApplicationContext caller) {
-    return IntStream.range(0, 1000)
-        .mapToObj(i -> node + i)
-        .filter(id -> get(caller, "/count/" + id).equals(node + "1"))
-        .findFirst()
-        .orElseThrow();
+  /** The worker has had one call, and the observer's ring keeps it on that node. */
+  private String idOfAWorkerOn(
+      String node, ConfigurableApplicationContext caller, ConfigurableApplicationContext observer) {
+    var fleet = observer.getBean(RosterNode.class).fleet();
+    var place = Optional.of(new NodeName(node));
+    var next = new AtomicInteger();
+    return await()
+        .atMost(PATIENCE)
+        .until(
+            () -> node + next.getAndIncrement(),
+            id ->
+                fleet.placeOf("tally/" + id).equals(place)
+                    && get(caller, "/count/" + id).equals(node + "1"));
   }
 
   private ConfigurableApplicationContext start(String... properties) {
