@@ -1,5 +1,7 @@
 package io.roster.worker;
 
+import java.util.List;
+
 /** Access to workers by id or name. Nodes, clients and the contexts of workers implement it. */
 public interface Workers {
 
@@ -18,4 +20,30 @@ public interface Workers {
    *     or name: see {@link WorkerType#nameOf}
    */
   <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id);
+
+  /**
+   * Whether the id has a stored state, or the name is declared with this type. Like {@link #ids}
+   * and {@link #idsTagged}, it reads the store on the caller's thread, and starts no worker.
+   *
+   * @throws IllegalStateException if the store does not answer
+   */
+  default boolean exists(WorkerType<?, ?, ?> type, String id) {
+    throw new UnsupportedOperationException("expected a node or a client, got: " + this);
+  }
+
+  /**
+   * One page of the stored ids that begin with {@code prefix}, in the order of their UTF-8 bytes.
+   *
+   * @param type from {@link WorkerType#perId}
+   * @param after the last id of the previous page; empty for the first page
+   * @param limit 1 to 10,000. A shorter page is the last
+   */
+  default List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    throw new UnsupportedOperationException("expected a node or a client, got: " + this);
+  }
+
+  /** Like {@link #ids}, for the ids whose stored state has a {@link WorkerType#withTags tag}. */
+  default List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    throw new UnsupportedOperationException("expected a node or a client, got: " + this);
+  }
 }

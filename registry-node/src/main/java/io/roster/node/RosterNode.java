@@ -257,6 +257,21 @@ public final class RosterNode implements Workers, AutoCloseable {
     return fleet().worker(type, id);
   }
 
+  @Override
+  public boolean exists(WorkerType<?, ?, ?> type, String id) {
+    return fleet().exists(type, id);
+  }
+
+  @Override
+  public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    return fleet().ids(type, prefix, after, limit);
+  }
+
+  @Override
+  public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    return fleet().idsTagged(type, tag, after, limit);
+  }
+
   /** The workers of the cluster. */
   public Fleet fleet() {
     return services.fleet();

@@ -16,6 +16,7 @@ import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
+import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.groups.wire.Publication;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,12 +39,14 @@ public final class Topics {
   private final ProcessSystem system;
   private final Transport transport;
   private final MessageTypes types;
+  private final PublicationTap tap;
   private final DuplicateRegistry<String, Boolean> subscribers;
 
   private Topics(ProcessSystem system, Transport transport, MessageTypes types) {
     this.system = system;
     this.transport = transport;
     this.types = types;
+    this.tap = PublicationTap.of(system);
     this.subscribers = new DuplicateRegistry<>(system);
   }
 
@@ -97,24 +100,27 @@ public final class Topics {
 
   private PublishResult broadcast(String topic, Object message, Pid except) {
     var _ = new ProcessName(topic);
-    Frame frame;
+    Publication publication;
     try {
       var encoded = types.encode(message);
-      frame =
-          new Frame(
-              Feature.TOPICS, new Publication(topic, encoded.type(), encoded.value()).encode());
+      publication = new Publication(topic, encoded.type(), encoded.value());
     } catch (CodecException e) {
       return new PublishResult.NotEncodable(String.valueOf(e.getMessage()));
     }
     var lane = Lane.data(system.self().serial());
     var result = new AtomicReference<PublishResult>(new PublishResult.Published());
     // A worker delays all its output until its state is stored.
-    system.sendsThrough().orElse(Runnable::run).execute(() -> result.set(sendToPeers(lane, frame)));
+    system
+        .sendsThrough()
+        .orElse(Runnable::run)
+        .execute(() -> result.set(sendToPeers(lane, publication)));
     var _ = subscribers.publish(topic, message, except);
     return result.get();
   }
 
-  private PublishResult sendToPeers(Lane lane, Frame frame) {
+  private PublishResult sendToPeers(Lane lane, Publication publication) {
+    tap.onPublished(publication);
+    var frame = new Frame(Feature.TOPICS, publication.encode());
     var missed = new HashMap<NodeName, Sent>();
     for (NodeId peer : transport.peers()) {
       Sent sent = transport.send(peer.name(), lane, frame);
