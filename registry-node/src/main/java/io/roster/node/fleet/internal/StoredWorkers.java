@@ -128,7 +128,7 @@ final class StoredWorkers implements KeptStates {
     Map<String, Long> counts =
         host.upgrading().isPresent() ? Map.of() : read(WorkerStore::counts, Map.of());
     for (String type : counts.keySet()) {
-      for (var row : read(store -> store.scan(type, after, limit), List.<WorkerStore.Listed>of())) {
+      for (var row : living(type, after, limit)) {
         page.put(row.name().value(), viewOfId(type, row.name(), row.generation()));
       }
     }
@@ -136,6 +136,26 @@ final class StoredWorkers implements KeptStates {
         .filter(worker -> BY_BYTES.compare(worker.name().value(), after) > 0)
         .forEach(worker -> page.put(worker.name().value(), worker));
     return page.values().stream().limit(limit).toList();
+  }
+
+  /**
+   * Reads on past deleted workers, until it has at least {@code limit} others or there are none.
+   */
+  private List<WorkerStore.Listed> living(String type, String after, int limit) {
+    var living = new ArrayList<WorkerStore.Listed>();
+    String last = after;
+    for (int size = limit; ; size = Math.max(limit, WorkerStore.BATCH_MAX)) {
+      List<WorkerStore.Listed> rows = scan(type, last, size);
+      rows.stream().filter(row -> !row.isDeleted()).forEach(living::add);
+      if (rows.size() < size || living.size() >= limit) {
+        return living;
+      }
+      last = rows.getLast().name().value();
+    }
+  }
+
+  private List<WorkerStore.Listed> scan(String type, String after, int limit) {
+    return read(store -> store.scan(type, after, limit), List.of());
   }
 
   List<WorkerView> active(Predicate<ProcessName> isWantedId) {

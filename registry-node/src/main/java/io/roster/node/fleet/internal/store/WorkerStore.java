@@ -2,6 +2,8 @@ package io.roster.node.fleet.internal.store;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,21 @@ public interface WorkerStore {
 
     /** Precedes all others. */
     public static final Due START = new Due(0, "");
+
+    public static final Comparator<Due> ORDER =
+        Comparator.comparingLong(Due::millis).thenComparing(Due::name, RowIndex.NAME_ORDER);
+
+    /** The start of {@code sorted}, as far as {@link WorkerStore#due} returns it. */
+    public static List<Due> page(Iterable<Due> sorted, long untilMillis, int limit) {
+      var page = new ArrayList<Due>();
+      for (Due next : sorted) {
+        if (page.size() >= limit || (!page.isEmpty() && page.getLast().millis > untilMillis)) {
+          break;
+        }
+        page.add(next);
+      }
+      return page;
+    }
   }
 
   /** The number of shards of each type with ids. It never changes. */
