@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.options.Cookie;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Which nodes a client tries, and which connection a request takes. */
@@ -33,6 +35,13 @@ class ClientConnectionTest {
   private final List<ClientDialer.Listener> dials = new ArrayList<>();
   private final List<Runnable> timers = new ArrayList<>();
   private final List<NodeId> closed = new ArrayList<>();
+  private final ProcessSystem system =
+      ProcessSystem.builder(node("test")).timers(this::later).build();
+
+  @AfterEach
+  void stop() {
+    system.close();
+  }
 
   @Test
   void an_unresponsive_node_does_not_delay_the_next_dial() {
@@ -152,11 +161,10 @@ class ClientConnectionTest {
         IntStream.rangeClosed(1, nodes)
             .mapToObj(i -> new InetSocketAddress(InetAddress.getLoopbackAddress(), i));
     return new ClientConnection(
-        "test",
+        system,
         addresses.toList(),
         true,
         new Dialer(),
-        this::later,
         LinkOptions.of("test", Cookie.of("0123456789abcdef")));
   }
 

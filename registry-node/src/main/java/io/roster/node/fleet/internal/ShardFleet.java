@@ -27,6 +27,8 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.upgrade.FleetRequest;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.text.Words;
+import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -184,6 +186,12 @@ public final class ShardFleet implements NodeFleet {
     var result = new CallerFuture<T>();
     var _ = woken.thenAccept(value -> result.complete(() -> value));
     return result.cancelling(() -> woken.cancel(false));
+  }
+
+  @Override
+  public <T> TopicSubscription subscribe(
+      String topic, Class<T> type, Consumer<? super T> callback) {
+    return Toolbox.of(runtime.system).topics().subscribe(topic, type, callback);
   }
 
   // Starts and stops
