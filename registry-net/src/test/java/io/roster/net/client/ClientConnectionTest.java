@@ -9,6 +9,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.ClientDialer;
@@ -19,6 +20,7 @@ import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
 import io.roster.net.wire.WireException;
+import io.roster.worker.TopicSubscription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -145,6 +147,70 @@ class ClientConnectionTest {
     }
   }
 
+  @Test
+  void a_new_connection_subscribes_to_the_open_topics_before_it_sends_the_waiting_calls() {
+    try (var connection = connection(1)) {
+      var a = new Line("a");
+      var _ = call(connection, "waiting");
+      var _ = listen(connection, "open", new ArrayList<>());
+      listen(connection, "closed", new ArrayList<>()).close();
+
+      dials.get(0).onOpen(a);
+
+      assertThat(a.operations).hasSize(2);
+      assertThat(a.operations.getFirst())
+          .isEqualTo(new Operation.Listen(new ProcessName("open"), true));
+    }
+  }
+
+  @Test
+  void a_subscription_that_met_a_full_buffer_on_a_new_connection_is_sent_again() {
+    try (var connection = connection(1)) {
+      var a = new Line("a");
+      var _ = listen(connection, "news", new ArrayList<>());
+      a.isFull = true;
+      dials.get(0).onOpen(a);
+      a.isFull = false;
+
+      timers.removeLast().run();
+
+      assertThat(a.operations).containsExactly(new Operation.Listen(new ProcessName("news"), true));
+    }
+  }
+
+  @Test
+  void a_publication_that_two_entry_nodes_forward_arrives_once() {
+    try (var connection = connection(2)) {
+      var serials = new ArrayList<Long>();
+      var _ = listen(connection, "news", serials);
+      dials.get(0).onOpen(new Line("a"));
+      var _ = call(connection, "slow");
+      respond(0, 0, published("x", 2));
+      respond(0, 0, published("x", 1));
+      respond(0, 0, new Result.Leaving());
+      dials.get(1).onOpen(new Line("b"));
+
+      respond(1, 0, published("x", 2));
+      respond(0, 0, published("x", 3));
+      respond(1, 0, published("x", 3));
+      respond(1, 0, published("y", 1));
+      respond(1, 0, published("older", 0));
+
+      assertThat(serials).containsExactly(2L, 1L, 3L, 1L, 0L);
+    }
+  }
+
+  private static Result published(String origin, long serial) {
+    return new Result.Published("news", "text", ByteString.EMPTY, node(origin), serial);
+  }
+
+  private TopicSubscription listen(ClientConnection connection, String topic, List<Long> serials) {
+    var listeners = TopicListeners.of(system);
+    TopicListeners.Listener listener = publication -> serials.add(publication.serial());
+    listeners.add(topic, listener);
+    return connection.topics.subscribe(topic, () -> listeners.remove(topic, listener));
+  }
+
   /** Requests are numbered from 1. */
   private static CompletableFuture<Result> call(ClientConnection connection, String name) {
     var to = new Recipient.Global(new ProcessName(name));
@@ -192,6 +258,8 @@ class ClientConnectionTest {
   private final class Line implements ClientDialer.NodeConnection {
     private final NodeId node;
     private final List<Long> requests = new ArrayList<>();
+    private final List<Operation> operations = new ArrayList<>();
+    private boolean isFull;
 
     Line(String name) {
       this.node = ClientConnectionTest.node(name);
@@ -204,8 +272,13 @@ class ClientConnectionTest {
 
     @Override
     public Sent send(ByteString payload) {
+      if (isFull) {
+        return new Sent.Overloaded(1);
+      }
       try {
-        requests.add(ClientWire.decodeRequest(payload).id());
+        var request = ClientWire.decodeRequest(payload);
+        requests.add(request.id());
+        operations.add(request.operation());
       } catch (WireException e) {
         throw new AssertionError(e);
       }

@@ -43,10 +43,10 @@ final class ClientFeed implements TopicListeners.Listener {
     topics.clear();
   }
 
-  /** Unlike a reply, a publication that does not fit leaves the connection open. */
+  /** A reply that does not fit closes the connection, so publications leave room for replies. */
   @Override
   public void onPublished(Result.Published publication) {
-    Sent sent = session.send(ClientWire.encode(new Response(0, publication)));
+    Sent sent = session.sendLeavingRoom(ClientWire.encode(new Response(0, publication)));
     if (sent instanceof Sent.Overloaded) {
       listeners.warn(
           publication.topic(), "dropped a publication: the send buffer of a client is full", null);

@@ -1,7 +1,6 @@
 package io.roster.net.internal.topic;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
@@ -34,7 +33,6 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
   private final MessageTypes types;
   private final Class<T> type;
   private final Consumer<? super T> callback;
-  private final ThreadFactory threads = ContextLoader.current().threads(THREADS);
 
   /** Held from the last check of {@link #isClosed} until the callback has returned. */
   private final ReentrantLock calling = new ReentrantLock();
@@ -93,7 +91,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
     queue.add(next);
     bytes += next.bytes;
     if (!hasThread) {
-      threads.newThread(this::drain).start();
+      THREADS.newThread(() -> listeners.system.guarded("subscriber", this::drain)).start();
       hasThread = true;
     }
     return true;
