@@ -96,7 +96,8 @@ class CallbackSubscriptionTest {
 
   @ParameterizedTest
   @CsvSource({"0, 10000", "1048576, 16"})
-  void a_full_queue_drops_publications_with_a_rate_limited_warning(int bytes, int fit) throws Exception {
+  void a_full_queue_drops_publications_with_a_rate_limited_warning(int bytes, int fit)
+      throws Exception {
     var log = (Logger) LoggerFactory.getLogger(TopicListeners.class);
     var lines = new ListAppender<ILoggingEvent>();
     lines.start();
