@@ -92,13 +92,12 @@ public final class RowIndex {
 
   /** See {@link WorkerStore#due}. */
   public List<Due> due(Set<String> types, Due after, long untilMillis, int limit) {
-    var found = new ArrayList<Due>();
+    var found = new TreeSet<>(Due.ORDER);
     for (String type : types) {
       NavigableSet<Due> times = dueByType.get(type);
       Set<Due> later = times == null ? Set.of() : times.tailSet(after, false);
       found.addAll(Due.page(later, untilMillis, limit));
     }
-    found.sort(Due.ORDER);
     return Due.page(found, untilMillis, limit);
   }
 

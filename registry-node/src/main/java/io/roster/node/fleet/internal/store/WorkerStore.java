@@ -35,12 +35,7 @@ public interface WorkerStore {
    *
    * @param isDeleted see {@link RowBytes#isDeleted}
    */
-  record Listed(ProcessName name, long generation, boolean isDeleted) {
-
-    public Listed(ProcessName name, long generation) {
-      this(name, generation, false);
-    }
-  }
+  record Listed(ProcessName name, long generation, boolean isDeleted) {}
 
   /** An id with the {@linkplain RowBytes#dueMillis time} at which it has to run. */
   record Due(long millis, String name) {
@@ -119,20 +114,15 @@ public interface WorkerStore {
   /**
    * The ids of these types that follow {@code after}, in the order of their times and then of their
    * names' UTF-8 bytes. The list ends at {@code limit}, or with the first id that is due later than
-   * {@code untilMillis}. The time does not depend on the number of workers.
+   * {@code untilMillis}, which it includes. The time does not depend on the number of workers.
    */
-  default List<Due> due(Set<String> types, Due after, long untilMillis, int limit)
-      throws StoreException {
-    return List.of();
-  }
+  List<Due> due(Set<String> types, Due after, long untilMillis, int limit) throws StoreException;
 
   /**
    * Like {@link #scan}, for the workers of any type and kind whose rows have a {@linkplain
    * RowBytes#labels label}.
    */
-  default List<ProcessName> labelled(String label, String after, int limit) throws StoreException {
-    return List.of();
-  }
+  List<ProcessName> labelled(String label, String after, int limit) throws StoreException;
 
   /** Whether the worker has a state and is not {@linkplain RowBytes#isDeleted deleted}. */
   boolean exists(String type, ProcessName name) throws StoreException;
