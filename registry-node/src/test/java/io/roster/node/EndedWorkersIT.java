@@ -3,7 +3,6 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
@@ -62,10 +61,10 @@ class EndedWorkersIT {
                 type)) {
       for (int i = 0; i < 10; i++) {
         var name = new ProcessName("job" + i);
-        Pid pid = ((WorkerStart.Started) a.fleet().start(name, "job", ARGUMENT)).pid();
+        var _ = a.fleet().start(name, "job", ARGUMENT).orElseThrow();
         await().atMost(TIMEOUT).until(() -> b.fleet().isDesired(name));
         if (i % 2 == 0) {
-          a.system().send(pid, new End());
+          a.worker(type, name.value()).cast(new End(), TIMEOUT).orElseThrow();
         } else {
           b.fleet().stop(name);
         }

@@ -56,9 +56,13 @@ class TracingIT {
 
       TELEMETRY.clearSpans();
       var _ = client.call(ClientTarget.global("nobody"), CounterModule.Get::new, TIMEOUT);
-      assertThat(TELEMETRY.getSpans())
-          .extracting(span -> span.getStatus().getStatusCode())
-          .containsExactly(StatusCode.ERROR, StatusCode.ERROR);
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(TELEMETRY.getSpans())
+                      .extracting(span -> span.getStatus().getStatusCode())
+                      .containsExactly(StatusCode.ERROR, StatusCode.ERROR));
     }
   }
 

@@ -3,6 +3,7 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Via;
 import io.roster.core.server.CallResult;
@@ -107,9 +108,15 @@ class WorkerSurvivalIT {
       node.fleet().start(name, CounterModule.WORKER, new CounterModule.Count(7)).orElseThrow();
       assertThat(add(node, name, 1)).isEqualTo(replied(8));
     }
-    var there = names.stream().filter(name -> isOwner(node, name, "failing")).toList();
-    assertThat(there).isNotEmpty();
-    return there;
+    // A worker that has started before the ring had all nodes moves a second later.
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                names.stream().anyMatch(name -> isOwner(node, name, "failing"))
+                    && node.fleet().workers().stream()
+                        .allMatch(it -> it.pid().map(Pid::nodeName).equals(it.belongsOn())));
+    return names.stream().filter(name -> isOwner(node, name, "failing")).toList();
   }
 
   private static void awaitOwners(RosterNode asked, List<ProcessName> workers, String... nodes) {

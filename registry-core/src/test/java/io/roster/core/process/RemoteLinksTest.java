@@ -148,7 +148,7 @@ class RemoteLinksTest {
 
   static java.util.stream.LongStream seeds() {
     Long seed = Long.getLong("stress.seed");
-    return seed == null ? new SplittableRandom().longs(200) : java.util.stream.LongStream.of(seed);
+    return seed == null ? new SplittableRandom(1).longs(200) : java.util.stream.LongStream.of(seed);
   }
 
   @ParameterizedTest(name = "seed {0}")

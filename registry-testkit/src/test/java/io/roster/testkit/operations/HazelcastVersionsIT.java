@@ -69,8 +69,11 @@ class HazelcastVersionsIT {
 
     assertThat(add(a)).isEqualTo(2);
     Pid owner = register(a, "during");
-    assertThat(run(oldB, "doctor"))
-        .containsPattern("versions equal +WRONG +Hazelcast 5.7 on b; 5.8 on a");
+    eventually()
+        .untilAsserted(
+            () ->
+                assertThat(run(oldB, "doctor"))
+                    .containsPattern("versions equal +WRONG +Hazelcast 5.7 on b; 5.8 on a"));
 
     oldB.leave();
     assertThat(a.view().readiness().failing()).doesNotContain("arbiter");

@@ -14,6 +14,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
+import io.roster.core.identity.Pid;
+import io.roster.node.RosterNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.util.List;
@@ -48,7 +51,7 @@ class StoredWorkersIT {
 
     eventually().until(() -> run(a, "members").contains("2 workers running, 1,003 idle"));
     assertThat(metric(a, "roster_workers", "running")).isEqualTo(2);
-    assertThat(metric(a, "roster_names")).isEqualTo(2);
+    eventually().until(() -> metric(a, "roster_names"), names -> names == 2);
     assertThat(metric(a, "roster_store_up")).isEqualTo(1);
     assertThat(metric(a, "roster_store_working")).isEqualTo(1);
     eventually()
@@ -91,10 +94,14 @@ class StoredWorkersIT {
     }
     use(a, BUSY, 2_500);
     eventually().until(() -> run(a, "members").endsWith("2 nodes are up, 2,500 workers running"));
-    var picture = JsonParser.parseString(get(a, "/picture")).getAsJsonObject();
-    var drawn = picture.getAsJsonObject("changes").getAsJsonObject("changed").get("workers");
-    assertThat(drawn.getAsJsonObject().size()).isBetween(500, 1_000);
+    eventually().untilAsserted(() -> assertThat(workersInPicture(a)).isBetween(500, 1_000));
     eventually().until(() -> metric(b, "roster_workers", "running") > 0);
+    // Workers that are moving to b when it crashes would count as restarted.
+    eventually()
+        .until(
+            () ->
+                a.fleet().workers().stream()
+                    .allMatch(it -> it.pid().map(Pid::nodeName).equals(it.belongsOn())));
 
     b.crash();
     eventually().until(() -> a.view().verdict().line().matches("b is dead;.* running, .* idle"));
@@ -105,6 +112,13 @@ class StoredWorkersIT {
         .until(
             () -> a.view().verdict().line(),
             line -> line.matches("b is dead, .* restarted elsewhere;.* 2,500 workers running"));
+  }
+
+  /** The node reuses its sample of the workers for up to five seconds. */
+  private static int workersInPicture(RosterNode node) throws IOException {
+    var picture = JsonParser.parseString(get(node, "/picture")).getAsJsonObject();
+    var tables = picture.getAsJsonObject("changes").getAsJsonObject("changed");
+    return tables.has("workers") ? tables.getAsJsonObject("workers").size() : 0;
   }
 
   @Test

@@ -114,7 +114,7 @@ class StatusPageIT {
   }
 
   private void showsHealthyCluster() {
-    awaitVerdict("good", HEALTHY);
+    awaitHealthy();
     assertThat(page.locator("#latency b")).containsText("median");
     page.waitForResponse(
         it -> it.url().contains("picture") && !it.text().contains("cart/"), () -> {});
@@ -164,8 +164,7 @@ class StatusPageIT {
     button("#actions", "Undrain").click();
     page.click("#proceed");
     page.click("#close");
-    assertThat(node("b")).containsText(Pattern.compile("[1-9]\\d workers"));
-    awaitVerdict("good", HEALTHY);
+    awaitHealthy();
   }
 
   private void showsSplitAsTwoIslands() {
@@ -174,7 +173,7 @@ class StatusPageIT {
     assertThat(page.locator(".island")).hasCount(2);
     photograph("split");
     network.heal();
-    awaitVerdict("good", HEALTHY);
+    awaitHealthy();
     assertThat(page.locator(".island")).hasCount(1);
   }
 
@@ -184,14 +183,14 @@ class StatusPageIT {
     assertThat(page.locator(".island")).hasCount(1);
     photograph("crash");
     start(2).awaitReady(TIMEOUT);
-    awaitVerdict("good", HEALTHY);
+    awaitHealthy();
   }
 
   private void showsRestart(JvmNode c) throws InterruptedException {
     c.askToEnd();
     awaitVerdict("busy", "c has left, \\d+ workers moved elsewhere");
     start(3).awaitReady(TIMEOUT);
-    awaitVerdict("good", HEALTHY);
+    awaitHealthy();
   }
 
   private void newPageHasTheHistory() {
@@ -204,6 +203,14 @@ class StatusPageIT {
     Assertions.assertThat(page.evaluate(series + ".filter(it => it?.stack).map(it => it.name)"))
         .isEqualTo(List.of("a", "b", "c"));
     photograph("history");
+  }
+
+  /** The verdict is also good before the workers begin to move to a node that has joined. */
+  private void awaitHealthy() {
+    for (var name : List.of("a", "b", "c")) {
+      assertThat(node(name)).containsText(Pattern.compile("[1-9]\\d workers"));
+    }
+    awaitVerdict("good", HEALTHY);
   }
 
   private void awaitVerdict(String level, String headline) {

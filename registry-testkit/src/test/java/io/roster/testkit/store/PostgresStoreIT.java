@@ -117,20 +117,17 @@ class PostgresStoreIT extends SqlStoreContract {
 
   @Test
   void a_call_fails_if_the_server_stops_reading() throws Exception {
-    var backends =
-        server
-            .process()
-            .orElseThrow()
-            .children()
-            .map(it -> " " + it.pid())
-            .collect(Collectors.joining());
+    var postmaster = server.process().orElseThrow();
+    // First, or it could start a backend that is not in the list.
+    signal("STOP " + postmaster.pid());
+    var backends = postmaster.children().map(it -> " " + it.pid()).collect(Collectors.joining());
     try {
-      signal("STOP" + backends + " " + server.process().orElseThrow().pid());
+      signal("STOP" + backends);
       // More than the sockets' buffers hold.
       assertThat(failureOf(() -> commit(put(lease, "x", 0, "s".repeat(12 << 20))))).isNotNull();
       assertThat(failureOf(() -> store.nodes().beat(presence(A, 1)))).isNotNull();
     } finally {
-      signal("CONT" + backends + " " + server.process().orElseThrow().pid());
+      signal("CONT" + backends + " " + postmaster.pid());
     }
     await()
         .atMost(PATIENCE)

@@ -31,10 +31,13 @@ final class DeclaredRefIT {
   void a_node_that_has_not_heard_of_a_start_finds_the_worker() {
     fleet.cluster.awaitWorking();
     fleet.cluster.loses = (_, frame) -> frame.feature() == Feature.FLEET;
+    // The caller may still be reading the store, as every node does after it has joined.
+    fleet.cluster.delays = (node, _) -> node == caller;
     assertThat(a.fleet.start("tally", Tally.type(), "")).isInstanceOf(WorkerStart.Started.class);
     assertThat(caller.fleet.isDesired("tally")).isFalse();
 
     fleet.cluster.loses = (_, _) -> false;
+    fleet.cluster.delays = (_, _) -> false;
 
     var numbers = caller.fleet.worker(Tally.type(), "tally").call(Tally.Numbers::new, TIMEOUT);
 

@@ -90,12 +90,18 @@ final class FleetIT {
     Node home = worker.nodeName().equals(a.id.name()) ? a : b;
     home.processes.suspend(worker);
     var given = new ArrayList<PendingReply<Integer>>();
-    for (Node caller : List.of(a, b)) {
+    // A remote call's time starts again when it arrives, so the local calls must expire last.
+    for (Node caller : List.of(home == a ? b : a, home)) {
       ServerRef<Tally.Message> tally = TallyLoad.server(caller, name);
       for (int i = 0; i < 10_000; i++) {
         long number = i;
         given.add(tally.ask(to -> new Tally.Add(number, to), Duration.ofSeconds(1)));
       }
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> home.processes.info(worker).orElseThrow().mailboxLength(),
+              queued -> queued == given.size());
     }
     given.forEach(call -> assertThat(call.await(TIMEOUT)).isInstanceOf(CallResult.Failed.class));
 

@@ -44,10 +44,14 @@ final class LostStateIT {
 
     for (Node node : cluster.nodes()) {
       awaitRefusal(node, name);
-      assertThat(node.fleet.workers())
-          .singleElement()
-          .matches(WorkerView::isStateLost)
-          .matches(worker -> worker.pid().isEmpty());
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(node.fleet.workers())
+                      .singleElement()
+                      .matches(WorkerView::isStateLost)
+                      .matches(worker -> worker.pid().isEmpty()));
     }
 
     Node node = cluster.nodes().getFirst();
@@ -82,6 +86,7 @@ final class LostStateIT {
     ProcessName name = tallies.startAll(a, 1).getFirst();
     loseWithItsNode(name);
     awaitRefusal(cluster.nodes().getFirst(), name);
+    await().atMost(TIMEOUT).until(() -> cluster.nodes().getFirst().names.whereis(name).isPresent());
     Node first = home(name);
 
     DrainReport report = first.fleet.drain().orTimeout(20, TimeUnit.SECONDS).join();

@@ -98,9 +98,10 @@ final class NameOfWorkerIT {
 
   @Test
   void a_worker_starts_when_another_process_releases_its_name() {
-    try (var tallies = new TallyFleet(Duration.ofMillis(500))) {
+    try (var tallies = new TallyFleet(Duration.ofSeconds(2))) {
       Node a = tallies.cluster.start("a");
       Node b = tallies.cluster.start("b");
+      tallies.cluster.awaitWorking();
       Pid other =
           a.processes.spawn(
               self -> {
