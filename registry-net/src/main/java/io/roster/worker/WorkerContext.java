@@ -79,7 +79,7 @@ public interface WorkerContext extends Workers {
    * #cancel}.
    *
    * @param id the id, or the name of a declared worker
-   * @param message has no {@code ReplyTo}, and at most 1 MiB
+   * @param message has at most 1 MiB
    * @throws IllegalArgumentException if the message cannot be stored, or as {@link #worker} does
    */
   default <M> void send(WorkerType<?, M, ?> type, String id, M message) {
@@ -114,7 +114,10 @@ public interface WorkerContext extends Workers {
     throw new UnsupportedOperationException("expected the context of a node, got: " + this);
   }
 
-  /** Like {@link #scheduleEvery(String, Instant, Duration, Object)}, first after one period. */
+  /**
+   * Like {@link #scheduleEvery(String, Instant, Duration, Object)}, first after one period. A timer
+   * with this key and period keeps its times, so {@link Worker#onStart} can set it at each start.
+   */
   default void scheduleEvery(String key, Duration period, Object message) {
     scheduleEvery(key, now().plus(period), period, message);
   }

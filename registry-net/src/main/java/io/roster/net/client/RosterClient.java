@@ -19,6 +19,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
+import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.internal.tracing.Tracings;
@@ -40,6 +41,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +60,8 @@ import java.util.function.Supplier;
  * <p>The client keeps one connection to any node, learns the other addresses from it, and
  * reconnects until it is closed. Without a connection, a request waits until its timeout and then
  * fails with {@link CallFailure.NotSent}. A request is never sent twice. If it times out or loses
- * its connection after it was sent, it fails with {@link CallFailure.Unknown}.
+ * its connection after it was sent, it fails with {@link CallFailure.Unknown}. The exception is a
+ * call to a worker of a type {@linkplain WorkerType#withExactlyOnce that applies it once}.
  *
  * <p>Messages from one thread to one process keep their order while the connection lasts.
  */
@@ -72,6 +75,7 @@ public final class RosterClient implements Workers, AutoCloseable {
 
   private final MessageTypes types;
   private final ProcessSystem handles;
+  private final OnceCalls once;
   private final ClientDialer dialer;
   private final ClientConnection connection;
   private final Supplier<String> traceparent;
@@ -82,6 +86,7 @@ public final class RosterClient implements Workers, AutoCloseable {
     this.traceparent = builder.traceparent;
     // A ReplyTo needs a process system. No process runs in this one.
     this.handles = ProcessSystem.builder(new NodeId(new NodeName(builder.label), 1)).build();
+    this.once = new OnceCalls(handles, types, InstantSource.system(), true);
     this.dialer = new NettyClientDialer(builder.label, builder.options);
     this.connection =
         new ClientConnection(
@@ -143,6 +148,10 @@ public final class RosterClient implements Workers, AutoCloseable {
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    return type.traits().isExactlyOnce() ? once.wrap(plainRef(type, id)) : plainRef(type, id);
+  }
+
+  private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
     return type.isPerId()
         ? new ClientWorkerRef<>(this, type.nameOf(id), "")
         : new ClientWorkerRef<>(this, new ProcessName(id), type.alias());
@@ -331,6 +340,7 @@ public final class RosterClient implements Workers, AutoCloseable {
   @Override
   public void close() {
     TopicListeners.of(handles).close();
+    once.close();
     connection.close();
     dialer.close();
     handles.close();

@@ -62,7 +62,14 @@ public record NodeServices(
 
     var messages = MessageCodec.of(types, system);
     var fleetPorts =
-        new FleetPorts(system, transport, ports.membership(), names, messages, ports.provided());
+        new FleetPorts(
+            system,
+            transport,
+            ports.membership(),
+            names,
+            messages,
+            ports.provided(),
+            ports.clock());
 
     NodeFleet fleet = stops.push("workers", startFleet(ports, fleetPorts, options));
     modules.workerTypes().forEach(fleet::register);

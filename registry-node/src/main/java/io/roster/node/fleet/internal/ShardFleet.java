@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -54,6 +56,7 @@ public final class ShardFleet implements NodeFleet {
   private final WorkerRuntime runtime;
   private final ShardHost host;
   private final StoredWorkers stored;
+  private final WorkerSearch search;
   private final Duration startTimeout;
   private final Pid supervisor;
   private volatile boolean isClosed;
@@ -62,6 +65,7 @@ public final class ShardFleet implements NodeFleet {
     runtime = new WorkerRuntime(this, ports, options);
     host = new ShardHost(runtime, setup, options);
     stored = new StoredWorkers(host);
+    search = new WorkerSearch(host, stored);
     startTimeout = options.startTimeout();
     supervisor = Part.supervisor(runtime.system);
   }
@@ -90,6 +94,7 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public void register(WorkerType<?, ?, ?> type) {
     runtime.register(type);
+    host.topics.onRegistered(type);
     host.execute(() -> host.node.setTypes(types()));
   }
 
@@ -107,6 +112,10 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    return type.traits().isExactlyOnce() ? host.once.wrap(plainRef(type, id)) : plainRef(type, id);
+  }
+
+  private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
     ProcessName name = runtime.nameOf(type, id);
     return type.isPerId()
         ? routed(host.addresses.shardOf(type.alias(), name), name, "")
@@ -286,6 +295,41 @@ public final class ShardFleet implements NodeFleet {
   }
 
   @Override
+  public boolean exists(WorkerType<?, ?, ?> type, String id) {
+    return exists(type.alias(), runtime.nameOf(type, id));
+  }
+
+  @Override
+  public boolean exists(String type, ProcessName name) {
+    return search.exists(type, name);
+  }
+
+  @Override
+  public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    return ids(aliasWithIds(type), prefix, after, limit);
+  }
+
+  @Override
+  public List<String> ids(String type, String prefix, String after, int limit) {
+    return search.ids(type, prefix, after, limit);
+  }
+
+  @Override
+  public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    return idsTagged(aliasWithIds(type), tag, after, limit);
+  }
+
+  @Override
+  public List<String> idsTagged(String type, String tag, String after, int limit) {
+    return search.idsTagged(type, tag, after, limit);
+  }
+
+  private static String aliasWithIds(WorkerType<?, ?, ?> type) {
+    checkArgument(type.isPerId(), "expected a type from WorkerType.perId, got: %s", type);
+    return type.alias();
+  }
+
+  @Override
   public boolean isWorker(ProcessName name) {
     return host.addresses.shardOf(name).isPresent();
   }
@@ -408,6 +452,7 @@ public final class ShardFleet implements NodeFleet {
       return;
     }
     isClosed = true;
+    host.once.close();
     host.memory.ifPresent(MemoryHost::close);
     if (host.memory.isEmpty() && host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
       leaveNodeTable();

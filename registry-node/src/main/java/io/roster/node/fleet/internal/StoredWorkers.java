@@ -14,6 +14,7 @@ import io.roster.node.fleet.internal.shard.StoreClient;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -64,7 +65,7 @@ final class StoredWorkers implements KeptStates {
    *
    * @param unknown see {@link MemoryHost#read}
    */
-  private <T> T read(StoreClient.Query<T> query, T unknown) {
+  <T> T read(StoreClient.Query<T> query, T unknown) {
     Optional<Upgrade> upgrade = host.upgrading();
     if (upgrade.isPresent()) {
       throw new IllegalStateException("cannot read the store yet: " + upgrade.get().describe());
@@ -278,7 +279,9 @@ final class StoredWorkers implements KeptStates {
           "expected a node with the type of worker %s (%s), got: %s"
               .formatted(worker, kept.type(), host.runtime.types.keySet()));
     }
-    return Optional.of(host.runtime.ports.messages().decodeStoredForm(type, kept.state()));
+    StateSnapshot state = StateSnapshot.of(RowBytes.decode(kept.state())).orElse(null);
+    return Optional.of(
+        state == null ? "deleted" : host.runtime.ports.messages().decodeStoredForm(type, state));
   }
 
   @Override

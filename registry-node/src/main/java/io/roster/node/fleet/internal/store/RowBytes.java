@@ -121,20 +121,16 @@ public record RowBytes(
     length += version == 1 ? 0 : CodedOutputStream.computeUInt32Size(VERSION, version);
     length += layout.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(LAYOUT, layout);
     length += mail.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(MAIL, mail);
-    ByteString body = state.orElse(ByteString.EMPTY);
-    var bytes =
-        new byte
-            [MARK_BYTES + CodedOutputStream.computeUInt32SizeNoTag(length) + length + body.size()];
+    var bytes = new byte[MARK_BYTES + CodedOutputStream.computeUInt32SizeNoTag(length) + length];
     try {
       CodedOutputStream out = CodedOutputStream.newInstance(bytes);
       out.writeRawBytes(state.isPresent() ? LIVING : DELETED);
       out.writeUInt32NoTag(length);
       writeHeader(out);
-      out.writeRawBytes(body);
     } catch (IOException e) {
       throw new UncheckedIOException("invariant: the array has the computed size", e);
     }
-    return UnsafeByteOperations.unsafeWrap(bytes);
+    return UnsafeByteOperations.unsafeWrap(bytes).concat(state.orElse(ByteString.EMPTY));
   }
 
   private void writeHeader(CodedOutputStream out) throws IOException {
