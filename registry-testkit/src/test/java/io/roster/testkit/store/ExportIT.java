@@ -95,6 +95,7 @@ class ExportIT {
   @AfterEach
   void stopNodes() {
     nodes.forEach(RosterNode::crash);
+    nodes.clear();
   }
 
   private NodeOptions sqlite(String name) {
@@ -189,6 +190,7 @@ class ExportIT {
         WorkerStore store = storeOf(last);
         await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> assertIndexed(store, rows));
       }
+      stopNodes();
     }
   }
 
