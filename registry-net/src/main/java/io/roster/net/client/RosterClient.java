@@ -165,12 +165,17 @@ public final class RosterClient implements Workers, AutoCloseable {
 
   @Override
   public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
-    return find(new Find(type.alias(), Find.By.PREFIX, prefix, after, limit));
+    return find(new Find(aliasWithIds(type), Find.By.PREFIX, prefix, after, limit));
   }
 
   @Override
   public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
-    return find(new Find(type.alias(), Find.By.TAG, tag, after, limit));
+    return find(new Find(aliasWithIds(type), Find.By.TAG, tag, after, limit));
+  }
+
+  private static String aliasWithIds(WorkerType<?, ?, ?> type) {
+    checkArgument(type.isPerId(), "expected a type from WorkerType.perId, got: %s", type);
+    return type.alias();
   }
 
   private List<String> find(Find search) {

@@ -1,6 +1,7 @@
 package io.roster.net.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
@@ -197,6 +198,21 @@ class ClientConnectionTest {
       respond(1, 0, published("older", 0));
 
       assertThat(serials).containsExactly(2L, 1L, 3L, 1L, 0L);
+    }
+  }
+
+  @Test
+  void a_topic_beyond_the_limit_is_refused_also_without_a_connection() {
+    try (var connection = connection(1)) {
+      for (int i = 0; i < TopicListeners.CLIENT_TOPICS_MAX; i++) {
+        var _ = listen(connection, "topic " + i, new ArrayList<>());
+      }
+      var _ = listen(connection, "topic 0", new ArrayList<>());
+
+      assertThatIllegalStateException()
+          .isThrownBy(() -> listen(connection, "another", new ArrayList<>()))
+          .withMessageContaining("at most 10000 topics");
+      assertThat(TopicListeners.of(system).has("another")).isFalse();
     }
   }
 

@@ -133,6 +133,15 @@ class ClientAcceptorTest {
     assertThat(session.next()).isEqualTo(found);
   }
 
+  @Test
+  void a_search_fails_with_the_reason_of_the_store() throws Exception {
+    stored.completeExceptionally(new IllegalStateException("the store does not answer"));
+
+    request(1, new Operation.Find("cart", Operation.Find.By.TAG, "open", "", 10));
+
+    assertThat(session.next().toString()).contains("NotSent", "the store does not answer");
+  }
+
   private void request(long id, Operation operation) {
     listener.join().onFrame(session, ClientWire.encode(new Request(id, operation, 30_000, "")));
   }
