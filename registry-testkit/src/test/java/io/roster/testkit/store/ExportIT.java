@@ -78,6 +78,9 @@ class ExportIT {
   private static final WorkerType<String, Append, String> DIARY =
       WorkerType.of("diary", Notes.class, String.class, (_, first) -> new Notes(first));
 
+  private static final WorkerType<String, Append, String> ONCE =
+      WorkerType.perId("once", Notes.class, _ -> new Notes("")).withExactlyOnce();
+
   private record Outcome(int code, String out, String err) {
     JsonObject json() {
       assertThat(code).as(err).isZero();
@@ -104,7 +107,7 @@ class ExportIT {
 
   private RosterNode start(NodeOptions options) throws Exception {
     RosterNode node =
-        RosterNode.start(options, NOTES, DIARY, it -> it.message("append", Append.class));
+        RosterNode.start(options, NOTES, DIARY, ONCE, it -> it.message("append", Append.class));
     nodes.add(node);
     assertThat(node.awaitReady(PATIENCE)).isTrue();
     return node;
@@ -289,6 +292,21 @@ class ExportIT {
         .isEqualTo(2);
     await().atMost(PATIENCE).until(() -> node.names().whereis("diary").isPresent());
     assertThat(Stream.of("diary", "1", "2").map(id -> length(node, id))).containsOnly(1);
+  }
+
+  @Test
+  void replace_also_drops_the_remembered_calls_that_a_stop_would_leave() throws Exception {
+    RosterNode node = start(sqlite("a"));
+    var worker = node.worker(ONCE, "1");
+    var _ = worker.<Integer>call(reply -> new Append("x", reply), PATIENCE).orElseThrow();
+    assertThat(roster(node, "export", file("f")).code()).isZero();
+    var _ = worker.<Integer>call(reply -> new Append("x", reply), PATIENCE).orElseThrow();
+
+    Outcome replaced = roster(node, "import", "--replace", "--json", file("f"));
+
+    assertThat(replaced.count("replaced")).isEqualTo(1);
+    assertThat(worker.<Integer>call(reply -> new Append("", reply), PATIENCE).orElseThrow())
+        .isEqualTo(1);
   }
 
   @Test

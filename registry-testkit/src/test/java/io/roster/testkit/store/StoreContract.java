@@ -310,6 +310,20 @@ abstract class StoreContract {
     assertThat(store.exists("cart", name("x"))).isTrue();
   }
 
+  @Test
+  void a_row_with_a_truncated_header_is_stored_without_an_index() throws StoreException {
+    ByteString whole = indexed(5, "l".repeat(130));
+    var changes =
+        IntStream.rangeClosed(0, whole.size())
+            .mapToObj(size -> put(lease, "x" + size, 0, whole.substring(0, size)))
+            .toList();
+
+    assertThat(store.commit(changes)).containsOnly(COMMITTED);
+
+    assertThat(due()).containsExactly(new Due(5, "x" + whole.size()));
+    assertThat(labelled("l".repeat(130))).containsExactly("x" + whole.size());
+  }
+
   private List<Due> due() throws StoreException {
     return store.due(CARTS, Due.START, Long.MAX_VALUE, 99);
   }

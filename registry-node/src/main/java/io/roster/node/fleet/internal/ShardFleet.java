@@ -23,6 +23,7 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -268,22 +269,22 @@ public final class ShardFleet implements NodeFleet {
       throw new IllegalStateException("cannot stop worker " + name + ": " + obstacle.get());
     }
     boolean wasDesired = isDesired(name);
-    delete(name);
+    delete(name, Parcel.Kind.STOP);
     return wasDesired;
   }
 
   @Override
   public Optional<ExportAccess> exportAccess() {
-    return Optional.of(new ExportAccess(host, this::delete))
+    return Optional.of(new ExportAccess(host, name -> delete(name, Parcel.Kind.PURGE)))
         .filter(_ -> host.upgrading().isEmpty());
   }
 
-  private void delete(ProcessName name) {
+  private void delete(ProcessName name, Parcel.Kind kind) {
     ShardId shard = host.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     if (shard.isDeclared()) {
       host.starts.submit(new FleetRequest.Stop(name));
     } else {
-      routed(shard, name, "").stop();
+      routed(shard, name, "").stop(kind);
     }
   }
 

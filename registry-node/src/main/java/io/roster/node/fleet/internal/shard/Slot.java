@@ -193,7 +193,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
       parcel.fail(Shard.unreachable(name));
     } else if (isOver || (isWake(parcel) && !isUp())) {
       addWaiting(parcel);
-    } else if (parcel.kind() == Parcel.Kind.STOP) {
+    } else if (parcel.kind().isStop()) {
       stop = parcel;
       body.requestStop(STOPPED);
       advance();
@@ -596,7 +596,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     Snapshot state = latest;
     if (deletes) {
       Snapshot last = state == null ? stored : state;
-      Optional<ByteString> remains = last == null ? Optional.empty() : body.remainsOf(last);
+      boolean purges = stop != null && stop.kind() == Parcel.Kind.PURGE;
+      Optional<ByteString> remains =
+          last == null || purges ? Optional.empty() : body.remainsOf(last);
       isBurial = remains.isPresent();
       if (isBurial) {
         begin(Change.Kind.PUT, new Stored(remains.orElseThrow()));

@@ -37,6 +37,7 @@ public record RowBytes(
   private static final ByteString LIVING = ByteString.copyFromUtf8("\0row");
   private static final ByteString DELETED = ByteString.copyFromUtf8("\0del");
   private static final int MARK_BYTES = 4;
+  private static final int LENGTH_BYTES_MAX = 5;
 
   private static final int DUE = 1;
   private static final int LABEL = 2;
@@ -84,14 +85,10 @@ public record RowBytes(
   }
 
   private static RowBytes read(ByteString row, int lastField) throws IOException {
-    CodedInputStream in = row.newCodedInput();
-    in.skipRawBytes(MARK_BYTES);
-    int length = in.readRawVarint32();
-    var _ = in.pushLimit(length);
-    int end = in.getTotalBytesRead() + length;
-    if (end > row.size()) {
-      throw new IOException("its header exceeds it");
-    }
+    int end = endOfHeader(row);
+    // A new row is a concatenation. Reading all of it as a stream would allocate a buffer of 4 kB.
+    CodedInputStream in = row.substring(MARK_BYTES, end).newCodedInput();
+    var _ = in.readRawVarint32();
     long dueMillis = 0;
     var labels = new ArrayList<String>(0);
     int version = 1;
@@ -111,6 +108,22 @@ public record RowBytes(
     }
     var state = Optional.of(row.substring(end)).filter(_ -> !isDeleted(row));
     return new RowBytes(dueMillis, List.copyOf(labels), version, layout, mail, state);
+  }
+
+  private static int endOfHeader(ByteString row) throws IOException {
+    long length = 0;
+    for (int i = 0; i < LENGTH_BYTES_MAX && MARK_BYTES + i < row.size(); i++) {
+      byte next = row.byteAt(MARK_BYTES + i);
+      length |= (next & 0x7FL) << (7 * i);
+      if (next >= 0) {
+        long end = MARK_BYTES + i + 1 + length;
+        if (end > row.size()) {
+          break;
+        }
+        return (int) end;
+      }
+    }
+    throw new IOException("its header exceeds it");
   }
 
   public ByteString encode() {
