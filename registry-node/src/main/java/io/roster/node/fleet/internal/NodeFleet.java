@@ -92,6 +92,8 @@ public interface NodeFleet extends Fleet {
 
   KeptStates keptStates();
 
+  WorkerInspector inspector();
+
   /** Whether this node runs workers. */
   Standing standing();
 

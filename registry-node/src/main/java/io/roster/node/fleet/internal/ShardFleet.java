@@ -58,6 +58,7 @@ public final class ShardFleet implements NodeFleet {
   private final ShardHost host;
   private final StoredWorkers stored;
   private final WorkerSearch search;
+  private final WorkerInspector inspector;
   private final Duration startTimeout;
   private final Pid supervisor;
   private volatile boolean isClosed;
@@ -67,6 +68,7 @@ public final class ShardFleet implements NodeFleet {
     host = new ShardHost(runtime, setup, options);
     stored = new StoredWorkers(host);
     search = new WorkerSearch(host, stored);
+    inspector = new WorkerInspector(host, search);
     startTimeout = options.startTimeout();
     supervisor = Part.supervisor(runtime.system);
   }
@@ -365,6 +367,11 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public KeptStates keptStates() {
     return stored;
+  }
+
+  @Override
+  public WorkerInspector inspector() {
+    return inspector;
   }
 
   @Override

@@ -30,7 +30,7 @@ record WorkerSearch(ShardHost host, StoredWorkers stored) {
           ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
 
   /** Before a node has joined the memory store, "not found" would be a guess. */
-  private <T> T read(StoreClient.Query<T> query) {
+  <T> T read(StoreClient.Query<T> query) {
     return stored
         .read(store -> Optional.of(query.on(store)), Optional.<T>empty())
         .orElseThrow(
