@@ -32,7 +32,7 @@ public interface WorkerRef<M> {
   /**
    * A reference whose calls have this idempotency key. The worker applies the first, and answers
    * all others with that call's reply, whatever their message and caller. A call whose handler has
-   * thrown does not count.
+   * thrown does not count. A key belongs to the worker, so use each for one kind of message.
    *
    * @param key 1 to 255 characters
    * @throws UnsupportedOperationException without {@link WorkerType#withExactlyOnce}

@@ -612,7 +612,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     Duration rest = timeout.minusNanos(system.ticker().nowNanos() - usedNanos);
     if (rest.isPositive()) {
       setIdleTimer(rest);
-    } else if (row.mailIfAny() instanceof WorkerMail mail && mail.isDueSoon()) {
+    } else if (row.mailIfAny() != null && row.mail().isDueSoon()) {
       setIdleTimer(Comparators.max(timeout, Duration.ofMillis(Alarms.AHEAD_MILLIS)));
     } else if (!passivate()) {
       setIdleTimer(Comparators.min(timeout, Duration.ofSeconds(1)));
