@@ -29,6 +29,9 @@ final class Courier {
   private static final long BUSY_MILLIS_MAX = 2_000;
   private static final int FAILURES_TO_REPORT = 20;
 
+  /** Added to a lead, for attempts that take longer than the refused one. */
+  private static final long LEAD_MARGIN_MILLIS = Receipts.GRACE_MILLIS / 2;
+
   /** A receiver could have forgotten an older message. */
   private static final long AGE_MILLIS_MAX = Receipts.KEEP_MILLIS - Duration.ofDays(1).toMillis();
 
@@ -45,6 +48,9 @@ final class Courier {
 
     int failures;
 
+    /** How far stamps must be ahead of this clock. A busy receiver's bound rises with time. */
+    long leadMillis;
+
     /** How often in a row its receiver did not exist. */
     int misses;
 
@@ -60,7 +66,6 @@ final class Courier {
 
   private final MailDesk.Host host;
   private final Map<Addressee, Line> lines = new LinkedHashMap<>();
-  private long stampMin;
   private boolean isDue;
   private boolean isTidySet;
 
@@ -80,7 +85,10 @@ final class Courier {
     if (outbox.entries().isEmpty()) {
       return mail;
     }
-    long stamp = Math.max(Math.max(outbox.stampMillis(), stampMin), nowMillis);
+    long stamp = Math.max(outbox.stampMillis(), nowMillis);
+    for (Line line : lines.values()) {
+      stamp = Math.max(stamp, nowMillis + line.leadMillis);
+    }
     var rest = new ArrayList<StoredOutbox.Entry>(outbox.entries().size());
     var dead = new ArrayList<DeadLetter>(0);
     boolean hasSent = false;
@@ -128,10 +136,11 @@ final class Courier {
     line.inFlight++;
     long previous = line.previous;
     String sender = host.name();
+    long sentMillis = host.nowMillis();
     host.post(
         entry.to(),
         reply -> new Post(reply, origin, entry.number(), previous, stamp, sender, entry.message()),
-        answer -> onAnswer(entry, line, answer));
+        answer -> onAnswer(entry, line, answer, sentMillis));
     return true;
   }
 
@@ -147,7 +156,7 @@ final class Courier {
     return isDone;
   }
 
-  private void onAnswer(StoredOutbox.Entry entry, Line line, Answer answer) {
+  private void onAnswer(StoredOutbox.Entry entry, Line line, Answer answer, long sentMillis) {
     line.inFlight--;
     if (answer.kind() == Answer.Kind.DONE) {
       line.confirmed = Math.max(line.confirmed, entry.number());
@@ -159,7 +168,8 @@ final class Courier {
       line.failure = answer;
     }
     if (answer.kind() == Answer.Kind.STALE) {
-      stampMin = Math.max(stampMin, answer.millis() + 1);
+      line.leadMillis =
+          Math.max(line.leadMillis, answer.millis() - sentMillis + LEAD_MARGIN_MILLIS);
     }
     if (line.failure != null && line.inFlight == 0) {
       pause(entry.to(), line, line.failure);
@@ -204,12 +214,13 @@ final class Courier {
     }
   }
 
-  /** How many messages of the outbox are not confirmed. */
-  int unconfirmed(StoredOutbox outbox) {
+  /** How many messages of the outbox are not confirmed, without those to one worker. */
+  int unconfirmed(StoredOutbox outbox, String except) {
     int count = 0;
     for (StoredOutbox.Entry entry : outbox.entries()) {
       Line line = lines.get(entry.to());
-      count += line == null || entry.number() > line.confirmed ? 1 : 0;
+      boolean isOpen = line == null || entry.number() > line.confirmed;
+      count += isOpen && !entry.to().worker().equals(except) ? 1 : 0;
     }
     return count;
   }

@@ -175,7 +175,7 @@ public record Mail(
 
   /** What outlasts the deletion of the state. Empty if the row may go. */
   public Optional<Mail> remains(long nowMillis) {
-    Mail rest = new Mail(calls, receipts, outbox, List.of(), dead, 0, 0);
+    Mail rest = new Mail(calls.withoutWaiting(), receipts, outbox, List.of(), dead, 0, 0);
     return Optional.of(rest).filter(it -> it.hasMessages() || nowMillis < it.endMillis(true));
   }
 

@@ -70,16 +70,20 @@ public final class MailDesk {
     void onStuck(Addressee to);
   }
 
-  private static final int TIMERS_MAX = 10_000;
-  private static final int SENDS_MAX = 100_000;
+  static final int TIMERS_MAX = 10_000;
+  static final int SENDS_MAX = 100_000;
   private static final long BYTES_MAX = 32 << 20;
   private static final int REASON_CHARS_MAX = 1_000;
 
-  /** Two workers with full outboxes could otherwise refuse each other's sends for ever. */
+  /** Calls are refused first, so that workers with full outboxes still take each other's sends. */
   private static final int OUTBOX_FACTOR_FOR_POSTS = 10;
 
   /** How long timers wait after one was refused. */
   private static final long REFUSED_MILLIS = 1_000;
+
+  private static final OnceCall.Failed NO_REPLY =
+      new OnceCall.Failed(
+          true, "the call ran, but its reply has no codec, or the worker ended before it replied");
 
   private record Reply(Alias to, @Nullable Object value) {}
 
@@ -140,12 +144,14 @@ public final class MailDesk {
       refusal.ifPresent(why -> host.answer(caller, new OnceCall.Failed(false, why)));
       return refusal.isEmpty() && begin(mail, call);
     }
+    if (mail.calls().outlastsKey(call, known, now)) {
+      mail = mail.with(mail.calls().withCopy(call, known, now));
+      known = mail.calls().calls().getLast();
+    }
     if (known.reply().isPresent()) {
       host.replay(caller, known.reply().get());
-    } else if (known.waiting().isEmpty()) {
-      host.answer(caller, new OnceCall.Failed(true, "the call ran, but its reply has no codec"));
-    } else if (isDeleted) {
-      host.answer(caller, new OnceCall.Failed(true, "the worker ended before it replied"));
+    } else if (known.waiting().isEmpty() || isDeleted) {
+      host.answer(caller, NO_REPLY);
     } else if (!known.waiting().contains(caller)) {
       mail = mail.with(mail.calls().replacing(known, known.awaitedBy(caller)));
     }
@@ -324,12 +330,12 @@ public final class MailDesk {
   }
 
   private void record(Step current, Reply reply) {
-    RememberedCalls calls = current.draft.calls();
-    RememberedCalls.Call known = calls.askedAt(reply.to).orElse(null);
-    if (known != null) {
-      current.draft =
-          current.draft.with(calls.replacing(known, known.replied(host.pack(reply.value))));
-      known.waiting().stream().skip(1).forEach(repeat -> host.answer(repeat, reply.value));
+    for (RememberedCalls.Call known : current.draft.calls().calls()) {
+      if (known.isAskedAt(reply.to)) {
+        var replied = known.replied(host.pack(reply.value));
+        current.draft = current.draft.with(current.draft.calls().replacing(known, replied));
+        known.waiting().stream().skip(1).forEach(repeat -> host.answer(repeat, reply.value));
+      }
     }
   }
 
@@ -355,13 +361,22 @@ public final class MailDesk {
     int max =
         host.traits().outboxMax() * (current.subject instanceof Post ? OUTBOX_FACTOR_FOR_POSTS : 1);
     int waiting = mail.outbox().entries().size();
-    if (!current.sends.isEmpty() && waiting >= max && courier().unconfirmed(mail.outbox()) >= max) {
+    // Sends to the sender do not count: it may be refusing them for the same reason.
+    String sender = current.subject instanceof Post post ? post.sender() : "";
+    if (!current.sends.isEmpty()
+        && waiting >= max
+        && courier().unconfirmed(mail.outbox(), sender) >= max) {
       return Optional.of("its outbox is full: %d sends are not confirmed".formatted(waiting));
     }
     if (current.draft.calls().calls().size() > RememberedCalls.COUNT_MAX) {
       return Optional.of("it remembers %d calls and keys".formatted(RememberedCalls.COUNT_MAX));
     }
     long bytes = current.draft.bytes();
+    if (bytes > BYTES_MAX) {
+      // Otherwise only the next call would make room.
+      current.draft = current.draft.with(current.draft.calls().withoutExpired(host.nowMillis()));
+      bytes = current.draft.bytes();
+    }
     return bytes > BYTES_MAX && bytes > mail.bytes()
         ? Optional.of("its stored messages, timers and replies would exceed 32 MiB")
         : Optional.empty();
@@ -406,7 +421,7 @@ public final class MailDesk {
         new String(Ascii.truncate(thrown, REASON_CHARS_MAX, "…").getBytes(UTF_8), UTF_8);
     long now = host.nowMillis();
     switch (undo()) {
-      case OnceCall call -> host.answer(call.replyTo().alias(), new OnceCall.Failed(true, reason));
+      case OnceCall call -> fail(call, reason, now);
       case Post post -> fail(post, reason, now);
       case StoredTimer timer -> fail(timer, reason, now);
       case DeadLetter letter ->
@@ -418,6 +433,15 @@ public final class MailDesk {
       }
     }
     return true;
+  }
+
+  /** A delayed earlier attempt must not run after the caller has heard of the failure. */
+  private void fail(OnceCall call, String reason, long now) {
+    var failure = new OnceCall.Failed(true, reason);
+    if (call.isRepeat()) {
+      mail = mail.with(mail.calls().withAnswered(call, host.pack(failure), now));
+    }
+    host.answer(call.replyTo().alias(), failure);
   }
 
   private void fail(Post post, String reason, long now) {

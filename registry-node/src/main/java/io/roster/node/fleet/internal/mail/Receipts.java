@@ -24,9 +24,9 @@ public record Receipts(List<Receipt> origins, long boundMillis) {
   static final long KEEP_MILLIS = Duration.ofDays(366).toMillis();
 
   /** A bound that rose at once would refuse other senders' attempts that are on their way. */
-  private static final long GRACE_MILLIS = 1_000;
+  static final long GRACE_MILLIS = 1_000;
 
-  private static final int COUNT_MAX = 50_000;
+  static final int COUNT_MAX = 50_000;
 
   /**
    * What has come from one origin.

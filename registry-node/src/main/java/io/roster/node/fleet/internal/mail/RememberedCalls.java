@@ -24,7 +24,7 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
    *
    * @param keyMillis until when the key counts; zero without a key
    * @param waiting until the worker replies: the address that it has, and then those of repeats
-   * @param reply absent while it waits, and if the reply has no codec
+   * @param reply absent while it waits, if the reply has no codec, and if the worker has ended
    */
   public record Call(
       long caller,
@@ -34,6 +34,10 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
       long keyMillis,
       List<Alias> waiting,
       Optional<Packed> reply) {
+
+    boolean isOf(OnceCall call) {
+      return caller == call.caller() && number == call.number();
+    }
 
     boolean isAskedAt(Alias address) {
       return !waiting.isEmpty() && waiting.getFirst().equals(address);
@@ -74,14 +78,18 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
     return call.deadlineMillis() + 2 * Mail.SKEW_MILLIS;
   }
 
+  /** The call itself, or else one with its key. */
   Optional<Call> find(OnceCall call, long nowMillis) {
+    Call sameKey = null;
     for (Call known : calls) {
-      if ((known.caller == call.caller() && known.number == call.number())
-          || (nowMillis < known.keyMillis && known.key.equals(call.key()))) {
+      if (known.isOf(call)) {
         return Optional.of(known);
       }
+      if (nowMillis < known.keyMillis && known.key.equals(call.key())) {
+        sameKey = known;
+      }
     }
-    return Optional.empty();
+    return Optional.ofNullable(sameKey);
   }
 
   Optional<Call> askedAt(Alias address) {
@@ -113,6 +121,29 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
 
   /** Adds a call that waits for its reply, and forgets those that are over. */
   RememberedCalls with(OnceCall call, long keyMillis, long nowMillis) {
+    return add(call, keyMillis, List.of(call.replyTo().alias()), Optional.empty(), nowMillis);
+  }
+
+  /** Adds a call that has its reply without having had an effect. Its key does not count. */
+  RememberedCalls withAnswered(OnceCall call, Optional<Packed> reply, long nowMillis) {
+    return calls.size() < COUNT_MAX ? add(call, 0, List.of(), reply, nowMillis) : this;
+  }
+
+  /** Whether an attempt of {@code call} could still run when the key of {@code known} is gone. */
+  boolean outlastsKey(OnceCall call, Call known, long nowMillis) {
+    return !known.isOf(call)
+        && known.keyMillis < forgetMillis(call)
+        && calls.size() < COUNT_MAX
+        && refusal(call, nowMillis).isEmpty();
+  }
+
+  /** Adds a call that shares the reply of another one with its key. */
+  RememberedCalls withCopy(OnceCall call, Call known, long nowMillis) {
+    return add(call, 0, known.waiting.stream().limit(1).toList(), known.reply, nowMillis);
+  }
+
+  private RememberedCalls add(
+      OnceCall call, long keyMillis, List<Alias> waiting, Optional<Packed> reply, long nowMillis) {
     long until = forgetMillis(call);
     var mark = new Mark(call.caller(), call.floor(), List.copyOf(call.open()), until);
     var nextMarks = new ArrayList<Mark>(marks.size() + 1);
@@ -131,11 +162,20 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
         next.add(known);
       }
     }
-    var waiting = List.of(call.replyTo().alias());
-    next.add(
-        new Call(
-            call.caller(), call.number(), until, call.key(), keyMillis, waiting, Optional.empty()));
+    String key = keyMillis == 0 ? "" : call.key();
+    next.add(new Call(call.caller(), call.number(), until, key, keyMillis, waiting, reply));
     return new RememberedCalls(List.copyOf(next), List.copyOf(nextMarks));
+  }
+
+  RememberedCalls withoutExpired(long nowMillis) {
+    return new RememberedCalls(
+        calls.stream().filter(it -> nowMillis < Math.max(it.untilMillis, it.keyMillis)).toList(),
+        marks.stream().filter(it -> nowMillis < it.untilMillis).toList());
+  }
+
+  /** For a deleted worker: the next one with its id knows nothing of the replies that it owed. */
+  RememberedCalls withoutWaiting() {
+    return new RememberedCalls(calls.stream().map(it -> it.replied(it.reply)).toList(), marks);
   }
 
   RememberedCalls replacing(Call known, Call next) {
