@@ -10,10 +10,15 @@ import com.google.common.collect.Iterables;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
+import io.roster.core.server.ReplyTo;
 import io.roster.junit.Scripted.Message;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerContext;
+import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.time.Instant;
@@ -212,6 +217,25 @@ class ReliableSendsTest {
 
       assertThat(words.read(cluster.worker(type, "to"))).hasSize(21);
       assertThat(Rows.mail(cluster, type.nameOf("to")).receipts().origins()).hasSize(1);
+    }
+  }
+
+  @Test
+  void a_late_copy_of_a_send_does_not_create_its_receiver() throws Exception {
+    try (var cluster = TestCluster.start(1, type)) {
+      WorkerRef<Object> to = ((NodeFleet) cluster.node().fleet()).ref(type.nameOf("to"));
+      var message = new Packed("string", new byte[0]);
+
+      MailMessage.Answer answer =
+          to.call(
+                  (ReplyTo<MailMessage.Answer> reply) ->
+                      new MailMessage.Post(reply, 1, 1, 0, 1, "words/from", message),
+                  TIMEOUT)
+              .orElseThrow();
+
+      cluster.settle();
+      assertThat(answer.kind()).isEqualTo(MailMessage.Answer.Kind.STALE);
+      assertThat(Rows.find(cluster, type.nameOf("to"))).isEmpty();
     }
   }
 

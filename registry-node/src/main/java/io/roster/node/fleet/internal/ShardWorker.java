@@ -459,15 +459,12 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     }
   }
 
-  /** Without a message, a wake has started the process, and that creates the id. */
+  /** Mail creates an id only once its desk has admitted it: it may be a late copy. */
   private boolean staysDeleted(boolean wasDeleted) {
-    if (wasDeleted) {
-      return isDeclared() || slot.hasMoved() || held.size() > 0;
+    if (isDeclared()) {
+      return wasDeleted;
     }
-    return isNew
-        && !isDeclared()
-        && held.size() > 0
-        && held.messages().allMatch(WorkerMail::isAboutRow);
+    return isNew && !slot.hasWake() && held.messages().allMatch(WorkerMail::isMail);
   }
 
   private Optional<String> refuseNewId() {

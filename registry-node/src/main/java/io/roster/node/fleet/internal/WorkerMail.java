@@ -78,11 +78,6 @@ final class WorkerMail implements MailDesk.Host {
         && (message.body() instanceof OnceCall || message.body() instanceof MailMessage);
   }
 
-  /** Whether the message must not create an id. */
-  static boolean isAboutRow(Signal.Message message) {
-    return message.body() instanceof MailMessage && !(message.body() instanceof Post);
-  }
-
   // Steps
 
   /** Whether the worker should take a step although it has no message. */

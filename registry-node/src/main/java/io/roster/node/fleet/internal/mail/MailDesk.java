@@ -342,7 +342,8 @@ public final class MailDesk {
   /** Each process that finds the outbox empty has its own origin, so a restore reuses no number. */
   private StoredOutbox numbered(StoredOutbox outbox, List<StoredOutbox.Entry> sends) {
     boolean isNew = courier == null && outbox.entries().isEmpty();
-    long number = isNew ? 0 : outbox.lastNumber();
+    // The clock keeps a number above those that the other side of a split has used.
+    long number = Math.max(isNew ? 0 : outbox.lastNumber(), host.nowMillis() * 1_000);
     var all = new ArrayList<>(outbox.entries());
     for (StoredOutbox.Entry send : sends) {
       all.add(new StoredOutbox.Entry(++number, send.to(), send.millis(), send.message()));

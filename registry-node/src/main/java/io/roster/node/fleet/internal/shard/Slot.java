@@ -177,6 +177,13 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     return hasMoved;
   }
 
+  /** Whether a sender waits for the worker to run. */
+  public boolean hasWake() {
+    synchronized (shard) {
+      return waiting != null && waiting.stream().anyMatch(Slot::isWake);
+    }
+  }
+
   Pid pid() {
     return body.pid();
   }
