@@ -1,6 +1,5 @@
 package io.roster.node.admin.picture;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.NodeStatus.State;
