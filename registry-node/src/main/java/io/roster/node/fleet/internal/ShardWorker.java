@@ -322,6 +322,8 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     WorkerMail.Verdict verdict = row.mail().admit(message.body());
     if (verdict == WorkerMail.Verdict.ANSWERED) {
       endStep(message);
+    } else if (verdict == WorkerMail.Verdict.NOTED) {
+      output.begin(handled); // what other threads send must not wait for a step that never ends
     }
     return verdict == WorkerMail.Verdict.RUN;
   }
@@ -445,7 +447,8 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       // Their callers have followed the move, with monitors that do not look like those of calls.
       held.messages().forEach(message -> calls.callerOf(message).ifPresent(calls));
     }
-    if (staysDeleted(wasDeleted)) {
+    // The wake after a split is for the merge, which creates the id if the other side has a state.
+    if (staysDeleted(wasDeleted) || (wasDeleted && !loaded.kept().isEmpty())) {
       row.isDeleted = true;
       var _ = row.mail();
       onHandled(null);

@@ -101,6 +101,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   /** Whether the store has a state or remains. Otherwise {@code stored} may be {@link #NOTHING}. */
   private boolean hasRow;
 
+  /** The ids of the kept states at the last load. A burial deletes them, as a deletion does. */
+  private List<String> kept = List.of();
+
   private List<String> merged = List.of();
   private long handled;
   private long released;
@@ -331,6 +334,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
       } else if (row == null && latest != null && !result.kept().isEmpty()) {
         row = result;
       }
+      kept = List.copyOf(result.kept().stream().map(Kept::id).toList());
       isDenied = true;
       advance();
       unwanted = removeIfDone();
@@ -608,6 +612,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
           last == null || purges ? Optional.empty() : body.remainsOf(last);
       isBurial = remains.isPresent();
       if (isBurial) {
+        merged = kept;
         begin(Change.Kind.PUT, new Stored(remains.orElseThrow()));
         return;
       }
