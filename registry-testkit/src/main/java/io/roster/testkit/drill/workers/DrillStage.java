@@ -1,6 +1,5 @@
 package io.roster.testkit.drill.workers;
 
-
 import io.roster.testkit.network.NetnsNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
