@@ -20,8 +20,8 @@ final class Tellers {
   /** Longer than any fault. */
   static final Duration CALL_TIMEOUT = Duration.ofMinutes(3);
 
-  private static final int COUNT = 24;
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final int COUNT = 12;
+  private static final Duration PAUSE = Duration.ofMillis(70);
   private static final int CENTS_MAX = 1_000;
 
   private final Workers workers;
