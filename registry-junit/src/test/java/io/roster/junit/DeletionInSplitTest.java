@@ -17,7 +17,7 @@ class DeletionInSplitTest {
   private void writeOnBothSides(TestCluster cluster) {
     words.write(cluster.worker(type, "1"), "before");
     cluster.split("a");
-    cluster.nodes().forEach(node -> words.write(node.worker(type, "1"), node.toString()));
+    cluster.nodes().forEach(node -> words.write(node.worker(type, "1"), node.id().toString()));
   }
 
   @Test
