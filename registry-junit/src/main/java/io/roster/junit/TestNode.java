@@ -93,7 +93,6 @@ final class TestNode {
             view,
             stores,
             provided,
-            clock,
             new NodePorts.Storage(database, stores, _ -> inbox, Optional.empty()));
     return NodeServices.start(ports, modules, options, stops);
   }

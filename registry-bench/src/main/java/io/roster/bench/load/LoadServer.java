@@ -50,8 +50,8 @@ public final class LoadServer {
     this.callers = callers;
     this.own = new Tally("own-", callers, false);
     this.latest = own;
-    on("own", time -> callOwn(own, Duration.parse(time)));
-    on("own-alone", time -> callOwnAlone(own, Duration.parse(time)));
+    on("own", time -> callOwn(Duration.parse(time)));
+    on("own-alone", time -> callOwnAlone(Duration.parse(time)));
     on("new", ids -> callNew(Integer.parseInt(ids), false, callers));
     on("brief", ids -> callNew(Integer.parseInt(ids), true, callers));
     on("brief-alone", ids -> callNew(Integer.parseInt(ids), true, 1));
@@ -96,8 +96,7 @@ public final class LoadServer {
     System.exit(0);
   }
 
-  /** Each caller calls its own counter. Returns the calls per second. */
-  public double callOwn(Tally tally, Duration time) throws Exception {
+  private double callOwn(Duration time) throws Exception {
     var calls = new LongAdder();
     long begun = System.nanoTime();
     long end = begun + time.toNanos();
@@ -113,17 +112,17 @@ public final class LoadServer {
                       return index;
                     })
             .toList();
-    counters.increment(tally, all);
+    counters.increment(own, all);
     return calls.sum() / LoadCluster.secondsSince(begun);
   }
 
   /** One caller calls the ids of all callers in turn. Returns the number of calls. */
-  public double callOwnAlone(Tally tally, Duration time) throws Exception {
+  private double callOwnAlone(Duration time) throws Exception {
     long end = System.nanoTime() + time.toNanos();
     var calls = new AtomicInteger();
     IntSupplier caller =
         () -> System.nanoTime() - end > 0 ? CounterCalls.DONE : calls.getAndIncrement() % callers;
-    counters.increment(tally, List.of(caller));
+    counters.increment(own, List.of(caller));
     return calls.get();
   }
 

@@ -25,12 +25,7 @@ record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
     Handler adapted =
         switch (path) {
           case "/workers" -> reading(request -> handler.answer(withLimit(request)));
-          case "/kept-states",
-              "/kept-states/{worker}/{id}",
-              "/workers/{name}",
-              "/dead-letters",
-              "/dead-letters/{worker}/{id}" ->
-              reading(handler);
+          case "/kept-states", "/kept-states/{worker}/{id}" -> reading(handler);
           default -> handler;
         };
     routes.get(path, adapted);
@@ -39,19 +34,13 @@ record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
   @Override
   public void post(String path, Handler handler) {
     boolean needsStore =
-        path.equals("/workers/{name}")
-            || path.equals("/drain")
-            || path.equals("/accept-loss")
-            || path.startsWith("/dead-letters/");
+        path.equals("/workers/{name}") || path.equals("/drain") || path.equals("/accept-loss");
     routes.post(path, needsStore ? whileUp(handler) : handler);
   }
 
   @Override
   public void delete(String path, Handler handler) {
-    boolean needsStore =
-        path.startsWith("/workers/")
-            || path.startsWith("/kept-states/")
-            || path.startsWith("/dead-letters/");
+    boolean needsStore = path.startsWith("/workers/") || path.startsWith("/kept-states/");
     routes.delete(path, needsStore ? whileUp(handler) : handler);
   }
 

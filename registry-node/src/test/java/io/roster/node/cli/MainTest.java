@@ -99,7 +99,6 @@ class MainTest {
         "workers",
         "moves",
         "conflicts",
-        "dead-letters",
         "ps",
         "doctor",
         "call",

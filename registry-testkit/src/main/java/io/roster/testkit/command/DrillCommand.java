@@ -14,8 +14,7 @@ import picocli.CommandLine.Spec;
       PartitionDrillCommand.class,
       GossipDrillCommand.class,
       IntruderDrillCommand.class,
-      WorkerDrillCommand.class,
-      BankDrillCommand.class
+      WorkerDrillCommand.class
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class DrillCommand implements RosterCommand {
@@ -25,7 +24,6 @@ public final class DrillCommand implements RosterCommand {
   @Override
   public Integer call() {
     throw new ParameterException(
-        spec.commandLine(),
-        "expected a drill, such as workers, bank, partition, gossip or intruder");
+        spec.commandLine(), "expected a drill, such as workers, partition, gossip or intruder");
   }
 }

@@ -1,7 +1,6 @@
 package io.roster.node.admin.picture;
 
 import io.roster.node.admin.picture.NodeStatus.State;
-import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import java.util.ArrayList;
@@ -30,8 +29,7 @@ final class Findings {
       int moving,
       int cannotStart,
       StoredStates states,
-      boolean isFrozen,
-      DeadLetterCount letters) {}
+      boolean isFrozen) {}
 
   private record Finding(String level, String text) {}
 
@@ -120,7 +118,6 @@ final class Findings {
     var states = workers.states;
     states.fillProblem().ifPresent(text -> add(!states.isFull(), "warn", text));
     states.keptProblem().ifPresent(text -> add(true, "warn", text));
-    workers.letters.problem().ifPresent(text -> add(true, "warn", text));
   }
 
   private void addWarnings(String self, String notReady) {

@@ -33,9 +33,7 @@ class GroupsFuzzTest {
   void publications() {
     Fuzz.codec(
         List.of(
-            new Publication("t", "string", ByteString.copyFromUtf8("news"), 7)
-                .encode()
-                .toByteArray()),
+            new Publication("t", "string", ByteString.copyFromUtf8("news")).encode().toByteArray()),
         bytes -> Publication.decode(ByteString.copyFrom(bytes)),
         published -> published.encode().toByteArray(),
         WireException.class);

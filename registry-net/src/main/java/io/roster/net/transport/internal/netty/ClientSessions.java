@@ -38,11 +38,6 @@ final class ClientSessions {
     }
 
     @Override
-    public Sent sendLeavingRoom(ByteString payload) {
-      return lane.sendLeavingRoom(Feature.CLIENT, payload);
-    }
-
-    @Override
     public void close(String reason) {
       lane.close(reason);
     }

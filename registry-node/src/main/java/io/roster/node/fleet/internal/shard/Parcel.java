@@ -17,13 +17,7 @@ public interface Parcel {
     /** The worker's pid, as soon as it runs. */
     WAKE,
     /** The end of a worker with an id, and of its state. */
-    STOP,
-    /** Like {@code STOP}, but its messages and remembered calls go too, so that no row is left. */
-    PURGE;
-
-    public boolean isStop() {
-      return this == STOP || this == PURGE;
-    }
+    STOP
   }
 
   ProcessName worker();

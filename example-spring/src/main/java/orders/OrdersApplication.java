@@ -1,4 +1,4 @@
-package auctions;
+package orders;
 
 import io.roster.worker.RosterModule;
 import org.springframework.boot.SpringApplication;
@@ -7,15 +7,15 @@ import org.springframework.context.annotation.Bean;
 
 // @start region=application
 @SpringBootApplication
-public class AuctionsApplication {
+public class OrdersApplication {
 
   public static void main(String[] args) {
-    SpringApplication.run(AuctionsApplication.class, args);
+    SpringApplication.run(OrdersApplication.class, args);
   }
 
   @Bean
-  RosterModule auctionHouse() {
-    return context -> context.worker(Wallet.TYPE).worker(Auction.TYPE);
+  RosterModule orders() {
+    return Order.TYPE;
   }
 }
 // @end
