@@ -12,7 +12,7 @@
   </parent>
 
   <groupId>com.example</groupId>
-  <artifactId>orders</artifactId>
+  <artifactId>auctions</artifactId>
   <version>1.0</version>
 
   <properties>
@@ -40,10 +40,26 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webmvc</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-junit</artifactId>
+      <version>0.1.0-SNAPSHOT</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
-    <finalName>orders</finalName>
+    <finalName>auctions</finalName>
     <plugins>
       <plugin>
         <groupId>org.springframework.boot</groupId>

@@ -114,6 +114,14 @@ groups:
           summary: "{{ $value }} states of {{ $labels.job }} could not be merged"
           description: "They hold writes that their workers lack. Read or discard them with roster conflicts."
 
+      - alert: RosterDeadLetters
+        expr: max by (job) (roster_dead_letter_workers) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} workers of {{ $labels.job }} have dead letters"
+          description: "Reliable sends or timers have failed too often. Retry or discard them with roster dead-letters."
+
       - alert: RosterNodePauses
         expr: rate(roster_gossip_paused_seconds_total[5m]) > 0.01
         for: 5m

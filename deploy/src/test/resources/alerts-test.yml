@@ -105,6 +105,24 @@ tests:
         eval_time: 9m
         exp_samples: []
 
+  - name: dead letters are reported once for the cluster until an operator has acted
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x10}
+      - {series: 'roster_dead_letter_workers{job="roster", node="a"}', values: 3x7 0x2}
+      - {series: 'roster_dead_letter_workers{job="roster", node="b"}', values: 3x7 0x2}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="RosterDeadLetters", job="roster"}', value: 1}
+      - expr: ALERTS
+        eval_time: 9m
+        exp_samples: []
+
   - name: slow calls are reported by worker type
     interval: 1m
     input_series:

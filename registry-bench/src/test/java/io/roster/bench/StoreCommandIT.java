@@ -44,9 +44,9 @@ class StoreCommandIT {
       var rows = quickRun(logs, "--store=" + server.url());
 
       assertThat(rows)
-          .hasSize(17)
+          .hasSize(23)
           .allMatch(row -> has(row, "ours") && has(row, "peer") == has(row, "theirs"));
-      assertThat(rows).filteredOn(row -> has(row, "met")).hasSize(11);
+      assertThat(rows).filteredOn(row -> has(row, "met")).hasSize(17);
       assertThat(err.toString() + out).doesNotContain(server.password());
       try (var connection = DriverManager.getConnection(server.url());
           var statement = connection.createStatement();

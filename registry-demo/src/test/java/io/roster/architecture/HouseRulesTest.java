@@ -67,6 +67,7 @@ class HouseRulesTest {
               "io.roster.net.membership",
               "io.roster.net.membership.internal.swim",
               "io.roster.net.transport.internal.link",
+              "io.roster.node.fleet.internal.mail",
               "io.roster.node.fleet.internal.protocol",
               "io.roster.node.fleet.internal.shard",
               "io.roster.node.fleet.internal.store",

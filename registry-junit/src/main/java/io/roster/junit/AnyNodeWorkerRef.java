@@ -13,6 +13,12 @@ import java.util.function.Supplier;
 record AnyNodeWorkerRef<M>(String name, Supplier<WorkerRef<M>> onNode) implements WorkerRef<M> {
 
   @Override
+  public WorkerRef<M> withKey(String key) {
+    var _ = onNode.get().withKey(key); // checks it now
+    return new AnyNodeWorkerRef<>(name, () -> onNode.get().withKey(key));
+  }
+
+  @Override
   public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     return onNode.get().call(request, timeout);
   }

@@ -60,6 +60,9 @@ public final class TestCluster implements AutoCloseable {
   /** Covers the longest delay between two restarts of a worker. */
   private static final Duration SETTLE_MAX = Duration.ofSeconds(45);
 
+  /** Covers the time between two scans for durable timers. */
+  private static final Duration SCAN = Duration.ofMillis(1_100);
+
   private final List<RosterModule> modules;
   private final TestStore store;
   private final ClusterLoop loop = new ClusterLoop();
@@ -339,9 +342,9 @@ public final class TestCluster implements AutoCloseable {
    * Moves the clock. Timers fire in order, and the cluster handles the effects of each before the
    * next, so a periodic timer fires once for each period.
    *
-   * <p>The clock drives {@code sendAfter}, {@code timers()}, idle timeouts, passivation, {@code
-   * Durability.Interval} and the restart limits of supervisors. Blocking waits, such as the timeout
-   * of a call, use real time.
+   * <p>The clock drives durable timers, retries, expiry, {@code sendAfter}, {@code timers()}, idle
+   * timeouts, passivation, {@code Durability.Interval} and the restart limits of supervisors.
+   * Blocking waits, such as the timeout of a call, use real time.
    */
   public synchronized void advance(Duration duration) {
     checkArgument(
@@ -351,10 +354,16 @@ public final class TestCluster implements AutoCloseable {
         duration);
     awaitIdle();
     for (long remaining = duration.toNanos(); remaining > 0; ) {
-      long step = loop.testTime.untilNext(remaining);
-      // The protocols go first, because their timers were due before the end of the step.
-      loop.protocolTime.advance(step);
+      // The protocols go first, because their timers were due before the end of the step. Within
+      // a second, the nodes find the next durable timer of an idle worker, which may end the step.
+      long first = Math.min(loop.testTime.untilNext(remaining), SCAN.toNanos());
+      loop.protocolTime.advance(first);
       idle.await();
+      long step = loop.testTime.untilNext(remaining);
+      if (step > first) {
+        loop.protocolTime.advance(step - first);
+        idle.await();
+      }
       loop.testTime.advance(step);
       idle.await();
       remaining -= step;

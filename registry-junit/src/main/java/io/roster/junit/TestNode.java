@@ -93,6 +93,7 @@ final class TestNode {
             view,
             stores,
             provided,
+            clock,
             new NodePorts.Storage(database, stores, _ -> inbox, Optional.empty()));
     return NodeServices.start(ports, modules, options, stops);
   }

@@ -24,6 +24,21 @@ class SameOnDatabaseTest {
   class ClusterClock extends ClusterClockTest {}
 
   @Nested
+  class DurableTimers extends DurableTimersTest {}
+
+  @Nested
+  class ExactlyOnceCalls extends ExactlyOnceCallsTest {}
+
+  @Nested
+  class FindingWorkers extends FindingWorkersTest {}
+
+  @Nested
+  class ReliableSends extends ReliableSendsTest {}
+
+  @Nested
+  class StateVersions extends StateVersionsTest {}
+
+  @Nested
   class HandlerFailure extends HandlerFailureTest {}
 
   @Nested

@@ -7,6 +7,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerRef;
@@ -31,6 +32,9 @@ final class Scripted {
   record Ask(int script, ReplyTo<List<String>> reply) implements Message {}
 
   record Tell(int script) implements Message {}
+
+  /** Handles a message, and then ends the worker. */
+  record Last(Message message) implements Message {}
 
   /** Replaces the state with the list of the message. */
   record Adopt(List<String> words) implements Message {}
@@ -91,6 +95,7 @@ final class Scripted {
     @Override
     public Next<List<String>> handle(Message message, List<String> words) throws Exception {
       return switch (message) {
+        case Last(Message inner) -> Next.stop(ExitReason.normal(), handle(inner, words).state());
         case Adopt(List<String> given) -> Next.proceed(given);
         case Ask(int script, var _) -> run(script, new Turn(worker, words, message));
         case Tell(int script) -> run(script, new Turn(worker, words, message));

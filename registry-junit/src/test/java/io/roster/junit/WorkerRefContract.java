@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,10 @@ abstract class WorkerRefContract {
   /** No node has its role, so its workers never start. */
   private static final WorkerType<List<Integer>, Message, String> NOWHERE =
       WorkerType.perId("nowhere", Journal.class, Journal::new).withRole("absent");
+
+  private static final WorkerType<List<Integer>, Message, String> TAGGED =
+      WorkerType.perId("tagged", Journal.class, Journal::new)
+          .withTags(numbers -> numbers.stream().map(String::valueOf).toList());
 
   private final CountDownLatch mayStart = new CountDownLatch(1);
   private final WorkerType<List<Integer>, Message, String> slow =
@@ -71,7 +76,7 @@ abstract class WorkerRefContract {
   @BeforeEach
   void startAll() throws Exception {
     RosterModule messages = context -> context.message("journal", Message.class);
-    start(messages, DECLARED, OTHER, BRIEF, NOWHERE, slow);
+    start(messages, DECLARED, OTHER, BRIEF, NOWHERE, TAGGED, slow);
   }
 
   @AfterEach
@@ -100,6 +105,33 @@ abstract class WorkerRefContract {
   static CallFailure failure(CallResult<?> result) {
     assertThat(result).isInstanceOf(CallResult.Failed.class);
     return ((CallResult.Failed<?>) result).failure();
+  }
+
+  @Test
+  void stored_workers_are_found_by_id_prefix_and_tag_and_bad_input_is_refused() throws Exception {
+    Workers caller = caller();
+    var _ = declare("log");
+    for (String id : List.of("a1", "a2", "b1")) {
+      var _ = add(caller.worker(TAGGED, id), id.endsWith("1") ? 1 : 2).get().orElseThrow();
+    }
+
+    assertThat(List.of(caller.exists(TAGGED, "a1"), caller.exists(DECLARED, "log")))
+        .containsOnly(true);
+    assertThat(List.of(caller.exists(TAGGED, "a3"), caller.exists(OTHER, "log")))
+        .containsOnly(false);
+    assertThat(caller.ids(TAGGED, "a", "", 10)).containsExactly("a1", "a2");
+    assertThat(caller.ids(TAGGED, "", "a1", 1)).containsExactly("a2");
+    assertThat(caller.idsTagged(TAGGED, "1", "", 10)).containsExactly("a1", "b1");
+    assertThat(caller.idsTagged(TAGGED, "1", "a1", 10)).containsExactly("b1");
+    assertThat(
+            List.<ThrowingCallable>of(
+                () -> caller.exists(TAGGED, "\n"),
+                () -> caller.ids(TAGGED, "", "", -1),
+                () -> caller.ids(TAGGED, "\ud800", "", 1),
+                () -> caller.ids(DECLARED, "", "", 1),
+                () -> caller.idsTagged(TAGGED, "1", "\n", 1)))
+        .allSatisfy(
+            search -> assertThatThrownBy(search).isInstanceOf(IllegalArgumentException.class));
   }
 
   @Test

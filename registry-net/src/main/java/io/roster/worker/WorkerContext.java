@@ -7,6 +7,8 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.server.ServerRef;
 import io.roster.core.time.Timers;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The services of a worker. Its {@link WorkerType.Factory} and {@link Worker#onStart} get them.
@@ -38,7 +40,7 @@ public interface WorkerContext extends Workers {
 
   /**
    * Sends one of the worker's messages to the worker after {@code delay}. The timer ends with the
-   * process; {@link Worker#onStart} can create it again from the state.
+   * process: {@link #schedule} sets one that lasts.
    */
   default Timers.Scheduled sendAfter(Duration delay, Object message) {
     return self().sendAfter(delay, self().pid(), message);
@@ -46,7 +48,8 @@ public interface WorkerContext extends Workers {
 
   /**
    * Subscribes the worker's process to a topic, until it exits. Publications of the worker's
-   * message type go to {@code handle}, and others to {@code handleSignal}.
+   * message type go to {@code handle}, and others to {@code handleSignal}. {@link
+   * WorkerType#withTopics} makes a subscription that lasts.
    */
   default void subscribe(String topic) {
     throw new UnsupportedOperationException("expected the context of a node, got: " + this);
@@ -65,6 +68,82 @@ public interface WorkerContext extends Workers {
    */
   default void publish(String topic, Object message) {
     throw new UnsupportedOperationException("expected the context of a node, got: " + this);
+  }
+
+  /**
+   * Sends a message that the receiver handles exactly once, and in order with the other messages
+   * that this worker sends to it in this way. The message is stored with this worker's state, so it
+   * is not sent if the handler throws. Both types need the default durability.
+   *
+   * <p>Only a handler or {@link Worker#onStart} may call this method, {@link #schedule} and {@link
+   * #cancel}.
+   *
+   * @param id the id, or the name of a declared worker
+   * @param message has at most 1 MiB
+   * @throws IllegalArgumentException if the message cannot be stored, or as {@link #worker} does
+   */
+  default <M> void send(WorkerType<?, M, ?> type, String id, M message) {
+    throw new UnsupportedOperationException("expected the context of a node, got: " + this);
+  }
+
+  /**
+   * Sets a durable timer, which replaces any other with this key. It is stored with the state, and
+   * wakes the worker. The worker handles {@code message} exactly once, at {@code time} or as soon
+   * after it as it can run.
+   *
+   * @param key at most 255 characters
+   * @param message one of this worker's messages, as for {@link #send}
+   */
+  default void schedule(String key, Instant time, Object message) {
+    throw new UnsupportedOperationException("expected the context of a node, got: " + this);
+  }
+
+  /** Like {@link #schedule(String, Instant, Object)}, after a delay from {@link #now}. */
+  default void schedule(String key, Duration delay, Object message) {
+    schedule(key, now().plus(delay), message);
+  }
+
+  /**
+   * Like {@link #schedule(String, Instant, Object)}, at {@code first} and then after each period,
+   * until the timer is cancelled. Ticks that were missed are all handled, one after the other;
+   * {@link #dueTime} tells a handler how late it is.
+   *
+   * @param period at least 10 ms
+   */
+  default void scheduleEvery(String key, Instant first, Duration period, Object message) {
+    throw new UnsupportedOperationException("expected the context of a node, got: " + this);
+  }
+
+  /**
+   * Like {@link #scheduleEvery(String, Instant, Duration, Object)}, first after one period. A timer
+   * with this key and period keeps its times, so {@link Worker#onStart} can set it at each start.
+   */
+  default void scheduleEvery(String key, Duration period, Object message) {
+    scheduleEvery(key, now().plus(period), period, message);
+  }
+
+  /** Cancels a durable timer, whose message is then not handled. Returns whether it was set. */
+  default boolean cancel(String key) {
+    throw new UnsupportedOperationException("expected the context of a node, got: " + this);
+  }
+
+  /** The time by the clock of durable timers: that of this node, or of a test cluster. */
+  default Instant now() {
+    return Instant.now();
+  }
+
+  /** In the handler of a durable timer, the time for which it was set. Otherwise empty. */
+  default Optional<Instant> dueTime() {
+    return Optional.empty();
+  }
+
+  /**
+   * The id of the message whose handler runs, in the form of a UUID. It is the same each time that
+   * this message is handled, so it can be an idempotency key for SQL and HTTP requests. Present for
+   * exactly-once calls, reliable sends and durable timers.
+   */
+  default Optional<String> messageId() {
+    return Optional.empty();
   }
 
   /**

@@ -19,12 +19,28 @@ import java.util.function.Function;
  * the worker's node fails during a call, the call fails, and {@link
  * io.roster.core.server.CallFailure#certainlyNotRun} tells whether a retry is safe.
  *
+ * <p>With {@link WorkerType#withExactlyOnce}, such a call is repeated until its timeout instead.
+ * Later messages can then overtake it.
+ *
  * @param <M> the worker's messages
  */
 public interface WorkerRef<M> {
 
   /** The worker's global name, such as {@code cart/ada}. */
   String name();
+
+  /**
+   * A reference whose calls have this idempotency key. The worker applies the first, and answers
+   * all others with that call's reply, whatever their message and caller. A call whose handler has
+   * thrown does not count. A key belongs to the worker, so use each for one kind of message.
+   *
+   * @param key 1 to 255 characters
+   * @throws UnsupportedOperationException without {@link WorkerType#withExactlyOnce}
+   */
+  default WorkerRef<M> withKey(String key) {
+    throw new UnsupportedOperationException(
+        "expected a type with withExactlyOnce() for a key, got: " + this);
+  }
 
   /**
    * Sends a request and returns the reply, waiting at most five seconds.

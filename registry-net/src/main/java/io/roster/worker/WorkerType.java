@@ -6,9 +6,13 @@ import com.google.common.reflect.TypeToken;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.GenServer;
 import io.roster.core.supervisor.Restart;
+import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BinaryOperator;
@@ -32,12 +36,15 @@ public final class WorkerType<S, M, A> implements RosterModule {
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
   private static final int IDS_MAX = 100_000;
   private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(365);
+  private static final Duration KEYS_KEPT = Duration.ofDays(1);
+  private static final Duration SPAN_MAX = Duration.ofDays(36_500);
 
   private final String alias;
   private final Class<M> messages;
   private final Class<A> args;
   private final Factory<S, M, A> factory;
   private final Options<S> options;
+  private final Traits<S> traits;
 
   /** Never changed after it is passed to the constructor. */
   private static final class Options<S> {
@@ -50,6 +57,15 @@ public final class WorkerType<S, M, A> implements RosterModule {
     int stateBytesMax = 16 << 20;
     Optional<String> role = Optional.empty();
     Optional<Duration> idleTimeout = Optional.empty();
+    Optional<Duration> keysKept = Optional.empty();
+    int outboxMax = 1_000;
+    Traits.Retries retries = Traits.Retries.DEFAULT;
+    Optional<Function<S, ? extends Collection<String>>> tags = Optional.empty();
+    Optional<Function<S, ? extends Collection<String>>> topics = Optional.empty();
+    Optional<Duration> expiry = Optional.empty();
+    boolean storesOnChange;
+    int version = 1;
+    Map<Integer, Traits.Migration<S>> migrations = Map.of();
 
     Options(StoredForm<S> form) {
       this.form = form;
@@ -65,7 +81,21 @@ public final class WorkerType<S, M, A> implements RosterModule {
       copy.stateBytesMax = stateBytesMax;
       copy.role = role;
       copy.idleTimeout = idleTimeout;
+      copy.keysKept = keysKept;
+      copy.outboxMax = outboxMax;
+      copy.retries = retries;
+      copy.tags = tags;
+      copy.topics = topics;
+      copy.expiry = expiry;
+      copy.storesOnChange = storesOnChange;
+      copy.version = version;
+      copy.migrations = migrations;
       return copy;
+    }
+
+    Traits<S> traits() {
+      return new Traits<>(
+          keysKept, outboxMax, retries, tags, topics, expiry, storesOnChange, version, migrations);
     }
   }
 
@@ -101,11 +131,16 @@ public final class WorkerType<S, M, A> implements RosterModule {
         options.idleTimeout.isEmpty() || !(options.durability instanceof Durability.Never),
         "expected a stored state for workers with an id, which are passivated, got: %s",
         options.durability);
+    checkArgument(
+        options.keysKept.isEmpty() || options.durability.holdsAnswers(),
+        "expected the default durability for exactly-once calls, got: %s",
+        options.durability);
     this.alias = alias;
     this.messages = messages;
     this.args = args;
     this.factory = factory;
     this.options = options;
+    traits = options.traits();
   }
 
   /**
@@ -239,6 +274,119 @@ public final class WorkerType<S, M, A> implements RosterModule {
     return with(next -> next.stateBytesMax = bytesMax);
   }
 
+  /**
+   * Applies each call through a {@link WorkerRef} exactly once. The caller's node or client repeats
+   * it after a crash, a move or a lost connection, and the worker answers a repeat with the reply
+   * that it has stored. A {@linkplain WorkerRef#withKey key} is remembered for a day.
+   */
+  public WorkerType<S, M, A> withExactlyOnce() {
+    return withExactlyOnce(KEYS_KEPT);
+  }
+
+  /** Like {@link #withExactlyOnce()}, and sets how long a key is remembered. */
+  public WorkerType<S, M, A> withExactlyOnce(Duration keysKept) {
+    requireSpan("a time for keys", keysKept);
+    return with(next -> next.keysKept = Optional.of(keysKept));
+  }
+
+  /**
+   * Sets how many unconfirmed {@linkplain WorkerContext#send sends} make the outbox full. A message
+   * that would send more is then undone, and its caller gets {@code NotSent}. Default: 1,000.
+   */
+  public WorkerType<S, M, A> withOutboxMax(int outboxMax) {
+    checkArgument(
+        outboxMax >= 1 && outboxMax <= 100_000,
+        "expected an outbox of 1 to 100000 messages, got: %s",
+        outboxMax);
+    return with(next -> next.outboxMax = outboxMax);
+  }
+
+  /**
+   * Sets how often these workers try a {@linkplain WorkerContext#send reliable send} or a
+   * {@linkplain WorkerContext#schedule durable timer} whose handler throws, before they keep it as
+   * a dead letter. The delay doubles with each failure, seven times at most. Default: eight
+   * attempts and 500 ms, which takes about a minute.
+   */
+  public WorkerType<S, M, A> withRetries(int attemptsMax, Duration firstDelay) {
+    checkArgument(attemptsMax >= 1, "expected one attempt or more, got: %s", attemptsMax);
+    requireSpan("a delay", firstDelay);
+    return with(next -> next.retries = new Traits.Retries(attemptsMax, firstDelay));
+  }
+
+  /**
+   * Derives tags from a state, which are stored with it. {@link Workers#idsTagged} finds them. A
+   * state has at most 100 tags, each of 1 to 255 bytes without control characters.
+   */
+  public WorkerType<S, M, A> withTags(Function<S, ? extends Collection<String>> tags) {
+    requirePerId();
+    return with(next -> next.tags = Optional.of(tags));
+  }
+
+  /**
+   * Derives at most 100 topics from a state. The worker is subscribed to them for as long as that
+   * state is stored, and a publication wakes it. The publisher's node must register this type.
+   */
+  public WorkerType<S, M, A> withTopics(Function<S, ? extends Collection<String>> topics) {
+    requirePerId();
+    return with(next -> next.topics = Optional.of(topics));
+  }
+
+  /**
+   * Deletes an id that has had no message for this time, or up to a tenth longer. An id with a
+   * durable timer, an unconfirmed send or a dead letter does not expire. Default: never.
+   */
+  public WorkerType<S, M, A> withExpiry(Duration unused) {
+    requirePerId();
+    requireSpan("an expiry", unused);
+    return with(next -> next.expiry = Optional.of(unused));
+  }
+
+  /**
+   * Stores a new id only when its state differs from the initial one, or it sets a durable timer.
+   * By default, any message creates the id.
+   */
+  public WorkerType<S, M, A> withStoreOnChange() {
+    requirePerId();
+    return with(next -> next.storesOnChange = true);
+  }
+
+  /**
+   * Sets the version that is stored with each state. A node refuses a state of a later version, and
+   * one of an earlier version without a {@linkplain #withMigration migration}. Default: 1.
+   */
+  public WorkerType<S, M, A> withVersion(int version) {
+    checkArgument(
+        version >= 1 && options.migrations.keySet().stream().allMatch(from -> from < version),
+        "expected a version from 1, and above those of the migrations, got: %s",
+        version);
+    return with(next -> next.version = version);
+  }
+
+  /**
+   * Reads the states of an earlier version. Call {@link #withVersion} first.
+   *
+   * @param form the state's class as it was in that version, under any name
+   * @param upgrade converts it to the current state, which is stored with the next message
+   */
+  public <F> WorkerType<S, M, A> withMigration(int from, Class<F> form, Function<F, S> upgrade) {
+    checkArgument(
+        from >= 1 && from < options.version && !options.migrations.containsKey(from),
+        "expected one migration for each version below %s (withVersion), got: %s",
+        options.version,
+        from);
+    var all = new HashMap<>(options.migrations);
+    all.put(from, new Traits.Migration<S>(form, stored -> upgrade.apply(form.cast(stored))));
+    return with(next -> next.migrations = Map.copyOf(all));
+  }
+
+  private static void requireSpan(String what, Duration span) {
+    checkArgument(
+        span.compareTo(Duration.ofMillis(1)) >= 0 && span.compareTo(SPAN_MAX) <= 0,
+        "expected %s from 1 ms to 100 years, got: %s",
+        what,
+        span);
+  }
+
   private WorkerType<S, M, A> with(Consumer<Options<S>> change) {
     Options<S> next = options.copy();
     change.accept(next);
@@ -293,6 +441,11 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
   public int stateBytesMax() {
     return options.stateBytesMax;
+  }
+
+  /** Internal: public only for nodes and clients. */
+  public Traits<S> traits() {
+    return traits;
   }
 
   public Optional<String> role() {

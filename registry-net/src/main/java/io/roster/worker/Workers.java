@@ -1,5 +1,8 @@
 package io.roster.worker;
 
+import java.util.List;
+import java.util.function.Consumer;
+
 /** Access to workers by id or name. Nodes, clients and the contexts of workers implement it. */
 public interface Workers {
 
@@ -18,4 +21,57 @@ public interface Workers {
    *     or name: see {@link WorkerType#nameOf}
    */
   <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id);
+
+  /**
+   * Whether the id has a stored state, or the name is declared with this type. Like {@link #ids}
+   * and {@link #idsTagged}, it reads the store on the caller's thread, and starts no worker.
+   *
+   * @throws IllegalStateException if the store does not answer
+   */
+  default boolean exists(WorkerType<?, ?, ?> type, String id) {
+    throw new UnsupportedOperationException("expected a node or a client, got: " + this);
+  }
+
+  /**
+   * One page of the stored ids that begin with {@code prefix}, in the order of their UTF-8 bytes.
+   *
+   * @param type from {@link WorkerType#perId}
+   * @param after the last id of the previous page; empty for the first page
+   * @param limit 1 to 10,000. A shorter page is the last
+   */
+  default List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    throw new UnsupportedOperationException("expected a node or a client, got: " + this);
+  }
+
+  /** Like {@link #ids}, for the ids whose stored state has a {@link WorkerType#withTags tag}. */
+  default List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    throw new UnsupportedOperationException("expected a node or a client, got: " + this);
+  }
+
+  /**
+   * Calls {@code callback} for each publication on a topic that is an instance of {@code type},
+   * until the subscription, the node or the client is closed. For code that is not a process, such
+   * as a stream of server-sent events.
+   *
+   * <p>The callback gets one message at a time on a virtual thread: at most once, and in the order
+   * of each publisher. A worker's publication arrives after its state is stored. The callback may
+   * block, and what it throws is logged. Up to 10,000 publications or 16 MiB wait for it; later
+   * ones are dropped with a warning.
+   *
+   * <p>The subscription is in effect when this method returns. A client waits up to ten seconds for
+   * its node to confirm that. If the client has no connection or loses it, it subscribes when it
+   * has connected again, and misses what was published in between.
+   *
+   * @throws IllegalArgumentException if the topic is not a valid {@code ProcessName}
+   * @throws IllegalStateException if the node or client is closed; or if a client has 10,000 other
+   *     topics, is refused, or its node does not confirm
+   * @throws UnsupportedOperationException in the context of a worker
+   */
+  default <T> TopicSubscription subscribe(
+      String topic, Class<T> type, Consumer<? super T> callback) {
+    throw new UnsupportedOperationException(
+        "expected a node or a client, got: "
+            + getClass().getSimpleName()
+            + "; a worker subscribes with subscribe(topic) or WorkerType.withTopics");
+  }
 }

@@ -35,6 +35,7 @@ import io.roster.node.internal.links.MemberLinks;
 import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -81,6 +82,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             links.beforeMonitors(),
             store,
             modules.provided(),
+            InstantSource.system(),
             new NodePorts.Storage(database, arbiter.partitions(), this::storeThread, upgrade));
     var services = NodeServices.start(ports, modules, options, stops);
 

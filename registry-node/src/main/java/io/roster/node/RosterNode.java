@@ -31,6 +31,7 @@ import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
 import io.roster.worker.RosterModule;
+import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
@@ -44,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -255,6 +257,27 @@ public final class RosterNode implements Workers, AutoCloseable {
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
     return fleet().worker(type, id);
+  }
+
+  @Override
+  public boolean exists(WorkerType<?, ?, ?> type, String id) {
+    return fleet().exists(type, id);
+  }
+
+  @Override
+  public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    return fleet().ids(type, prefix, after, limit);
+  }
+
+  @Override
+  public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    return fleet().idsTagged(type, tag, after, limit);
+  }
+
+  @Override
+  public <T> TopicSubscription subscribe(
+      String topic, Class<T> type, Consumer<? super T> callback) {
+    return topics().subscribe(topic, type, callback);
   }
 
   /** The workers of the cluster. */

@@ -180,7 +180,13 @@ public final class LoadCluster implements AutoCloseable {
 
   /** Repeats a request until the JIT compilers are idle or the time is over. */
   public void warmUp(String unit, String request, Duration limit) throws InterruptedException {
-    warmUp(unit, List.of(request), limit, Integer.MAX_VALUE);
+    warmUp(unit, List.of(request), limit);
+  }
+
+  /** Repeats several requests in turn, and reports the answer to the last. */
+  public void warmUp(String unit, List<String> requests, Duration limit)
+      throws InterruptedException {
+    warmUp(unit, requests, limit, Integer.MAX_VALUE);
   }
 
   /** Each step sends these requests, and reports the answer to the last. */

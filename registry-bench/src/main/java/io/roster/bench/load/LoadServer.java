@@ -50,8 +50,8 @@ public final class LoadServer {
     this.callers = callers;
     this.own = new Tally("own-", callers, false);
     this.latest = own;
-    on("own", time -> callOwn(Duration.parse(time)));
-    on("own-alone", time -> callOwnAlone(Duration.parse(time)));
+    on("own", time -> callOwn(own, Duration.parse(time)));
+    on("own-alone", time -> callOwnAlone(own, Duration.parse(time)));
     on("new", ids -> callNew(Integer.parseInt(ids), false, callers));
     on("brief", ids -> callNew(Integer.parseInt(ids), true, callers));
     on("brief-alone", ids -> callNew(Integer.parseInt(ids), true, 1));
@@ -96,7 +96,8 @@ public final class LoadServer {
     System.exit(0);
   }
 
-  private double callOwn(Duration time) throws Exception {
+  /** Each caller calls its own counter. Returns the calls per second. */
+  public double callOwn(Tally tally, Duration time) throws Exception {
     var calls = new LongAdder();
     long begun = System.nanoTime();
     long end = begun + time.toNanos();
@@ -112,17 +113,17 @@ public final class LoadServer {
                       return index;
                     })
             .toList();
-    counters.increment(own, all);
+    counters.increment(tally, all);
     return calls.sum() / LoadCluster.secondsSince(begun);
   }
 
   /** One caller calls the ids of all callers in turn. Returns the number of calls. */
-  private double callOwnAlone(Duration time) throws Exception {
+  public double callOwnAlone(Tally tally, Duration time) throws Exception {
     long end = System.nanoTime() + time.toNanos();
     var calls = new AtomicInteger();
     IntSupplier caller =
         () -> System.nanoTime() - end > 0 ? CounterCalls.DONE : calls.getAndIncrement() % callers;
-    counters.increment(own, List.of(caller));
+    counters.increment(tally, List.of(caller));
     return calls.get();
   }
 

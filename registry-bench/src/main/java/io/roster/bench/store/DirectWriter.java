@@ -16,31 +16,44 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.internal.Databases;
+import io.roster.worker.WorkerType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Reads and writes counters with the store's own statements, while no node uses the store. */
+/**
+ * Reads and writes the ids of one type with the store's own statements, while no node uses the
+ * store.
+ */
 final class DirectWriter implements AutoCloseable {
 
+  private static final int REPORT_EVERY = 500_000;
   private static final NodeId OWNER = new NodeId(new NodeName("writer"), 1);
 
   private final Database database;
+  private final WorkerType<?, ?, ?> type;
   private final Map<ShardId, Header> leases = new HashMap<>();
 
-  private DirectWriter(Database database) {
+  private DirectWriter(Database database, WorkerType<?, ?, ?> type) {
+    this.type = type;
     this.database = database;
   }
 
   /** Opens the store and takes all shards of the counters. */
   static DirectWriter open(BenchStore.Space space) throws StoreException {
+    return open(space, COUNTER);
+  }
+
+  static DirectWriter open(BenchStore.Space space, WorkerType<?, ?, ?> type) throws StoreException {
     var options =
         NodeOptions.loopback("writer").withCluster(space.cluster()).withStore(space.url());
-    var writer = new DirectWriter(Databases.open(options).orElseThrow());
+    var writer = new DirectWriter(Databases.open(options).orElseThrow(), type);
     try {
       writer.takeShards();
       return writer;
@@ -60,7 +73,7 @@ final class DirectWriter implements AutoCloseable {
     database.headers().forEach(header -> stored.put(header.shard(), header));
     var openings =
         IntStream.range(0, database.shardsPerType())
-            .mapToObj(index -> new ShardId(COUNTER.alias(), index))
+            .mapToObj(index -> new ShardId(type.alias(), index))
             .map(shard -> stored.getOrDefault(shard, Header.unopened(shard)))
             .map(old -> new WorkerStore.Opening(old.epoch(), old.openedBy(OWNER, old.epoch() + 1)))
             .toList();
@@ -68,15 +81,28 @@ final class DirectWriter implements AutoCloseable {
   }
 
   ByteString read(String id) throws StoreException {
-    var name = COUNTER.nameOf(id);
+    var name = type.nameOf(id);
     var load = new WorkerStore.Load(lease(name), name, false);
     return database.load(List.of(load)).getFirst().state().orElseThrow();
   }
 
   /** Prepares a write over the version {@code base}, which is zero for a new id. */
   Change put(String id, long base, ByteString state) {
-    var name = COUNTER.nameOf(id);
+    var name = type.nameOf(id);
     return new Change(lease(name), name, Change.Kind.PUT, base, state, List.of());
+  }
+
+  /** Stores the same row for each of so many idle ids. */
+  void fill(int ids, ByteString row, Consumer<String> progress) throws StoreException {
+    for (int from = 0; from < ids; from += WorkerStore.BATCH_MAX) {
+      if (from % REPORT_EVERY == 0) {
+        progress.accept(String.format(Locale.ROOT, "storing ids: %,d of %,d", from, ids));
+      }
+      commit(
+          IntStream.range(from, Math.min(ids, from + WorkerStore.BATCH_MAX))
+              .mapToObj(i -> put(StoreNode.IDLE_PREFIX + i, 0, row))
+              .toList());
+    }
   }
 
   void commit(List<Change> changes) throws StoreException {
@@ -88,7 +114,7 @@ final class DirectWriter implements AutoCloseable {
   }
 
   private Header lease(ProcessName name) {
-    var shard = ShardId.of(COUNTER.alias(), name, database.shardsPerType());
+    var shard = ShardId.of(type.alias(), name, database.shardsPerType());
     return leases.getOrDefault(shard, Header.unopened(shard));
   }
 

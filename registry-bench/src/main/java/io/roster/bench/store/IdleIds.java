@@ -3,20 +3,14 @@ package io.roster.bench.store;
 import static io.roster.bench.store.StoreNode.IDLE_PREFIX;
 
 import com.google.protobuf.ByteString;
-import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
-import io.roster.node.fleet.internal.store.StoreException;
-import io.roster.node.fleet.internal.store.WorkerStore;
-import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** Starts one cluster on a store with few idle ids, and one on a store with many. */
 final class IdleIds {
 
   static final int FEW = 1_000;
-
-  private static final int REPORT_EVERY = 500_000;
 
   private final Rig rig;
   private final Once<ByteString> state = new Once<>(this::stateAfterOneCall);
@@ -69,7 +63,9 @@ final class IdleIds {
     var stored = state.get();
     try (var space = rig.store().newSpace();
         var cluster = new LoadCluster(rig, title, StoreNode.class, space)) {
-      fill(space, ids, stored);
+      try (var writer = DirectWriter.open(space)) {
+        writer.fill(ids, stored, rig.progress());
+      }
       long begun = System.nanoTime();
       cluster.start();
       double seconds = LoadCluster.secondsSince(begun);
@@ -77,20 +73,6 @@ final class IdleIds {
       // Gives background work, such as metrics, the time to use memory.
       Thread.sleep(rig.plan().round());
       return new Start(seconds, cluster.askAll("heap"));
-    }
-  }
-
-  private void fill(BenchStore.Space space, int ids, ByteString stored) throws StoreException {
-    try (var writer = DirectWriter.open(space)) {
-      for (int from = 0; from < ids; from += WorkerStore.BATCH_MAX) {
-        if (from % REPORT_EVERY == 0) {
-          rig.progress().accept(String.format(Locale.ROOT, "storing ids: %,d of %,d", from, ids));
-        }
-        writer.commit(
-            IntStream.range(from, Math.min(ids, from + WorkerStore.BATCH_MAX))
-                .mapToObj(i -> writer.put(IDLE_PREFIX + i, 0, stored))
-                .toList());
-      }
     }
   }
 }

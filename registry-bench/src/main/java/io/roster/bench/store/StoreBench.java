@@ -41,7 +41,7 @@ public final class StoreBench {
       paramLabel = "URL",
       description =
           "Measure workers in a database: jdbc:postgresql://HOST/DATABASE, jdbc:sqlite:FILE, or"
-              + " postgres for a temporary server. Takes about ten minutes.")
+              + " postgres for a temporary server. Takes about twenty minutes.")
   private @Nullable String url;
 
   @Option(
@@ -59,7 +59,8 @@ public final class StoreBench {
   @Option(
       names = "--idle-ids",
       paramLabel = "N",
-      description = "With --store: the number of idle ids. Default: " + IDLE_IDS + ".")
+      description =
+          "With --store: the number of idle ids and of pending timers. Default: " + IDLE_IDS + ".")
   private @Nullable Integer idleIds;
 
   @Option(

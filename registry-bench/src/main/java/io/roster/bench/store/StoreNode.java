@@ -90,6 +90,11 @@ final class StoreNode implements CounterCalls {
 
   /** Takes the arguments of a node of a load cluster. A database provides the seeds. */
   public static void main(String[] arguments) throws Exception {
+    new StoreNode(start(arguments, List.of()), Integer.parseInt(arguments[2])).serve();
+  }
+
+  /** Starts a node with the counters and further types, and waits until it is ready. */
+  static RosterNode start(String[] arguments, List<WorkerType<?, ?, ?>> types) throws Exception {
     var options = NodeOptions.loopback(arguments[0]).withCluster(arguments[1]);
     String url = LoadServer.readUrl();
     if (!url.isEmpty()) {
@@ -101,6 +106,7 @@ final class StoreNode implements CounterCalls {
         RosterNode.builder(options)
             .module(COUNTER)
             .module(BRIEF)
+            .module(context -> types.forEach(context::worker))
             .module(
                 context ->
                     context
@@ -113,7 +119,7 @@ final class StoreNode implements CounterCalls {
       System.err.println("not ready: " + node.view().readiness().failing());
       System.exit(1);
     }
-    new StoreNode(node, Integer.parseInt(arguments[2])).serve();
+    return node;
   }
 
   private void serve() throws Exception {
@@ -145,10 +151,11 @@ final class StoreNode implements CounterCalls {
 
   @Override
   public void increment(Tally tally, List<IntSupplier> all) throws InterruptedException {
-    run(all, index -> tally.replied(index, call(tally, index).orElseThrow()));
+    run(node, all, index -> tally.replied(index, call(tally, index).orElseThrow()));
   }
 
-  private void run(List<IntSupplier> all, IntConsumer call) throws InterruptedException {
+  static void run(RosterNode node, List<IntSupplier> all, IntConsumer call)
+      throws InterruptedException {
     List<ProcessBody> bodies =
         all.stream()
             .<ProcessBody>map(
@@ -180,12 +187,17 @@ final class StoreNode implements CounterCalls {
           .toList()
           .forEach(woken -> woken.join().orElseThrow());
     }
+    return awaitRing(node, far, count);
+  }
+
+  /** Waits until the node is ready, and its ring spreads the counters over {@code count} nodes. */
+  static double awaitRing(RosterNode node, Tally counters, int count) throws Exception {
     return Polling.await(
         "a ready cluster of " + count + " nodes",
         () ->
             node.view().readiness().failing().isEmpty()
-                && IntStream.range(0, far.size())
-                        .mapToObj(i -> node.fleet().placeOf(name(far, i)))
+                && IntStream.range(0, counters.size())
+                        .mapToObj(i -> node.fleet().placeOf(name(counters, i)))
                         .flatMap(Optional::stream)
                         .distinct()
                         .count()
@@ -269,7 +281,7 @@ final class StoreNode implements CounterCalls {
     return share.length;
   }
 
-  private static double awaitEach(String expected, int[] ids, IntPredicate holds) throws Exception {
+  static double awaitEach(String expected, int[] ids, IntPredicate holds) throws Exception {
     var done = new AtomicInteger();
     return Polling.await(
         expected,
@@ -293,6 +305,7 @@ final class StoreNode implements CounterCalls {
   private double recover(int[] ids) throws InterruptedException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     run(
+        node,
         CounterCalls.sharing(callers, ids),
         index -> {
           var result = call(running, index);
@@ -322,6 +335,7 @@ final class StoreNode implements CounterCalls {
         () -> {
           try {
             run(
+                node,
                 all,
                 index -> {
                   long begun = System.nanoTime();
@@ -352,6 +366,7 @@ final class StoreNode implements CounterCalls {
   /** Calls a sample of the ids that were stored with the count one. */
   private double callIdle(int ids) throws InterruptedException {
     run(
+        node,
         CounterCalls.sharing(callers, LoadServer.sample(ids)),
         index -> {
           long count = callIdleId(index);

@@ -39,6 +39,8 @@ final class StoreWorkloads implements AutoCloseable {
   private final RunningCluster running;
   private final IdleIds idle;
   private final BareWrites bare;
+  private final OnceCluster once;
+  private final PendingTimers pending;
 
   StoreWorkloads(Rig rig, Peers peers) {
     this.rig = rig;
@@ -46,11 +48,20 @@ final class StoreWorkloads implements AutoCloseable {
     this.running = new RunningCluster(rig);
     this.idle = new IdleIds(rig);
     this.bare = new BareWrites(rig);
+    this.once = new OnceCluster(rig);
+    this.pending = new PendingTimers(rig);
   }
 
   /** The titles show these numbers of ids. A quick run uses fewer. */
   Suite suite(int ids, int idleIds) {
-    return new Suite("workers", List.of(runningGroup(text(ids)), idleGroup(text(idleIds))));
+    return new Suite(
+        "workers",
+        List.of(
+            runningGroup(text(ids)),
+            idleGroup(text(idleIds)),
+            onceGroup(),
+            dueGroup(),
+            pendingGroup(text(idleIds))));
   }
 
   private Group runningGroup(String ids) {
@@ -126,6 +137,48 @@ final class StoreWorkloads implements AutoCloseable {
         .after(running::close);
   }
 
+  private Group onceGroup() {
+    var plain = new Figure("plain stored calls", () -> once.rates.get().plain());
+    return new Group(
+            "once",
+            List.of(
+                Workload.rate("exactly-once calls", _ -> once.rates.get().once())
+                    .versus(plain, FIGURE, 0.8),
+                Workload.rate(
+                        "transfers: a call and a reliable send", _ -> once.rates.get().transfers())
+                    .versus(plain, FIGURE, 0.3)))
+        .after(running::close);
+  }
+
+  private Group dueGroup() {
+    return new Group(
+            "due",
+            List.of(
+                seconds("10,000 timers due together: the last", once::burstSeconds)
+                    .withGoal(new Threshold.AtMost(2)),
+                Workload.of(
+                        "a single timer: lateness, p99",
+                        Unit.MILLISECONDS,
+                        _ -> once.singleP99Millis())
+                    .withGoal(new Threshold.AtMost(50))))
+        .after(running::close);
+  }
+
+  private Group pendingGroup(String ids) {
+    return new Group(
+            "pending",
+            List.of(
+                Workload.of(
+                        ids + " pending timers: added heap", Unit.BYTES, _ -> pending.addedBytes())
+                    .withGoal(new Threshold.AtMost(3_000_000)),
+                Workload.of(
+                        ids + " pending timers: added CPU",
+                        Unit.PERCENT_OF_A_CORE,
+                        _ -> pending.addedPercentOfCore())
+                    .withGoal(new Threshold.AtMost(1))))
+        .after(this::close);
+  }
+
   private double plain() throws Exception {
     return running.latency.get().plain();
   }
@@ -154,7 +207,9 @@ final class StoreWorkloads implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
-    running.close();
+    try (once) {
+      running.close();
+    }
   }
 
   /** A peer with one result. */

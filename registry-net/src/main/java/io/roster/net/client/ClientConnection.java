@@ -2,8 +2,10 @@ package io.roster.net.client;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Backoff;
 import io.roster.net.transport.ClientDialer;
@@ -60,6 +62,7 @@ final class ClientConnection implements AutoCloseable {
   /** Limits the wait behind an earlier message, whose recipient may defer its reply on purpose. */
   private static final Duration HOLD_MAX = Duration.ofSeconds(2);
 
+  final ClientTopics topics;
   private final String label;
   private final List<InetSocketAddress> seeds;
 
@@ -112,22 +115,22 @@ final class ClientConnection implements AutoCloseable {
   }
 
   ClientConnection(
-      String label,
+      ProcessSystem system,
       Collection<InetSocketAddress> seeds,
       boolean discovers,
       ClientDialer dialer,
-      Timers timers,
       LinkOptions options) {
-    this.label = label;
+    this.label = system.node().name().value();
     this.seeds = List.copyOf(seeds);
     this.discovers = discovers;
     this.dialer = dialer;
-    this.timers = timers;
+    this.timers = system.timers();
     this.options = options;
+    this.topics = new ClientTopics(this, TopicListeners.of(system));
     locked(this::dialNext);
   }
 
-  private void locked(Runnable action) {
+  void locked(Runnable action) {
     List<Runnable> due = List.of();
     lock.lock();
     try {
@@ -142,7 +145,7 @@ final class ClientConnection implements AutoCloseable {
     }
   }
 
-  private Timers.Scheduled after(Duration delay, Runnable action) {
+  Timers.Scheduled after(Duration delay, Runnable action) {
     return timers.after(delay, () -> locked(action));
   }
 
@@ -222,7 +225,7 @@ final class ClientConnection implements AutoCloseable {
   private void send(Pending pending) {
     Dial to = current;
     if (to == null || isHeld(pending)) {
-      unsent.put(pending.id, pending);
+      postpone(pending);
       return;
     }
     long millis =
@@ -231,11 +234,20 @@ final class ClientConnection implements AutoCloseable {
     switch (to.connection().send(ClientWire.encode(request))) {
       case Sent.Queued() -> to.sent.put(pending.id, pending);
       // onClosed follows. The request waits for the next connection.
-      case Sent.NotConnected() -> unsent.put(pending.id, pending);
+      case Sent.NotConnected() -> postpone(pending);
       case Sent.Overloaded(long buffered) ->
           fail(pending, new CallFailure.Overloaded(null, buffered));
       case Sent.TooLarge(long bytes, long bytesMax) ->
           fail(pending, new CallFailure.TooLarge(bytes, bytesMax));
+    }
+  }
+
+  /** A change of a subscription is for one connection. The next one gets the current topics. */
+  private void postpone(Pending pending) {
+    if (pending.operation instanceof Operation.Listen) {
+      fail(pending, new CallFailure.NotSent("no connection"));
+    } else {
+      unsent.put(pending.id, pending);
     }
   }
 
@@ -347,6 +359,7 @@ final class ClientConnection implements AutoCloseable {
     dial.connection = opened;
     open.add(dial);
     current = dial;
+    topics.onConnected();
     sendUnsent();
     connected.signalAll();
     LOG.debug("{}: connected to {}", label, opened.node());
@@ -383,6 +396,8 @@ final class ClientConnection implements AutoCloseable {
       members = addresses.stream().limit(discovers ? ADDRESSES_MAX : 0).toList();
     } else if (from == current && response.result() instanceof Result.Leaving) {
       onLeaving(from);
+    } else if (from == current && response.result() instanceof Result.Published publication) {
+      topics.onPublished(publication);
     } else {
       finish(from, response.id(), response.result());
     }

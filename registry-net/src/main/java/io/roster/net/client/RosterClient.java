@@ -1,6 +1,7 @@
 package io.roster.net.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
@@ -18,7 +19,9 @@ import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
+import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.module.ModuleSetup;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
@@ -26,8 +29,10 @@ import io.roster.net.tls.Certificates;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.internal.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Operation.Find;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.worker.RosterModule;
+import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
@@ -36,6 +41,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +49,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -53,17 +60,22 @@ import java.util.function.Supplier;
  * <p>The client keeps one connection to any node, learns the other addresses from it, and
  * reconnects until it is closed. Without a connection, a request waits until its timeout and then
  * fails with {@link CallFailure.NotSent}. A request is never sent twice. If it times out or loses
- * its connection after it was sent, it fails with {@link CallFailure.Unknown}.
+ * its connection after it was sent, it fails with {@link CallFailure.Unknown}. The exception is a
+ * call to a worker of a type {@linkplain WorkerType#withExactlyOnce that applies it once}.
  *
  * <p>Messages from one thread to one process keep their order while the connection lasts.
  */
 public final class RosterClient implements Workers, AutoCloseable {
 
+  static final String OLD_NODE = "the client is connected to a node of an older version";
+
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration FIND_TIMEOUT = Duration.ofSeconds(30);
   private static final Tracing TRACING = Tracings.detect();
 
   private final MessageTypes types;
   private final ProcessSystem handles;
+  private final OnceCalls once;
   private final ClientDialer dialer;
   private final ClientConnection connection;
   private final Supplier<String> traceparent;
@@ -74,15 +86,11 @@ public final class RosterClient implements Workers, AutoCloseable {
     this.traceparent = builder.traceparent;
     // A ReplyTo needs a process system. No process runs in this one.
     this.handles = ProcessSystem.builder(new NodeId(new NodeName(builder.label), 1)).build();
+    this.once = new OnceCalls(handles, types, InstantSource.system(), true);
     this.dialer = new NettyClientDialer(builder.label, builder.options);
     this.connection =
         new ClientConnection(
-            builder.label,
-            builder.addresses,
-            builder.discovers,
-            dialer,
-            handles.timers(),
-            builder.options);
+            handles, builder.addresses, builder.discovers, dialer, builder.options);
   }
 
   /**
@@ -140,9 +148,75 @@ public final class RosterClient implements Workers, AutoCloseable {
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    return type.traits().isExactlyOnce() ? once.wrap(plainRef(type, id)) : plainRef(type, id);
+  }
+
+  private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
     return type.isPerId()
         ? new ClientWorkerRef<>(this, type.nameOf(id), "")
         : new ClientWorkerRef<>(this, new ProcessName(id), type.alias());
+  }
+
+  @Override
+  public boolean exists(WorkerType<?, ?, ?> type, String id) {
+    ProcessName name = type.isPerId() ? type.nameOf(id) : new ProcessName(id);
+    return !find(new Find(type.alias(), Find.By.NAME, name.value(), "", 1)).isEmpty();
+  }
+
+  @Override
+  public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    return find(new Find(aliasWithIds(type), Find.By.PREFIX, prefix, after, limit));
+  }
+
+  @Override
+  public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    return find(new Find(aliasWithIds(type), Find.By.TAG, tag, after, limit));
+  }
+
+  private static String aliasWithIds(WorkerType<?, ?, ?> type) {
+    checkArgument(type.isPerId(), "expected a type from WorkerType.perId, got: %s", type);
+    return type.alias();
+  }
+
+  private List<String> find(Find search) {
+    // The wire would turn a lone surrogate into a question mark.
+    checkArgument(
+        UTF_8.newEncoder().canEncode(search.text() + " " + search.after()),
+        "expected text without lone surrogates, got: \"%s\" after \"%s\"",
+        search.text(),
+        search.after());
+    var request = connection.request(search, FIND_TIMEOUT, traceparent.get());
+    Result result =
+        switch (RosterClient.<Result>await(request.thenApply(CallResult.Replied::new))) {
+          case CallResult.Replied<Result>(Result response) -> response;
+          case CallResult.Failed<Result>(CallFailure failure) -> new Result.Failure(failure);
+        };
+    return switch (result) {
+      case Result.Found(var ids) -> ids;
+      case Result.Failure(CallFailure.NotEncodable(String detail)) ->
+          throw new IllegalArgumentException(detail);
+      default ->
+          throw new IllegalStateException(
+              "cannot find workers of type " + search.type() + ": " + problem(result));
+    };
+  }
+
+  @Override
+  public <T> TopicSubscription subscribe(
+      String topic, Class<T> type, Consumer<? super T> callback) {
+    return connection.topics.subscribe(
+        topic, TopicListeners.of(handles).subscribe(topic, types, type, callback));
+  }
+
+  /** Explains the response to a search or a subscription that has failed. */
+  static String problem(Result result) {
+    return switch (result) {
+      case Result.Owner _ -> OLD_NODE + ", which does not support this; upgrade all nodes first";
+      case Result.Failure(CallFailure.NotSent(String detail)) -> detail;
+      case Result.Failure(CallFailure.Unknown(String detail)) -> detail;
+      case Result.Failure(CallFailure failure) -> failure.toString();
+      default -> "unexpected response: " + result;
+    };
   }
 
   /**
@@ -264,9 +338,14 @@ public final class RosterClient implements Workers, AutoCloseable {
     }
   }
 
-  /** Closes the connection. Pending requests fail with {@code Unknown} or {@code NotSent}. */
+  /**
+   * Closes the connection and the subscriptions. Pending requests fail with {@code Unknown} or
+   * {@code NotSent}.
+   */
   @Override
   public void close() {
+    TopicListeners.of(handles).close();
+    once.close();
     connection.close();
     dialer.close();
     handles.close();

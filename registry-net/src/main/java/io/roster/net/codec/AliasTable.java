@@ -10,6 +10,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
 import io.roster.net.codec.CodecException.Kind;
 import io.roster.net.internal.codec.Conversion;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.OnceCall;
 import java.lang.reflect.Type;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -113,6 +115,8 @@ final class AliasTable {
     for (Class<?> type : List.of(DayOfWeek.class, Month.class, Collection.class, Queue.class)) {
       types.put(type.getSimpleName(), type);
     }
+    types.put("OnceCall", OnceCall.class).put("OnceFailure", OnceCall.Failed.class);
+    types.put(MailMessage.ALIAS, MailMessage.class);
     return types.buildOrThrow();
   }
 

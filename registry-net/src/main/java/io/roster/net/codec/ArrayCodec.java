@@ -21,6 +21,10 @@ final class ArrayCodec implements ValueCodec {
     empty = (Object[]) Array.newInstance(component, 0);
   }
 
+  Shape shape() {
+    return list.get(0).shape;
+  }
+
   @Override
   public int wireType() {
     return WireFormat.WIRETYPE_LENGTH_DELIMITED;

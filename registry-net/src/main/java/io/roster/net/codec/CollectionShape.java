@@ -55,6 +55,15 @@ final class CollectionShape implements Shape {
     stateDefault = new CollectionTraits(CollectionKind.defaultFor(declared, true).orElseThrow());
   }
 
+  ValueCodec keys() {
+    return keys;
+  }
+
+  /** The key and the value. Null unless this is a map. */
+  @Nullable Slots entry() {
+    return entry;
+  }
+
   /** What has been read of one collection. */
   private static final class Partial {
     final List<Object> items = new ArrayList<>();

@@ -27,6 +27,18 @@ final class ConvertedCodec implements ValueCodec {
             || (Modifier.isFinal(type.getModifiers()) && Classes.isImmutable(type));
   }
 
+  Class<?> type() {
+    return conversion.type();
+  }
+
+  ValueCodec form() {
+    return form;
+  }
+
+  boolean isBuiltIn() {
+    return isBuiltIn;
+  }
+
   @Override
   public int wireType() {
     return form.wireType();

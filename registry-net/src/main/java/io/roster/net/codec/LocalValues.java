@@ -13,13 +13,22 @@ import io.roster.net.internal.codec.Snapshot;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Copies messages within a node, and stores and loads states. */
-record LocalValues(AliasTable table) implements LocalCodec<CodecException> {
+final class LocalValues implements LocalCodec<CodecException> {
+
+  private final AliasTable table;
+  private final Map<Type, LayoutCheck> layouts = new ConcurrentHashMap<>();
+
+  LocalValues(AliasTable table) {
+    this.table = table;
+  }
 
   @Override
   public Object isolate(Object value) {
@@ -142,6 +151,26 @@ record LocalValues(AliasTable table) implements LocalCodec<CodecException> {
   public Object loadValue(Type type, ByteString bytes, Function<Alias, ReplyTo<?>> replies)
       throws CodecException {
     return table.codecOf(type).read(new WireReader(bytes, replies::apply, Source.STORED_MESSAGE));
+  }
+
+  @Override
+  public ByteString layoutOf(Type type) {
+    return checkOf(type).bytes();
+  }
+
+  @Override
+  public void checkLayout(Type type, ByteString layout) throws CodecException {
+    if (!layout.isEmpty()) {
+      checkOf(type).requireReadable(layout);
+    }
+  }
+
+  private LayoutCheck checkOf(Type type) {
+    LayoutCheck known = layouts.get(type);
+    return known != null
+        ? known
+        : layouts.computeIfAbsent(
+            type, _ -> new LayoutCheck(type.getTypeName(), table.codecOf(type).body()));
   }
 
   @Override

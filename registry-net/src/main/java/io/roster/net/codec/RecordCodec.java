@@ -35,6 +35,14 @@ final class RecordCodec implements MessageBody {
     isImmutable = components.stream().allMatch(component -> component.slot().isImmutable);
   }
 
+  Class<?> type() {
+    return type;
+  }
+
+  List<Component> components() {
+    return List.of(components);
+  }
+
   @Override
   public void writeBody(WireWriter out, Object value) throws CodecException {
     StateWriter state = isImmutable ? null : out.state();

@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,14 @@ final class SealedCodec implements MessageBody {
     this.byClass = new HashMap<>(byClass);
     this.byName = new HashMap<>(byName);
     isImmutable = byName.values().stream().allMatch(variant -> variant.codec().isImmutable());
+  }
+
+  Class<?> type() {
+    return type;
+  }
+
+  List<Variant> variantsByName() {
+    return byName.values().stream().sorted(Comparator.comparing(Variant::name)).toList();
   }
 
   @Override

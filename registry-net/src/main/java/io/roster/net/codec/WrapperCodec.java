@@ -17,6 +17,10 @@ final class WrapperCodec implements MessageBody {
     slots = new Slots(List.of(slot));
   }
 
+  Shape shape() {
+    return slot.shape;
+  }
+
   @Override
   public void writeBody(WireWriter out, Object value) throws CodecException {
     slot.write(out, value);

@@ -28,6 +28,11 @@ public interface ClientPort {
 
     Sent send(ByteString payload);
 
+    /** Like {@link #send}, but leaves a part of the send buffer free for other frames. */
+    default Sent sendLeavingRoom(ByteString payload) {
+      return send(payload);
+    }
+
     void close(String reason);
   }
 }

@@ -2,6 +2,7 @@ package io.roster.net.wire;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Destination;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.Tracing;
@@ -31,6 +32,18 @@ public sealed interface ClientMessage {
     record Whereis(ProcessName name) implements Operation {}
 
     record Cancel() implements Operation {}
+
+    /** Subscribes this connection to a topic, or unsubscribes it. */
+    record Listen(ProcessName topic, boolean isOn) implements Operation {}
+
+    /** Searches the stored workers of a type. {@code by} says what {@code text} is. */
+    record Find(String type, By by, String text, String after, int limit) implements Operation {
+      public enum By {
+        NAME,
+        PREFIX,
+        TAG
+      }
+    }
   }
 
   sealed interface Recipient {
@@ -52,6 +65,12 @@ public sealed interface ClientMessage {
     record Members(List<InetSocketAddress> addresses) implements Result {}
 
     record Leaving() implements Result {}
+
+    /** {@code serial} counts the publications of {@code origin}; zero if that is an older node. */
+    record Published(String topic, String type, ByteString value, NodeId origin, long serial)
+        implements Result {}
+
+    record Found(List<String> ids) implements Result {}
 
     /** Closes the span of the request that has this result. */
     default void endSpan(Tracing.Span span) {

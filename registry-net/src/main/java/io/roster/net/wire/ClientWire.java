@@ -19,20 +19,27 @@ import io.roster.proto.client.ClientResponse;
 import io.roster.proto.client.Deliver;
 import io.roster.proto.client.Delivered;
 import io.roster.proto.client.Failure;
+import io.roster.proto.client.FindWorkers;
+import io.roster.proto.client.FoundWorkers;
 import io.roster.proto.client.Leaving;
 import io.roster.proto.client.Members;
 import io.roster.proto.client.NameOnNode;
+import io.roster.proto.client.Published;
 import io.roster.proto.client.Reply;
 import io.roster.proto.client.TooLargeForClient;
 import io.roster.proto.client.Whereabouts;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Encodes and decodes {@link ClientMessage}s as defined in {@code client.proto}. */
 public final class ClientWire {
 
   private static final int PORT_MAX = 65_535;
+
+  /** What a node looks up if it does not know the extension of a request. */
+  private static final String FALLBACK_NAME = "roster.extension";
 
   private ClientWire() {}
 
@@ -47,6 +54,11 @@ public final class ClientWire {
       case Operation.Deliver deliver -> proto.setSend(encode(deliver));
       case Operation.Whereis(var name) -> proto.setWhereis(name.value());
       case Operation.Cancel() -> proto.setCancel(Cancel.getDefaultInstance());
+      case Operation.Listen(var topic, boolean isOn) when isOn ->
+          proto.setWhereis(FALLBACK_NAME).setSubscribe(topic.value());
+      case Operation.Listen(var topic, _) ->
+          proto.setWhereis(FALLBACK_NAME).setUnsubscribe(topic.value());
+      case Operation.Find find -> proto.setWhereis(FALLBACK_NAME).setFind(encode(find));
     }
     return proto.build().toByteString();
   }
@@ -66,6 +78,16 @@ public final class ClientWire {
           throw new IllegalArgumentException("expected a pid or a name, got: " + alias);
     }
     return proto.build();
+  }
+
+  private static FindWorkers.Builder encode(Operation.Find find) {
+    var proto =
+        FindWorkers.newBuilder().setType(find.type()).setAfter(find.after()).setLimit(find.limit());
+    return switch (find.by()) {
+      case NAME -> proto.setName(find.text());
+      case PREFIX -> proto.setPrefix(find.text());
+      case TAG -> proto.setTag(find.text());
+    };
   }
 
   public static ByteString encode(Response response) {
@@ -89,6 +111,15 @@ public final class ClientWire {
         proto.setMembers(members);
       }
       case Result.Leaving() -> proto.setLeaving(Leaving.getDefaultInstance());
+      case Result.Published published ->
+          proto.setPublished(
+              Published.newBuilder()
+                  .setTopic(published.topic())
+                  .setType(published.type())
+                  .setValue(published.value())
+                  .setOrigin(IdentityWire.toProto(published.origin()))
+                  .setSerial(published.serial()));
+      case Result.Found(var ids) -> proto.setFound(FoundWorkers.newBuilder().addAllIds(ids));
     }
     return proto.build().toByteString();
   }
@@ -133,11 +164,34 @@ public final class ClientWire {
         switch (proto.getKindCase()) {
           case SEND -> decode(proto.getSend(), false);
           case CALL -> decode(proto.getCall(), true);
-          case WHEREIS -> new Operation.Whereis(IdentityWire.processName(proto.getWhereis()));
+          case WHEREIS -> decodeExtended(proto);
           case CANCEL -> new Operation.Cancel();
           case KIND_NOT_SET -> throw new WireException("unknown kind of client request");
         };
     return new Request(proto.getId(), operation, proto.getBudgetMillis(), proto.getTraceparent());
+  }
+
+  private static Operation decodeExtended(ClientRequest proto) throws WireException {
+    return switch (proto.getExtensionCase()) {
+      case SUBSCRIBE -> new Operation.Listen(IdentityWire.processName(proto.getSubscribe()), true);
+      case UNSUBSCRIBE ->
+          new Operation.Listen(IdentityWire.processName(proto.getUnsubscribe()), false);
+      case FIND -> decode(proto.getFind());
+      case EXTENSION_NOT_SET -> new Operation.Whereis(IdentityWire.processName(proto.getWhereis()));
+    };
+  }
+
+  private static Operation decode(FindWorkers find) throws WireException {
+    return switch (find.getByCase()) {
+      case NAME -> find(find, Operation.Find.By.NAME, find.getName());
+      case PREFIX -> find(find, Operation.Find.By.PREFIX, find.getPrefix());
+      case TAG -> find(find, Operation.Find.By.TAG, find.getTag());
+      case BY_NOT_SET -> throw new WireException("search without a name, a prefix or a tag");
+    };
+  }
+
+  private static Operation find(FindWorkers find, Operation.Find.By by, String text) {
+    return new Operation.Find(find.getType(), by, text, find.getAfter(), find.getLimit());
   }
 
   private static Operation decode(Deliver deliver, boolean isCall) throws WireException {
@@ -175,9 +229,20 @@ public final class ClientWire {
           case FAILURE -> new Result.Failure(decode(proto.getFailure()));
           case MEMBERS -> decode(proto.getMembers());
           case LEAVING -> new Result.Leaving();
+          case PUBLISHED -> decode(proto.getPublished());
+          case FOUND -> new Result.Found(List.copyOf(proto.getFound().getIdsList()));
           case KIND_NOT_SET -> throw new WireException("unknown kind of response");
         };
     return new Response(proto.getId(), result);
+  }
+
+  private static Result.Published decode(Published published) throws WireException {
+    return new Result.Published(
+        published.getTopic(),
+        published.getType(),
+        published.getValue(),
+        IdentityWire.fromProto(published.getOrigin()),
+        published.getSerial());
   }
 
   private static Result.Members decode(Members members) throws WireException {

@@ -1,13 +1,16 @@
 package io.roster.net.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.ClientDialer;
@@ -18,6 +21,7 @@ import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
 import io.roster.net.wire.WireException;
+import io.roster.worker.TopicSubscription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -25,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Which nodes a client tries, and which connection a request takes. */
@@ -33,6 +38,13 @@ class ClientConnectionTest {
   private final List<ClientDialer.Listener> dials = new ArrayList<>();
   private final List<Runnable> timers = new ArrayList<>();
   private final List<NodeId> closed = new ArrayList<>();
+  private final ProcessSystem system =
+      ProcessSystem.builder(node("test")).timers(this::later).build();
+
+  @AfterEach
+  void stop() {
+    system.close();
+  }
 
   @Test
   void an_unresponsive_node_does_not_delay_the_next_dial() {
@@ -136,6 +148,85 @@ class ClientConnectionTest {
     }
   }
 
+  @Test
+  void a_new_connection_subscribes_to_the_open_topics_before_it_sends_the_waiting_calls() {
+    try (var connection = connection(1)) {
+      var a = new Line("a");
+      var _ = call(connection, "waiting");
+      var _ = listen(connection, "open", new ArrayList<>());
+      listen(connection, "closed", new ArrayList<>()).close();
+
+      dials.get(0).onOpen(a);
+
+      assertThat(a.operations).hasSize(2);
+      assertThat(a.operations.getFirst())
+          .isEqualTo(new Operation.Listen(new ProcessName("open"), true));
+    }
+  }
+
+  @Test
+  void a_subscription_that_met_a_full_buffer_on_a_new_connection_is_sent_again() {
+    try (var connection = connection(1)) {
+      var a = new Line("a");
+      var _ = listen(connection, "news", new ArrayList<>());
+      a.isFull = true;
+      dials.get(0).onOpen(a);
+      a.isFull = false;
+
+      timers.removeLast().run();
+
+      assertThat(a.operations).containsExactly(new Operation.Listen(new ProcessName("news"), true));
+    }
+  }
+
+  @Test
+  void a_publication_that_two_entry_nodes_forward_arrives_once() {
+    try (var connection = connection(2)) {
+      var serials = new ArrayList<Long>();
+      var _ = listen(connection, "news", serials);
+      dials.get(0).onOpen(new Line("a"));
+      var _ = call(connection, "slow");
+      respond(0, 0, published("x", 2));
+      respond(0, 0, published("x", 1));
+      respond(0, 0, new Result.Leaving());
+      dials.get(1).onOpen(new Line("b"));
+
+      respond(1, 0, published("x", 2));
+      respond(0, 0, published("x", 3));
+      respond(1, 0, published("x", 3));
+      respond(1, 0, published("y", 1));
+      respond(1, 0, published("older", 0));
+
+      assertThat(serials).containsExactly(2L, 1L, 3L, 1L, 0L);
+    }
+  }
+
+  @Test
+  void a_topic_beyond_the_limit_is_refused_also_without_a_connection() {
+    try (var connection = connection(1)) {
+      for (int i = 0; i < TopicListeners.CLIENT_TOPICS_MAX; i++) {
+        var _ = listen(connection, "topic " + i, new ArrayList<>());
+      }
+      var _ = listen(connection, "topic 0", new ArrayList<>());
+
+      assertThatIllegalStateException()
+          .isThrownBy(() -> listen(connection, "another", new ArrayList<>()))
+          .withMessageContaining("at most 10000 topics");
+      assertThat(TopicListeners.of(system).has("another")).isFalse();
+    }
+  }
+
+  private static Result published(String origin, long serial) {
+    return new Result.Published("news", "text", ByteString.EMPTY, node(origin), serial);
+  }
+
+  private TopicSubscription listen(ClientConnection connection, String topic, List<Long> serials) {
+    var listeners = TopicListeners.of(system);
+    TopicListeners.Listener listener = publication -> serials.add(publication.serial());
+    listeners.add(topic, listener);
+    return connection.topics.subscribe(topic, () -> listeners.remove(topic, listener));
+  }
+
   /** Requests are numbered from 1. */
   private static CompletableFuture<Result> call(ClientConnection connection, String name) {
     var to = new Recipient.Global(new ProcessName(name));
@@ -152,11 +243,10 @@ class ClientConnectionTest {
         IntStream.rangeClosed(1, nodes)
             .mapToObj(i -> new InetSocketAddress(InetAddress.getLoopbackAddress(), i));
     return new ClientConnection(
-        "test",
+        system,
         addresses.toList(),
         true,
         new Dialer(),
-        this::later,
         LinkOptions.of("test", Cookie.of("0123456789abcdef")));
   }
 
@@ -184,6 +274,8 @@ class ClientConnectionTest {
   private final class Line implements ClientDialer.NodeConnection {
     private final NodeId node;
     private final List<Long> requests = new ArrayList<>();
+    private final List<Operation> operations = new ArrayList<>();
+    private boolean isFull;
 
     Line(String name) {
       this.node = ClientConnectionTest.node(name);
@@ -196,8 +288,13 @@ class ClientConnectionTest {
 
     @Override
     public Sent send(ByteString payload) {
+      if (isFull) {
+        return new Sent.Overloaded(1);
+      }
       try {
-        requests.add(ClientWire.decodeRequest(payload).id());
+        var request = ClientWire.decodeRequest(payload);
+        requests.add(request.id());
+        operations.add(request.operation());
       } catch (WireException e) {
         throw new AssertionError(e);
       }

@@ -131,6 +131,11 @@ class WireFuzzTest {
                 new Operation.Deliver(
                     new Recipient.At(new Named(NAME, NODE.name())), "string", BYTES, true),
                 new Operation.Whereis(NAME),
+                new Operation.Listen(NAME, true),
+                new Operation.Listen(NAME, false),
+                new Operation.Find("cart", Operation.Find.By.NAME, "cart/ada", "", 1),
+                new Operation.Find("cart", Operation.Find.By.PREFIX, "a", "ada", 100),
+                new Operation.Find("cart", Operation.Find.By.TAG, "open", "ada", -1),
                 new Operation.Cancel())
             .map(operation -> new Request(1, operation, 5_000, "00-ab-cd-01"));
 
@@ -150,6 +155,8 @@ class WireFuzzTest {
             new Result.Owner(Optional.of(PID)),
             new Result.Owner(Optional.empty()),
             new Result.Members(List.of(InetSocketAddress.createUnresolved("10.0.0.1", 7_001))),
+            new Result.Published("prices", "string", BYTES, NODE, 5),
+            new Result.Found(List.of("ada", "bob")),
             new Result.Leaving());
     var failures = ClientWireTest.failures().map(Result.Failure::new);
 

@@ -67,6 +67,8 @@ public final class Admin implements AutoCloseable {
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
     new OperatorRoutes(parts, messages).install(adapted, view, scans);
+    var reports = new WorkerReports(parts.fleet().inspector(), messages);
+    new InspectionRoutes(parts.fleet(), reports).install(adapted);
     new ExportRoutes(parts, options.cluster()).install(routes);
     new ToolboxRoutes(parts, messages).install(routes);
     new KeyRoutes(parts.membership().keyRotation()).install(routes);

@@ -4,6 +4,7 @@ import io.roster.net.membership.ProtocolVersions;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.NameRow;
+import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import java.util.ArrayList;
@@ -103,6 +104,10 @@ public final class Doctor {
             "no lost states",
             states.lostAtStopProblem(),
             "no loss by a stop of all nodes is known"));
+  }
+
+  static Check examineLetters(DeadLetterCount count) {
+    return unless("no dead letters", count.problem(), "0 workers have dead letters");
   }
 
   private static Check unless(String name, Optional<String> problem, String otherwise) {

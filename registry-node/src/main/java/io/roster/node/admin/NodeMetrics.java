@@ -15,6 +15,7 @@ import io.roster.core.process.SystemStats;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.StoredStates;
@@ -115,6 +116,12 @@ final class NodeMetrics implements AutoCloseable {
         "roster.kept.states",
         "States that are set aside for an operator",
         of(scans, StoredStates::kept));
+    var inspector = parts.fleet().inspector();
+    gauge(
+        "roster.dead.letter.workers",
+        "Workers of the cluster that have dead letters",
+        () ->
+            inspector.countDeadLetters().<Number>map(DeadLetterCount::workers).orElse(Double.NaN));
     var workers = "Running workers of this node; workers of the cluster in the other states";
     for (var state : WorkerState.values()) {
       gauge(

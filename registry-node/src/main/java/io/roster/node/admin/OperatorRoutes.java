@@ -32,7 +32,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private static final Duration DRAIN_MAX = Duration.ofMinutes(2);
   private static final Duration WAIT_MAX = Duration.ofSeconds(15);
   private static final Duration POLL_DELAY = Duration.ofMillis(20);
-  private static final String FROZEN =
+  static final String FROZEN =
       "the cluster is frozen and refuses all changes of state; 'roster unfreeze' ends that";
   private static final long CALL_TIMEOUT_MS = 5_000;
   private static final long CALL_TIMEOUT_MS_MAX = 60_000;
@@ -64,6 +64,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     if (parts.fleet().storeStatus().isEmpty()) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
     }
+    parts.fleet().inspector().countDeadLetters().map(Doctor::examineLetters).ifPresent(checks::add);
     if (parts.fleet().isFrozen()) {
       checks.add(new NodeView.Check("not frozen", false, FROZEN));
     }

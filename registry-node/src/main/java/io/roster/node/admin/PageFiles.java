@@ -19,17 +19,18 @@ final class PageFiles {
       "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   private static final Map<String, String> RESOURCES =
-      Map.of(
-          "/", "page/index.html",
-          "/page/icon.svg", "page/icon.svg",
-          "/page/page.css", "page/page.css",
-          "/page/page.js", "page/page.js",
-          "/page/shared.js", "page/shared.js",
-          "/page/ring.js", "page/ring.js",
-          "/page/history.js", "page/history.js",
-          "/page/details.js", "page/details.js",
-          "/page/lists.js", "page/lists.js",
-          "/page/echarts.min.js", ECHARTS + "echarts.min.js");
+      Map.ofEntries(
+          Map.entry("/", "page/index.html"),
+          Map.entry("/page/icon.svg", "page/icon.svg"),
+          Map.entry("/page/page.css", "page/page.css"),
+          Map.entry("/page/page.js", "page/page.js"),
+          Map.entry("/page/shared.js", "page/shared.js"),
+          Map.entry("/page/ring.js", "page/ring.js"),
+          Map.entry("/page/history.js", "page/history.js"),
+          Map.entry("/page/details.js", "page/details.js"),
+          Map.entry("/page/lists.js", "page/lists.js"),
+          Map.entry("/page/stored.js", "page/stored.js"),
+          Map.entry("/page/echarts.min.js", ECHARTS + "echarts.min.js"));
 
   private static final Map<String, String> TYPES =
       Map.of(

@@ -25,7 +25,12 @@ record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
     Handler adapted =
         switch (path) {
           case "/workers" -> reading(request -> handler.answer(withLimit(request)));
-          case "/kept-states", "/kept-states/{worker}/{id}" -> reading(handler);
+          case "/kept-states",
+              "/kept-states/{worker}/{id}",
+              "/workers/{name}",
+              "/dead-letters",
+              "/dead-letters/{worker}/{id}" ->
+              reading(handler);
           default -> handler;
         };
     routes.get(path, adapted);
@@ -34,13 +39,19 @@ record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
   @Override
   public void post(String path, Handler handler) {
     boolean needsStore =
-        path.equals("/workers/{name}") || path.equals("/drain") || path.equals("/accept-loss");
+        path.equals("/workers/{name}")
+            || path.equals("/drain")
+            || path.equals("/accept-loss")
+            || path.startsWith("/dead-letters/");
     routes.post(path, needsStore ? whileUp(handler) : handler);
   }
 
   @Override
   public void delete(String path, Handler handler) {
-    boolean needsStore = path.startsWith("/workers/") || path.startsWith("/kept-states/");
+    boolean needsStore =
+        path.startsWith("/workers/")
+            || path.startsWith("/kept-states/")
+            || path.startsWith("/dead-letters/");
     routes.delete(path, needsStore ? whileUp(handler) : handler);
   }
 

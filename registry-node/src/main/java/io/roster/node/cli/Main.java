@@ -86,6 +86,7 @@ public final class Main implements Runnable {
         NodeFlags.addTo(CommandSpec.forAnnotatedObject(new NodeCommand())),
         new CertsCommand(),
         new ConflictsCommand(),
+        new DeadLettersCommand(),
         new DoctorCommand(),
         new ExportCommand(),
         new ImportCommand(),

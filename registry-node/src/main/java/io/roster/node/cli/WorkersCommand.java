@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 /** {@code roster workers}. */
 @Command(
     name = "workers",
-    description = "Shows the workers, where they run and their failures. Starts or stops one.")
+    description =
+        "Lists the workers, where they run and their failures. Shows, starts or stops one.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class WorkersCommand implements RosterCommand {
 
@@ -67,8 +68,27 @@ final class WorkersCommand implements RosterCommand {
   }
 
   /** For a shell. Names come from users. */
-  private static String quoted(String name) {
+  static String quoted(String name) {
     return name.matches("[\\w/.:-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+  }
+
+  @Command(
+      description = {
+        "Prints the stored state, timers and messages of a worker without starting it.",
+        "Exits with 1 if there is no such worker."
+      })
+  int show(
+      @Mixin AdminConsole admin,
+      @Parameters(
+              paramLabel = "NAME",
+              description = "The worker's name; TYPE/ID if the type has ids.")
+          String name) {
+    var worker = admin.client().get(path(name));
+    if (admin.isJson()) {
+      return admin.print(worker.toString());
+    }
+    new WorkerText(admin.out()).printWorker(worker.getAsJsonObject());
+    return OK;
   }
 
   @Command(

@@ -8,20 +8,27 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.registry.DuplicateRegistry;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.remote.RemoteReport;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClientMessage.Result.Published;
 import io.roster.net.wire.WireException;
+import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.groups.wire.Publication;
+import io.roster.worker.TopicSubscription;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * Publishes messages to the subscribers of a topic on all connected nodes. Thread-safe and
@@ -38,13 +45,18 @@ public final class Topics {
   private final ProcessSystem system;
   private final Transport transport;
   private final MessageTypes types;
+  private final PublicationTap tap;
   private final DuplicateRegistry<String, Boolean> subscribers;
+  private final TopicListeners listeners;
+  private final AtomicLong serials = new AtomicLong();
 
   private Topics(ProcessSystem system, Transport transport, MessageTypes types) {
     this.system = system;
     this.transport = transport;
     this.types = types;
+    this.tap = PublicationTap.of(system);
     this.subscribers = new DuplicateRegistry<>(system);
+    this.listeners = TopicListeners.of(system);
   }
 
   public static Topics start(ProcessSystem system, Transport transport, MessageTypes types) {
@@ -64,6 +76,12 @@ public final class Topics {
         : GroupResult.NOT_ALIVE;
   }
 
+  /** Subscribes a callback. See {@link io.roster.worker.Workers#subscribe}. */
+  public <T> TopicSubscription subscribe(
+      String topic, Class<T> type, Consumer<? super T> callback) {
+    return listeners.subscribe(topic, types, type, callback);
+  }
+
   public GroupResult unsubscribe(String topic, Pid pid) {
     if (!pid.node().equals(system.node())) {
       return GroupResult.NOT_LOCAL;
@@ -71,12 +89,13 @@ public final class Topics {
     return subscribers.unregister(topic, pid) ? GroupResult.OK : GroupResult.NOT_JOINED;
   }
 
-  /** How many processes of this node subscribe to each topic. */
+  /** How many processes, callbacks and clients of this node subscribe to each topic. */
   public SortedMap<String, Integer> subscriptions() {
     var counts = new TreeMap<String, Integer>();
     subscribers
         .select((_, _) -> true)
         .forEach(match -> counts.computeIfAbsent(match.key(), subscribers::count));
+    listeners.counts().forEach((topic, count) -> counts.merge(topic, count, Integer::sum));
     return counts;
   }
 
@@ -92,29 +111,38 @@ public final class Topics {
 
   /** Sends {@code message}, whose type need not be registered, to the subscribers on this node. */
   public void publishLocally(String topic, Object message) {
+    system
+        .sendsThrough()
+        .orElse(Runnable::run)
+        .execute(() -> listeners.publishLocally(topic, message));
     var _ = subscribers.publish(topic, message);
   }
 
   private PublishResult broadcast(String topic, Object message, Pid except) {
     var _ = new ProcessName(topic);
-    Frame frame;
+    Encoded encoded;
     try {
-      var encoded = types.encode(message);
-      frame =
-          new Frame(
-              Feature.TOPICS, new Publication(topic, encoded.type(), encoded.value()).encode());
+      encoded = types.encode(message);
     } catch (CodecException e) {
       return new PublishResult.NotEncodable(String.valueOf(e.getMessage()));
     }
     var lane = Lane.data(system.self().serial());
     var result = new AtomicReference<PublishResult>(new PublishResult.Published());
     // A worker delays all its output until its state is stored.
-    system.sendsThrough().orElse(Runnable::run).execute(() -> result.set(sendToPeers(lane, frame)));
+    system
+        .sendsThrough()
+        .orElse(Runnable::run)
+        .execute(() -> result.set(sendToPeers(lane, topic, encoded)));
     var _ = subscribers.publish(topic, message, except);
     return result.get();
   }
 
-  private PublishResult sendToPeers(Lane lane, Frame frame) {
+  private PublishResult sendToPeers(Lane lane, String topic, Encoded encoded) {
+    var publication =
+        new Publication(topic, encoded.type(), encoded.value(), serials.incrementAndGet());
+    notifyListeners(system.node(), publication);
+    tap.onPublished(publication);
+    var frame = new Frame(Feature.TOPICS, publication.encode());
     var missed = new HashMap<NodeName, Sent>();
     for (NodeId peer : transport.peers()) {
       Sent sent = transport.send(peer.name(), lane, frame);
@@ -127,13 +155,20 @@ public final class Topics {
         : new PublishResult.Partial(Map.copyOf(missed));
   }
 
+  private void notifyListeners(NodeId origin, Publication it) {
+    listeners.publish(new Published(it.topic(), it.type(), it.value(), origin, it.serial()));
+  }
+
   private void receive(NodeId from, Frame frame) {
     try {
       var published = Publication.decode(frame.payload());
+      notifyListeners(from, published);
       if (subscribers.count(published.topic()) > 0) {
-        publishLocally(
-            published.topic(),
-            types.decode(published.type(), published.value(), alias -> ReplyTo.of(system, alias)));
+        var _ =
+            subscribers.publish(
+                published.topic(),
+                types.decode(
+                    published.type(), published.value(), alias -> ReplyTo.of(system, alias)));
       }
     } catch (WireException | CodecException e) {
       system.report(new RemoteReport.BadSignal(from, String.valueOf(e.getMessage())));

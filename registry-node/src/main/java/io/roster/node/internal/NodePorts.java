@@ -8,6 +8,7 @@ import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.names.internal.NameStore;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -19,6 +20,7 @@ import java.util.function.Function;
  * @param beforeMonitors reports a node's failure before monitors of its processes fire, so that its
  *     names are free by then
  * @param provided the objects that modules provide for workers
+ * @param clock that of durable timers
  */
 public record NodePorts(
     ProcessSystem system,
@@ -28,6 +30,7 @@ public record NodePorts(
     Membership beforeMonitors,
     NameStore names,
     Map<Class<?>, Object> provided,
+    InstantSource clock,
     Storage storage) {
 
   /**

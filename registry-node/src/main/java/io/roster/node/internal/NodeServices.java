@@ -6,6 +6,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.remote.RemoteSignals;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.transport.Transport;
@@ -57,10 +58,18 @@ public record NodeServices(
             Topics.start(system, transport, types),
             new Locks(system, names));
     var _ = system.extension(Toolbox.class, () -> toolbox);
+    stops.push("callbacks", TopicListeners.of(system));
 
     var messages = MessageCodec.of(types, system);
     var fleetPorts =
-        new FleetPorts(system, transport, ports.membership(), names, messages, ports.provided());
+        new FleetPorts(
+            system,
+            transport,
+            ports.membership(),
+            names,
+            messages,
+            ports.provided(),
+            ports.clock());
 
     NodeFleet fleet = stops.push("workers", startFleet(ports, fleetPorts, options));
     modules.workerTypes().forEach(fleet::register);

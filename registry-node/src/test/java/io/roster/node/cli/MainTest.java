@@ -99,6 +99,7 @@ class MainTest {
         "workers",
         "moves",
         "conflicts",
+        "dead-letters",
         "ps",
         "doctor",
         "call",

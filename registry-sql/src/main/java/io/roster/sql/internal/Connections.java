@@ -9,7 +9,7 @@ import java.time.Duration;
 interface Connections extends AutoCloseable {
 
   /** The connections for all calls but heartbeats, which have one more. */
-  int SHARED = 5;
+  int SHARED = 6;
 
   /** How long a call waits for a connection. */
   Duration WAIT = Duration.ofSeconds(2);

@@ -8,7 +8,9 @@ import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.RowBytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The arguments and the result of the function {@code roster_commit}. Each lease is sent once, and
@@ -28,7 +31,7 @@ final class PostgresCommit {
 
   private static final int UPDATE = 1;
   private static final int INSERT = 2;
-  private static final int MERGE = 3;
+  private static final int STORE = 3;
   private static final int ERASE = 4;
   private static final int DELETE = 5;
 
@@ -84,18 +87,25 @@ final class PostgresCommit {
     var name = new String[lease.length];
     var base = new long[lease.length];
     var state = new byte[lease.length][];
+    var due = new long[lease.length];
+    @Nullable String[] labels = new String[lease.length];
+    int indexed = 0;
     var mergedBy = new ArrayList<Integer>();
     var merged = new ArrayList<String>();
     for (int i = 0; i < lease.length; i++) {
       Change write = writes.get(i);
       lease[i] = Objects.requireNonNull(numbers.get(write.lease()));
-      kind[i] = kindOf(write);
+      var index = IndexColumns.of(write);
+      kind[i] = kindOf(write, index.labels());
       name[i] = write.name().value();
       base[i] = write.base();
       state[i] = write.state().toByteArray();
+      due[i] = index.dueMillis();
+      labels[i] = index.labelsText();
+      indexed = due[i] == 0 && labels[i] == null ? indexed : i + 1;
       if (kind[i] == INSERT) {
         inserts[lease[i] - 1]++;
-      } else if (kind[i] == MERGE) {
+      } else if (kind[i] == STORE) {
         mergedBy.addAll(Collections.nCopies(write.merged().size(), i + 1));
         merged.addAll(write.merged());
       }
@@ -114,18 +124,32 @@ final class PostgresCommit {
       name,
       base,
       state,
+      Arrays.copyOf(due, indexed),
+      Arrays.copyOf(labels, indexed),
       Ints.toArray(mergedBy),
       merged.toArray(String[]::new)
     };
   }
 
-  private static int kindOf(Change write) {
+  private static int kindOf(Change write, List<String> labels) {
     return switch (write.kind()) {
-      case PUT -> !write.merged().isEmpty() ? MERGE : write.base() == 0 ? INSERT : UPDATE;
+      case PUT ->
+          !write.merged().isEmpty() || relabels(write, labels)
+              ? STORE
+              : write.base() == 0 ? INSERT : UPDATE;
       case ERASE -> ERASE;
       case DELETE -> DELETE;
       case CONFIRM -> throw new AssertionError("a confirmation is not a write");
     };
+  }
+
+  /**
+   * If an update is wrongly taken to keep its labels, the function notices it, and takes longer.
+   */
+  private static boolean relabels(Change put, List<String> labels) {
+    return put.base() == 0
+        ? !labels.isEmpty()
+        : put.before().filter(it -> !RowBytes.indexOf(it).labels().equals(labels)).isPresent();
   }
 
   List<Change.Result> results(Integer[] problems) {

@@ -25,8 +25,9 @@ final class PostgresInsert {
           SELECT FROM roster_shards s WHERE s.cluster = g.cluster AND s.part = k.part AND s.name = k.name
           FOR NO KEY UPDATE) l),
       item AS MATERIALIZED (
-        SELECT u.* FROM locked, unnest(?::text[], ?::int8[], ?::text[], ?::bool[], ?::bytea[], ?::bool[], ?::bytea[])
-        WITH ORDINALITY AS u (type, type_key, name, is_declared, args, has_state, state, n)),
+        SELECT u.* FROM locked, unnest(?::text[], ?::int8[], ?::text[], ?::bool[], ?::bytea[], ?::bool[], ?::bytea[],
+          ?::int8[], ?::text[])
+        WITH ORDINALITY AS u (type, type_key, name, is_declared, args, has_state, state, due, labels, n)),
       declared AS (
         INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, args)
         SELECT g.cluster, i.name, -1, i.type, i.type_key, g.generation, g.generation, i.args FROM given g, item i
@@ -34,14 +35,19 @@ final class PostgresInsert {
           WHERE w.type_key = i.type_key AND w.name = i.name AND w.state IS NOT NULL) IS NULL
         ON CONFLICT DO NOTHING RETURNING type_key, name),
       stored AS (
-        INSERT INTO roster_workers AS w (type_key, name, version, generation, state)
-        SELECT i.type_key, i.name, g.step, g.serial, i.state FROM given g, item i
+        INSERT INTO roster_workers AS w (type_key, name, version, generation, state, due, labels)
+        SELECT i.type_key, i.name, g.step, g.serial, i.state, nullif(i.due, 0), i.labels FROM given g, item i
         WHERE i.has_state AND (NOT i.is_declared OR (i.type_key, i.name) IN (TABLE declared))
         ON CONFLICT (type_key, name) DO UPDATE
-        SET version = w.version + excluded.version, generation = excluded.generation, state = excluded.state
-        WHERE w.state IS NULL RETURNING type_key, name),
+        SET version = w.version + excluded.version, generation = excluded.generation, state = excluded.state,
+          due = excluded.due, labels = excluded.labels
+        WHERE w.state IS NULL RETURNING type_key, name, labels),
+      labelled AS (
+        INSERT INTO roster_labels (cluster, type_key, name, label)
+        SELECT g.cluster, s.type_key, s.name, unnest(s.labels::text[]) FROM given g, stored s ON CONFLICT DO NOTHING),
       created AS MATERIALIZED (
-        SELECT n, type, type_key, name, is_declared FROM item WHERE (type_key, name) IN (TABLE declared UNION TABLE stored)),
+        SELECT n, type, type_key, name, is_declared FROM item
+        WHERE (type_key, name) IN (TABLE declared UNION SELECT type_key, name FROM stored)),
       kept AS (
         INSERT INTO roster_kept (cluster, type, type_key, name, id, node, since_millis, base_hash, state, serial)
         SELECT g.cluster, c.type, c.type_key, c.name, k.id, k.node, k.since, k.base, k.state, nextval('roster_serials')
@@ -61,6 +67,7 @@ final class PostgresInsert {
   static Object[] parameters(ClusterKey cluster, List<Imported> workers, int shardsPerType) {
     var shards = workers.stream().map(it -> it.shard(shardsPerType)).distinct().sorted().toList();
     List<Kept> kept = workers.stream().flatMap(it -> it.kept().stream()).toList();
+    List<IndexColumns> indexes = workers.stream().map(IndexColumns::of).toList();
     return new Object[] {
       cluster.id(),
       ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
@@ -78,6 +85,8 @@ final class PostgresInsert {
       workers.stream()
           .map(it -> it.state().orElse(ByteString.EMPTY).toByteArray())
           .toArray(byte[][]::new),
+      indexes.stream().mapToLong(IndexColumns::dueMillis).toArray(),
+      indexes.stream().map(IndexColumns::labelsText).toArray(String[]::new),
       IntStream.range(0, workers.size())
           .flatMap(i -> workers.get(i).kept().stream().mapToInt(_ -> i))
           .toArray(),

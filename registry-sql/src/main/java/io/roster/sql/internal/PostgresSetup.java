@@ -17,6 +17,7 @@ final class PostgresSetup {
           "roster_nodes",
           "roster_shards",
           "roster_workers",
+          "roster_labels",
           "roster_counts",
           "roster_kept");
   private static final List<String> FUNCTIONS =

@@ -5,10 +5,13 @@ import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
 import static io.roster.sql.internal.Backend.Access.READ;
 import static io.roster.sql.internal.Backend.Access.WRITE;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
@@ -33,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -320,14 +324,45 @@ final class SqlDatabase implements Database {
 
   @Override
   public List<Listed> scan(String type, String after, int limit) throws StoreException {
-    // PostgreSQL refuses a NUL. No name has one, so the same names follow the text before it.
-    String start = after.indexOf(0) < 0 ? after : after.substring(0, after.indexOf(0));
     return read(
         SqlRequest.SCAN,
-        row -> new Listed(new ProcessName(row.getString(1)), row.getLong(2)),
+        row -> new Listed(new ProcessName(row.getString(1)), row.getLong(2), row.getBoolean(3)),
         cluster.typeKey(type),
-        start,
+        beforeNul(after),
         limit);
+  }
+
+  /** PostgreSQL refuses a NUL. No name has one, so the same names follow the text before it. */
+  private static String beforeNul(String after) {
+    return after.indexOf(0) < 0 ? after : after.substring(0, after.indexOf(0));
+  }
+
+  /** Reads two ranges for each type: the ids up to the time, and the first one after it. */
+  @Override
+  public List<Due> due(Set<String> types, Due after, long untilMillis, int limit)
+      throws StoreException {
+    var start = new Due(after.millis(), beforeNul(after.name()));
+    var later =
+        Comparators.max(start, new Due(LongMath.saturatedAdd(untilMillis, 1), ""), Due.ORDER);
+    var ranges = new ArrayList<List<Object>>();
+    for (String type : types) {
+      long typeKey = cluster.typeKey(type);
+      ranges.add(List.of(typeKey, start.millis(), start.name(), untilMillis, limit));
+      ranges.add(List.of(typeKey, later.millis(), later.name(), Long.MAX_VALUE, 1));
+    }
+    Backend.Reader<Due> reader = row -> new Due(row.getLong(1), row.getString(2));
+    List<Due> found =
+        backend.call(READ, session -> session.batch(SqlRequest.DUE, reader, cluster.id(), ranges));
+    return Due.page(ImmutableSortedSet.copyOf(Due.ORDER, found), untilMillis, limit);
+  }
+
+  @Override
+  public List<ProcessName> labelled(String label, String after, int limit) throws StoreException {
+    if (label.indexOf(0) >= 0) {
+      return List.of();
+    }
+    Backend.Reader<ProcessName> reader = row -> new ProcessName(row.getString(1));
+    return read(SqlRequest.LABELLED, reader, cluster.id(), label, beforeNul(after), limit);
   }
 
   @Override

@@ -27,6 +27,10 @@ enum SqlRequest {
       """),
   REMOVE(
       """
+      DELETE FROM roster_labels WHERE name = ?2 AND type_key = (SELECT type_key FROM roster_shards
+        WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3)
+      """,
+      """
       DELETE FROM roster_workers WHERE name = ?2 AND type_key = (SELECT type_key FROM roster_shards
         WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3)
       """,
@@ -60,10 +64,21 @@ enum SqlRequest {
       """),
   SCAN(
       """
-      SELECT name, generation FROM roster_workers
+      SELECT name, generation, deleted FROM roster_workers
       WHERE type_key = ?1 AND name > ?2 AND typeof(state) = 'blob' ORDER BY name LIMIT ?3
       """),
-  EXISTS("SELECT typeof(state) = 'blob' FROM roster_workers WHERE type_key = ?1 AND name = ?2"),
+  EXISTS(
+      "SELECT typeof(state) = 'blob' AND NOT deleted FROM roster_workers WHERE type_key = ?1 AND name = ?2"),
+  DUE(
+      """
+      SELECT due, name FROM roster_workers
+      WHERE type_key = ?2 AND (due, name) > (?3, ?4) AND due <= ?5 ORDER BY due, name LIMIT ?6
+      """),
+  LABELLED(
+      """
+      SELECT DISTINCT name FROM roster_labels
+      WHERE cluster = ?1 AND label = ?2 AND name > ?3 ORDER BY name LIMIT ?4
+      """),
   COUNT("SELECT type, ids FROM roster_counts WHERE cluster = ?1 AND ids <> 0"),
   KEEP(
       """

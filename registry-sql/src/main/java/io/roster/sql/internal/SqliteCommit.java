@@ -4,10 +4,12 @@ import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
 import static io.roster.node.fleet.internal.store.Change.Result.CONFLICT;
 import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
 
+import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -17,14 +19,27 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Applies one batch of changes or inserts in a transaction that holds SQLite's write lock. */
 final class SqliteCommit {
 
   private static final String ROW = " WHERE type_key = ?1 AND name = ?2";
   private static final String DELETE_KEPT = "DELETE FROM roster_kept" + ROW + " AND cluster = ?3";
-  private static final String REPLACE =
-      "REPLACE INTO roster_workers (type_key, name, version, generation, state) VALUES (?1, ?2, ?3, ?4, ?5)";
+
+  /** It writes to no index, so it applies only if the due time and the labels stay. */
+  private static final String UPDATE =
+      "UPDATE roster_workers SET version = ?3 + 1, state = ?4, deleted = ?5"
+          + ROW
+          + " AND version = ?3 AND typeof(state) = 'blob' AND due IS nullif(?6, 0) AND labels IS ?7";
+
+  private static final String UPSERT =
+      """
+      INSERT INTO roster_workers (type_key, name, version, state, deleted, due, labels, generation)
+      VALUES (?1, ?2, ?3, ?4, ?5, nullif(?6, 0), ?7, ?8) ON CONFLICT DO UPDATE
+      SET version = ?3, state = ?4, deleted = ?5, due = nullif(?6, 0), labels = ?7, generation = ?8
+      """;
 
   private final SqliteSession session;
   private final ClusterKey cluster;
@@ -33,7 +48,13 @@ final class SqliteCommit {
   /** The generation of the rows that this batch creates; zero until it is needed. */
   private long generation;
 
-  private record Stored(long version, boolean hasState) {
+  private record Stored(
+      long type,
+      String name,
+      long version,
+      long generation,
+      boolean hasState,
+      @Nullable String labels) {
     boolean isAbsentOr(long base) {
       return version == 0 || version == base;
     }
@@ -80,8 +101,7 @@ final class SqliteCommit {
     }
     if (worker.state().isPresent()) {
       long version = before.version() + Imported.VERSION_STEP;
-      session.update(
-          REPLACE, type, name, version, generation(), worker.state().get().toByteArray());
+      store(before, version, worker.state().get(), IndexColumns.of(worker));
     }
     if (worker.args().isEmpty()) {
       added.merge(worker.type(), 1L, Long::sum);
@@ -130,23 +150,65 @@ final class SqliteCommit {
 
   private Change.Result put(long type, Change change) throws SQLException {
     String name = change.name().value();
-    byte[] state = change.state().toByteArray();
-    String update =
-        "UPDATE roster_workers SET version = ?3 + 1, state = ?4"
-            + ROW
-            + " AND version = ?3 AND typeof(state) = 'blob'";
-    if (change.base() == 0 || session.update(update, type, name, change.base(), state) == 0) {
+    var index = IndexColumns.of(change);
+    if (change.base() == 0 || !update(type, change, index)) {
       Stored before = find(type, name);
       if (before.version() != change.base()) {
         return repeated(before, change);
       }
-      session.update(REPLACE, type, name, change.base() + 1, generation(), state);
-      count(change, 1);
+      store(before, change.base() + 1, change.state(), index);
+      count(change, before.hasState() ? 0 : 1);
     }
     for (String id : change.merged()) {
       session.update(DELETE_KEPT + " AND id = ?4", type, name, cluster.id(), id);
     }
     return COMMITTED;
+  }
+
+  private boolean update(long type, Change put, IndexColumns index) throws SQLException {
+    int rows =
+        session.update(
+            UPDATE,
+            type,
+            put.name().value(),
+            put.base(),
+            put.state().toByteArray(),
+            RowBytes.isDeleted(put.state()),
+            index.dueMillis(),
+            index.labelsText());
+    return rows > 0;
+  }
+
+  private void store(Stored row, long version, ByteString state, IndexColumns index)
+      throws SQLException {
+    String labels = index.labelsText();
+    session.update(
+        UPSERT,
+        row.type(),
+        row.name(),
+        version,
+        state.toByteArray(),
+        RowBytes.isDeleted(state),
+        index.dueMillis(),
+        labels,
+        row.hasState() ? row.generation() : generation());
+    if (!Objects.equals(labels, row.labels())) {
+      deleteLabels(row);
+      for (String label : index.labels()) {
+        session.update(
+            "INSERT INTO roster_labels VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO NOTHING",
+            row.type(),
+            row.name(),
+            label,
+            cluster.id());
+      }
+    }
+  }
+
+  private void deleteLabels(Stored row) throws SQLException {
+    if (row.labels() != null) {
+      session.update("DELETE FROM roster_labels" + ROW, row.type(), row.name());
+    }
   }
 
   private Change.Result erase(long type, Change change) throws SQLException {
@@ -160,6 +222,7 @@ final class SqliteCommit {
         type,
         name,
         change.base() + 1);
+    deleteLabels(before);
     session.update(DELETE_KEPT, type, name, cluster.id());
     count(change, before.hasState() ? -1 : 0);
     return COMMITTED;
@@ -173,6 +236,7 @@ final class SqliteCommit {
     }
     count(change, before.hasState() ? -1 : 0);
     session.update("DELETE FROM roster_workers" + ROW, type, name);
+    deleteLabels(before);
     session.update(DELETE_KEPT, type, name, cluster.id());
     Header lease = change.lease();
     if (lease.shard().isDeclared()) {
@@ -193,11 +257,18 @@ final class SqliteCommit {
   private Stored find(long type, String name) throws SQLException {
     List<Stored> rows =
         session.query(
-            "SELECT version, typeof(state) = 'blob' FROM roster_workers" + ROW,
-            row -> new Stored(row.getLong(1), row.getBoolean(2)),
+            "SELECT version, generation, typeof(state) = 'blob', labels FROM roster_workers" + ROW,
+            row ->
+                new Stored(
+                    type,
+                    name,
+                    row.getLong(1),
+                    row.getLong(2),
+                    row.getBoolean(3),
+                    row.getString(4)),
             type,
             name);
-    return rows.isEmpty() ? new Stored(0, false) : rows.getFirst();
+    return rows.isEmpty() ? new Stored(type, name, 0, 0, false, null) : rows.getFirst();
   }
 
   private long generation() throws SQLException {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One connection to a SQLite file, with its prepared statements. Used by one thread at a time. */
 final class SqliteSession implements Backend.Session, AutoCloseable {
@@ -72,7 +73,7 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
   public void allow(long bytes) {}
 
   /** Returns the number of changed rows. */
-  int update(String sql, Object... parameters) throws SQLException {
+  int update(String sql, @Nullable Object... parameters) throws SQLException {
     PreparedStatement statement = bind(sql, parameters);
     int rows = statement.executeUpdate();
     statement.clearParameters();
@@ -80,7 +81,7 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
   }
 
   /** A statement may use only the first parameters. */
-  private PreparedStatement bind(String sql, Object[] parameters) throws SQLException {
+  private PreparedStatement bind(String sql, @Nullable Object[] parameters) throws SQLException {
     PreparedStatement statement = statements.get(sql);
     if (statement == null) {
       statement = connection.prepareStatement(sql);

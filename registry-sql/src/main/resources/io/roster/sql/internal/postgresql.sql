@@ -40,15 +40,29 @@ CREATE TABLE roster_shards (
 ) WITH (fillfactor = 80);
 
 -- The type key is a hash of the cluster's id and the type. A row without a state is a worker that was erased.
+-- The node derives two columns from the state: when an id is due, in milliseconds since 1970, and the labels as an array
+-- literal. An update that leaves the due time as it is writes to no index.
 CREATE TABLE roster_workers (
   type_key   int8,
   version    int8 NOT NULL,
   generation int8 NOT NULL,
+  due        int8,
   name       text COLLATE "C",
+  labels     text,
   state      bytea,
   PRIMARY KEY (type_key, name)
-) WITH (fillfactor = 80, toast_tuple_target = 4080);
+) WITH (fillfactor = 80, toast_tuple_target = 4080, autovacuum_vacuum_scale_factor = 0.02);
 ALTER TABLE roster_workers ALTER state SET STORAGE EXTERNAL;
+-- Until a vacuum, each search passes the entries of timers that have fired. Hence the low scale factor.
+CREATE INDEX roster_workers_due ON roster_workers (type_key, due, name) WHERE due IS NOT NULL;
+
+CREATE TABLE roster_labels (
+  cluster  int8,
+  type_key int8,
+  label    text COLLATE "C",
+  name     text COLLATE "C",
+  PRIMARY KEY (label, cluster, name, type_key)
+);
 
 -- The sum of a type's stripes is the number of its ids. With one row, all inserts would wait for each other's commits.
 CREATE TABLE roster_counts (
@@ -108,12 +122,13 @@ RETURNS void LANGUAGE sql {settings} AS $$
 $$;
 
 CREATE FUNCTION roster_remove(_cluster int8, _name text[], _generation int8[])
-RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; _key int8; BEGIN
+RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; _key int8; _labels text[]; BEGIN
   FOR k IN SELECT unnest(_name) AS name, unnest(_generation) AS generation LOOP
     DELETE FROM roster_shards WHERE cluster = _cluster AND part = -1 AND name = k.name AND generation = k.generation
     RETURNING type_key INTO _key;
     CONTINUE WHEN NOT FOUND;
-    DELETE FROM roster_workers WHERE type_key = _key AND name = k.name;
+    DELETE FROM roster_workers WHERE type_key = _key AND name = k.name RETURNING labels::text[] INTO _labels;
+    DELETE FROM roster_labels WHERE label = ANY (_labels) AND cluster = _cluster AND name = k.name AND type_key = _key;
     DELETE FROM roster_kept WHERE cluster = _cluster AND name = k.name AND type_key = _key;
   END LOOP;
 END $$;
@@ -161,11 +176,14 @@ LANGUAGE plpgsql {settings} AS $$ BEGIN
 END $$;
 
 -- Takes the distinct leases, the changes, and the kept states that changes have merged.
--- Kinds: 1 updates a state, 2 inserts one, 3 stores one and deletes merged states, 4 erases, 5 deletes.
+-- Kinds: 1 updates a state, 2 inserts one without labels, 3 stores one and deletes merged states, 4 erases, 5 deletes.
+-- Only the loop writes labels. It also takes an update whose labels differ from the stored ones.
+-- The arrays of due times and labels end after their last value.
 -- Returns -n if lease n no longer holds, and n if change n conflicts.
 CREATE FUNCTION roster_commit(
   _cluster int8, _shard text[], _part int4[], _type_key int8[], _generation int8[], _epoch int8[], _owner text[], _inserts int4[],
-  _lease int4[], _kind int4[], _name text[], _base int8[], _state bytea[], _merged_by int4[], _merged text[])
+  _lease int4[], _kind int4[], _name text[], _base int8[], _state bytea[], _due int8[], _labels text[],
+  _merged_by int4[], _merged text[])
 RETURNS int4[] LANGUAGE plpgsql {settings} AS $$
 DECLARE
   _held bool[];
@@ -175,6 +193,7 @@ DECLARE
   _serial int8;
   _version int8;
   _had_state bool;
+  _had_labels text;
   _problems int4[] := '{}';
   c record;
 BEGIN
@@ -187,11 +206,11 @@ BEGIN
 
   IF 1 = ANY (_kind) THEN
     -- A join on the key could be planned as a scan of the whole index while the table is small.
-    UPDATE roster_workers w SET version = k.base + 1, state = k.state
+    UPDATE roster_workers w SET version = k.base + 1, state = k.state, due = nullif(k.due, 0)
     FROM (SELECT unnest(_lease) AS lease, unnest(_kind) AS kind, unnest(_name) AS name,
-            unnest(_base) AS base, unnest(_state) AS state) k,
+            unnest(_base) AS base, unnest(_state) AS state, unnest(_due) AS due, unnest(_labels) AS labels) k,
     LATERAL (SELECT r.ctid FROM roster_workers r WHERE r.type_key = _type_key[k.lease] AND r.name = k.name
-               AND r.version = k.base AND r.state IS NOT NULL OFFSET 0) f
+               AND r.version = k.base AND r.state IS NOT NULL AND r.labels IS NOT DISTINCT FROM k.labels OFFSET 0) f
     WHERE k.kind = 1 AND _held[k.lease] AND w.ctid = f.ctid;
     GET DIAGNOSTICS _done = ROW_COUNT;
   END IF;
@@ -199,9 +218,10 @@ BEGIN
   IF 2 = ANY (_kind) THEN
     _serial := nextval('roster_serials');
     BEGIN
-      INSERT INTO roster_workers (type_key, name, version, generation, state)
-      SELECT _type_key[k.lease], k.name, 1, _serial, k.state
-      FROM (SELECT unnest(_lease) AS lease, unnest(_kind) AS kind, unnest(_name) AS name, unnest(_state) AS state) k
+      INSERT INTO roster_workers (type_key, name, version, generation, state, due)
+      SELECT _type_key[k.lease], k.name, 1, _serial, k.state, nullif(k.due, 0)
+      FROM (SELECT unnest(_lease) AS lease, unnest(_kind) AS kind, unnest(_name) AS name, unnest(_state) AS state,
+              unnest(_due) AS due) k
       WHERE k.kind = 2 AND _held[k.lease];
       GET DIAGNOSTICS _rows = ROW_COUNT;
       _done := _done + _rows;
@@ -215,18 +235,22 @@ BEGIN
     _added := coalesce(_added, array_fill(0, ARRAY[cardinality(_held)]));
     _rows := (SELECT count(*) FROM unnest(_lease, _kind) AS k (lease, kind) WHERE k.kind <= 2 AND _held[k.lease]);
     FOR c IN SELECT k.*, _type_key[k.lease] AS type_key
-        FROM unnest(_lease, _kind, _name, _base, _state) WITH ORDINALITY AS k (lease, kind, name, base, state, n)
+        FROM unnest(_lease, _kind, _name, _base, _state, _due, _labels)
+          WITH ORDINALITY AS k (lease, kind, name, base, state, due, labels, n)
         WHERE _held[k.lease] AND (k.kind > 2 OR _done < _rows) LOOP
-      SELECT version, state IS NOT NULL INTO _version, _had_state FROM roster_workers WHERE type_key = c.type_key AND name = c.name;
+      SELECT version, state IS NOT NULL, labels INTO _version, _had_state, _had_labels
+      FROM roster_workers WHERE type_key = c.type_key AND name = c.name;
       IF c.kind = 5 AND (_version IS NULL OR _version = c.base OR _part[c.lease] < 0) THEN
         DELETE FROM roster_workers WHERE type_key = c.type_key AND name = c.name;
         IF _part[c.lease] < 0 THEN
           DELETE FROM roster_shards WHERE cluster = _cluster AND part = -1 AND name = _shard[c.lease];
         END IF;
       ELSIF coalesce(_version, 0) = c.base OR (c.kind = 4 AND _version IS NULL) THEN
-        INSERT INTO roster_workers AS w (type_key, name, version, generation, state)
-        VALUES (c.type_key, c.name, c.base + 1, nextval('roster_serials'), CASE WHEN c.kind < 4 THEN c.state END)
+        INSERT INTO roster_workers AS w (type_key, name, version, generation, state, due, labels)
+        VALUES (c.type_key, c.name, c.base + 1, nextval('roster_serials'), CASE WHEN c.kind < 4 THEN c.state END,
+          nullif(c.due, 0), c.labels)
         ON CONFLICT (type_key, name) DO UPDATE SET version = excluded.version, state = excluded.state,
+          due = excluded.due, labels = excluded.labels,
           generation = CASE WHEN w.state IS NULL THEN excluded.generation ELSE w.generation END;
       ELSE
         IF c.kind = 5 OR coalesce(_version, 0) <> c.base + 1 THEN
@@ -235,6 +259,14 @@ BEGIN
         CONTINUE;
       END IF;
       _added[c.lease] := _added[c.lease] + (c.kind < 4)::int4 - (_had_state IS TRUE)::int4;
+      IF _had_labels IS NOT NULL AND _had_labels IS DISTINCT FROM c.labels THEN
+        DELETE FROM roster_labels WHERE label = ANY (_had_labels::text[]) AND cluster = _cluster AND name = c.name
+          AND type_key = c.type_key AND (label = ANY (c.labels::text[])) IS NOT TRUE;
+      END IF;
+      IF c.labels IS NOT NULL AND _had_labels IS DISTINCT FROM c.labels THEN
+        INSERT INTO roster_labels (cluster, type_key, name, label)
+        SELECT _cluster, c.type_key, c.name, unnest(c.labels::text[]) ON CONFLICT DO NOTHING;
+      END IF;
       IF c.kind > 2 THEN
         DELETE FROM roster_kept t WHERE t.cluster = _cluster AND t.name = c.name AND t.type_key = c.type_key
           AND (c.kind > 3 OR t.id = ANY (ARRAY(SELECT m.id FROM unnest(_merged_by, _merged) AS m (n, id) WHERE m.n = c.n)));
@@ -256,15 +288,31 @@ BEGIN
   RETURN _problems;
 END $$;
 
-CREATE FUNCTION roster_scan(int8, text, int4) RETURNS TABLE (name text, generation int8)
+-- The state of a deleted worker begins with a zero and "del".
+CREATE FUNCTION roster_scan(int8, text, int4) RETURNS TABLE (name text, generation int8, deleted bool)
 LANGUAGE sql {settings} SET enable_sort = off AS $$
-  SELECT name, generation FROM roster_workers WHERE type_key = $1 AND name > $2 AND state IS NOT NULL ORDER BY name LIMIT $3
+  SELECT name, generation, substr(state, 1, 4) = decode('0064656c', 'hex') FROM roster_workers
+  WHERE type_key = $1 AND name > $2 AND state IS NOT NULL ORDER BY name LIMIT $3
 $$;
 
 CREATE FUNCTION roster_exists(int8, text) RETURNS bool
 LANGUAGE plpgsql {settings} AS $$ BEGIN
-  RETURN EXISTS (SELECT FROM roster_workers WHERE type_key = $1 AND name = $2 AND state IS NOT NULL);
+  RETURN EXISTS (SELECT FROM roster_workers WHERE type_key = $1 AND name = $2 AND substr(state, 1, 4) <> decode('0064656c', 'hex'));
 END $$;
+
+-- For each request, the first ids of a type that follow (millis, name) and are not due after "until".
+CREATE FUNCTION roster_due(_cluster int8, _type_key int8[], _millis int8[], _name text[], _until int8[], _limit int4[])
+RETURNS TABLE (due int8, name text) LANGUAGE plpgsql {settings} SET enable_sort = off AS $$ BEGIN
+  RETURN QUERY SELECT d.* FROM unnest(_type_key, _millis, _name, _until, _limit) AS k (type_key, millis, name, until, ids), LATERAL (
+    SELECT w.due, w.name FROM roster_workers w
+    WHERE w.type_key = k.type_key AND (w.due, w.name) > (k.millis, k.name) AND w.due <= k.until
+    ORDER BY w.due, w.name LIMIT k.ids) d;
+END $$;
+
+CREATE FUNCTION roster_labelled(int8, text, text, int4) RETURNS SETOF text
+LANGUAGE sql {settings} SET enable_sort = off SET enable_hashagg = off AS $$
+  SELECT DISTINCT name FROM roster_labels WHERE label = $2 AND cluster = $1 AND name > $3 ORDER BY name LIMIT $4
+$$;
 
 CREATE FUNCTION roster_count(int8) RETURNS TABLE (type text, ids int8)
 LANGUAGE sql {settings} AS $$

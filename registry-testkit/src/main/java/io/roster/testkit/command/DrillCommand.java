@@ -14,7 +14,8 @@ import picocli.CommandLine.Spec;
       PartitionDrillCommand.class,
       GossipDrillCommand.class,
       IntruderDrillCommand.class,
-      WorkerDrillCommand.class
+      WorkerDrillCommand.class,
+      BankDrillCommand.class
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class DrillCommand implements RosterCommand {
@@ -24,6 +25,7 @@ public final class DrillCommand implements RosterCommand {
   @Override
   public Integer call() {
     throw new ParameterException(
-        spec.commandLine(), "expected a drill, such as workers, partition, gossip or intruder");
+        spec.commandLine(),
+        "expected a drill, such as workers, bank, partition, gossip or intruder");
   }
 }

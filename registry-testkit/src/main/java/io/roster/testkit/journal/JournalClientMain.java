@@ -2,14 +2,9 @@ package io.roster.testkit.journal;
 
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.options.Cookie;
-import io.roster.net.options.LinkOptions;
-import io.roster.testkit.agent.AgentInput;
 import io.roster.testkit.agent.AgentLine;
+import io.roster.testkit.agent.ClientAgent;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,10 +16,6 @@ import java.util.function.Consumer;
  */
 public final class JournalClientMain {
 
-  public static final String READY = "ready";
-
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
-
   private final List<JournalCaller> callers;
   private final List<Thread> threads = new ArrayList<>();
 
@@ -33,24 +24,13 @@ public final class JournalClientMain {
         journals.stream().map(journal -> new JournalCaller(client, writer, journal)).toList();
   }
 
-  /** Arguments: writer name, cluster name, client secret file, journal count, node addresses. */
+  /** Takes the arguments of {@link ClientAgent}, and then the number of declared journals. */
   public static void main(String[] arguments) throws IOException {
-    var options =
-        LinkOptions.of(arguments[1], Cookie.of(Files.readString(Path.of(arguments[2])).strip()));
     var types =
         MessageTypes.builder().register(JournalModule.MESSAGES, Journal.Message.class).build();
-    var builder = RosterClient.builder(options).label(arguments[0]).types(types);
-    for (var address : List.of(arguments).subList(4, arguments.length)) {
-      int colon = address.lastIndexOf(':');
-      builder.address(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-    }
-    try (var client = builder.open()) {
-      if (!client.awaitConnected(CONNECT_TIMEOUT)) {
-        throw new IllegalStateException("expected a connection to a node, got: none");
-      }
-      var journals = JournalModule.allNames(Integer.parseInt(arguments[3]));
-      System.out.println(AgentLine.of(READY));
-      AgentInput.readAll(new JournalClientMain(arguments[0], journals, client)::on);
+    try (var client = ClientAgent.builder(arguments).types(types).open()) {
+      var journals = JournalModule.allNames(Integer.parseInt(arguments[4]));
+      ClientAgent.serve(client, new JournalClientMain(arguments[0], journals, client)::on);
     }
   }
 

@@ -12,6 +12,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.worker.RosterModule;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
 import java.io.IOException;
@@ -81,9 +82,11 @@ final class OperatedNodes implements AutoCloseable {
     return launch(store.isEmpty() ? options : options.withStore(store));
   }
 
-  RosterNode launch(NodeOptions options) throws NodeStartException {
+  RosterNode launch(NodeOptions options, RosterModule... more) throws NodeStartException {
+    var builder = RosterNode.builder(options);
+    Stream.of(more).forEach(builder::module);
     var node =
-        RosterNode.builder(options)
+        builder
             .module(context -> context.message("add", Add.class))
             .module(BUSY)
             .module(BRIEF)

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
@@ -14,6 +16,15 @@ import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
+import io.roster.testkit.postgres.LocalPostgres;
+import io.roster.testkit.requirement.Requirement;
+import io.roster.testkit.requirement.Requires;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
 import java.io.IOException;
@@ -26,6 +37,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,6 +78,9 @@ class ExportIT {
   private static final WorkerType<String, Append, String> DIARY =
       WorkerType.of("diary", Notes.class, String.class, (_, first) -> new Notes(first));
 
+  private static final WorkerType<String, Append, String> ONCE =
+      WorkerType.perId("once", Notes.class, _ -> new Notes("")).withExactlyOnce();
+
   private record Outcome(int code, String out, String err) {
     JsonObject json() {
       assertThat(code).as(err).isZero();
@@ -82,6 +98,7 @@ class ExportIT {
   @AfterEach
   void stopNodes() {
     nodes.forEach(RosterNode::crash);
+    nodes.clear();
   }
 
   private NodeOptions sqlite(String name) {
@@ -90,7 +107,7 @@ class ExportIT {
 
   private RosterNode start(NodeOptions options) throws Exception {
     RosterNode node =
-        RosterNode.start(options, NOTES, DIARY, it -> it.message("append", Append.class));
+        RosterNode.start(options, NOTES, DIARY, ONCE, it -> it.message("append", Append.class));
     nodes.add(node);
     assertThat(node.awaitReady(PATIENCE)).isTrue();
     return node;
@@ -158,6 +175,70 @@ class ExportIT {
   }
 
   @Test
+  @Requires(Requirement.POSTGRES)
+  void timers_labels_and_deleted_workers_move_between_all_stores() throws Exception {
+    var rows = List.of(parked("a", 3, false), parked("b", 2, true), parked("c", 1, false));
+    RosterNode last = start(NodeOptions.loopback("first"));
+    await().atMost(PATIENCE).ignoreExceptions().until(insertion(last, rows));
+
+    try (var server = LocalPostgres.start()) {
+      var postgres = NodeOptions.loopback("postgres").withStore(server.url());
+      for (var options : List.of(sqlite("sql"), postgres, NodeOptions.loopback("last"))) {
+        String file = file(options.name() + ".roster");
+        assertThat(roster(last, "export", "--json", file).count("ids")).isEqualTo(3);
+        last = start(options);
+
+        assertThat(roster(last, "import", "--json", file).count("created")).isEqualTo(3);
+
+        WorkerStore store = storeOf(last);
+        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> assertIndexed(store, rows));
+      }
+      stopNodes();
+    }
+  }
+
+  private static void assertIndexed(WorkerStore store, List<Imported> rows) throws StoreException {
+    assertThat(store.insert(rows)).containsOnly(Imported.Result.SAME);
+    assertThat(store.due(Set.of("parked"), Due.START, 9, 9))
+        .containsExactly(new Due(1, "parked/c"), new Due(2, "parked/b"), new Due(3, "parked/a"));
+    assertThat(store.labelled("open", "", 9))
+        .containsExactly(rows.get(0).name(), rows.get(2).name());
+    assertThat(store.exists("parked", rows.get(1).name())).isFalse();
+  }
+
+  @Test
+  void pages_of_workers_leave_out_deleted_ones_and_are_full() throws Exception {
+    var rows =
+        IntStream.range(1_000, 2_000).mapToObj(n -> parked("" + n, 1, n % 400 != 0)).toList();
+    RosterNode node = start(NodeOptions.loopback("a"));
+
+    await().atMost(PATIENCE).ignoreExceptions().until(insertion(node, rows));
+
+    assertThat(node.fleet().workers("", 2))
+        .map(it -> it.name().value())
+        .containsExactly("parked/1200", "parked/1600");
+    assertThat(node.fleet().workers("parked/1600", 2)).isEmpty();
+  }
+
+  /** No node has its type, so nothing acts on its due time or reads its mail. */
+  private static Imported parked(String id, long dueMillis, boolean isDeleted) {
+    var bytes = ByteString.copyFromUtf8(id);
+    List<String> labels = isDeleted ? List.of() : List.of("open");
+    var state = Optional.of(bytes).filter(_ -> !isDeleted);
+    var row = Optional.of(new RowBytes(dueMillis, labels, 1, bytes, bytes, state).encode());
+    return new Imported(
+        "parked", new ProcessName("parked/" + id), Optional.empty(), row, List.of());
+  }
+
+  private static Callable<Boolean> insertion(RosterNode node, List<Imported> rows) {
+    return () -> !storeOf(node).insert(rows).contains(Imported.Result.REFUSED);
+  }
+
+  private static WorkerStore storeOf(RosterNode node) {
+    return ((NodeFleet) node.fleet()).exportAccess().orElseThrow().store();
+  }
+
+  @Test
   void a_frozen_export_has_exactly_the_acknowledged_writes() throws Exception {
     RosterNode from = start(NodeOptions.loopback("from"));
     RosterNode to = start(sqlite("to"));
@@ -211,6 +292,21 @@ class ExportIT {
         .isEqualTo(2);
     await().atMost(PATIENCE).until(() -> node.names().whereis("diary").isPresent());
     assertThat(Stream.of("diary", "1", "2").map(id -> length(node, id))).containsOnly(1);
+  }
+
+  @Test
+  void replace_also_drops_the_remembered_calls_that_a_stop_would_leave() throws Exception {
+    RosterNode node = start(sqlite("a"));
+    var worker = node.worker(ONCE, "1");
+    var _ = worker.<Integer>call(reply -> new Append("x", reply), PATIENCE).orElseThrow();
+    assertThat(roster(node, "export", file("f")).code()).isZero();
+    var _ = worker.<Integer>call(reply -> new Append("x", reply), PATIENCE).orElseThrow();
+
+    Outcome replaced = roster(node, "import", "--replace", "--json", file("f"));
+
+    assertThat(replaced.count("replaced")).isEqualTo(1);
+    assertThat(worker.<Integer>call(reply -> new Append("", reply), PATIENCE).orElseThrow())
+        .isEqualTo(1);
   }
 
   @Test

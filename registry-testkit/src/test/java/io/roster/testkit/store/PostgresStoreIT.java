@@ -104,7 +104,7 @@ class PostgresStoreIT extends SqlStoreContract {
     try (var threads = Executors.newCachedThreadPool();
         var _ = lock("LOCK roster_counts")) {
       var calls =
-          Stream.generate(() -> threads.submit(() -> failureOf(store::counts))).limit(5).toList();
+          Stream.generate(() -> threads.submit(() -> failureOf(store::counts))).limit(6).toList();
 
       assertThat(store.nodes().beat(presence(A, 1)).nodes()).hasSize(1);
 

@@ -9,14 +9,17 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore.Declaration;
-import io.roster.node.fleet.internal.store.WorkerStore.Listed;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.fleet.internal.store.WorkerStore.Load;
 import io.roster.node.fleet.internal.store.WorkerStore.Opening;
 import java.util.ArrayList;
@@ -41,6 +44,9 @@ final class RandomRequests {
           new ShardId("u", 0),
           new ShardId("t", ShardId.DECLARED),
           new ShardId("d", ShardId.DECLARED));
+  private static final List<String> TYPES = List.of("t", "u", "v", "d");
+  private static final List<String> LABELS = List.of("a", "ab", "b");
+  private static final int TIMES = 5;
 
   private final Database model = new InMemoryDatabase("model", 256);
   private final Database store;
@@ -71,6 +77,7 @@ final class RandomRequests {
         case 6 -> releaseOrRemove();
         case 7, 8, 9 -> keep(step);
         case 10, 11, 12 -> read();
+        case 13 -> insert();
         default -> commit();
       }
       model
@@ -150,19 +157,45 @@ final class RandomRequests {
   }
 
   private Change change(Header lease, ProcessName name, boolean isPlain) throws StoreException {
-    long version = model.load(List.of(new Load(lease, name, false))).getFirst().version();
+    Row row = model.load(List.of(new Load(lease, name, false))).getFirst();
+    long version = row.version();
     long base = random.nextInt(6) > 0 ? version : Math.max(0, version + random.nextInt(-2, 2));
     Change.Kind kind = isPlain ? Change.Kind.PUT : any(List.of(Change.Kind.values()));
     if (kind != Change.Kind.PUT && !(kind == Change.Kind.ERASE && lease.shard().isDeclared())) {
       return new Change(lease, name, kind, base, ByteString.EMPTY, List.of());
     }
-    return new Change(
-        lease,
-        name,
-        Change.Kind.PUT,
-        base,
-        bytes(),
-        isPlain ? List.of() : some(List.of("k0", "k1")));
+    List<String> merged = isPlain ? List.of() : some(List.of("k0", "k1"));
+    var before = row.state().filter(_ -> random.nextBoolean());
+    return new Change(lease, name, Change.Kind.PUT, base, state(row), merged, before, false);
+  }
+
+  /** Only ids, because each store gives a declared worker another generation. */
+  private void insert() throws StoreException {
+    ShardId shard = any(SHARDS.stream().filter(it -> !it.isDeclared()).toList());
+    var ids =
+        some(workers(shard)).stream()
+            .map(
+                it ->
+                    new Imported(
+                        shard.name(), it, Optional.empty(), Optional.of(indexed()), List.of()))
+            .toList();
+    same(it -> it.insert(ids));
+  }
+
+  /** Often the same bytes again, so that the index stays. */
+  private ByteString state(Row before) {
+    return switch (random.nextInt(3)) {
+      case 0 -> bytes();
+      case 1 -> indexed();
+      default -> before.state().orElseGet(this::indexed);
+    };
+  }
+
+  private ByteString indexed() {
+    var state = Optional.of(bytes()).filter(_ -> random.nextInt(4) > 0);
+    List<String> labels = random.nextInt(3) == 0 ? List.of() : some(LABELS);
+    return new RowBytes(random.nextInt(TIMES), labels, 1, ByteString.EMPTY, ByteString.EMPTY, state)
+        .encode();
   }
 
   private void read() throws StoreException {
@@ -177,9 +210,23 @@ final class RandomRequests {
       workers(shard).forEach(name -> loads.add(new Load(header, name, random.nextBoolean())));
       ProcessName name = any(workers(shard));
       same(it -> it.exists(header.type(), name));
-      same(it -> it.scan(header.type(), name.value(), 3).stream().map(Listed::name).toList());
+      same(
+          it ->
+              it.scan(header.type(), name.value(), 3).stream()
+                  .map(row -> Map.entry(row.name(), row.isDeleted()))
+                  .toList());
+      var after = new Due(random.nextInt(TIMES), name.value());
+      var types = Set.copyOf(some(TYPES));
+      int until = random.nextInt(TIMES);
+      same(it -> it.due(types, after, until, 3));
+      String label = any(LABELS);
+      same(it -> it.labelled(label, name.value(), 3));
     }
     same(it -> it.load(loads));
+    same(it -> it.due(Set.copyOf(TYPES), Due.START, Long.MAX_VALUE, 99));
+    for (String label : LABELS) {
+      same(it -> it.labelled(label, "", 99));
+    }
   }
 
   /** Usually the latest header, sometimes an old one. */

@@ -22,8 +22,10 @@ import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Roll;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
 import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.fleet.internal.store.WorkerStore.Listed;
 import io.roster.node.fleet.internal.store.WorkerStore.Load;
 import io.roster.node.fleet.internal.store.WorkerStore.Opening;
@@ -57,6 +59,7 @@ abstract class StoreContract {
   static final NodeId A = new NodeId(new NodeName("a"), 1);
   static final NodeId B = new NodeId(new NodeName("b"), NodeId.INCARNATION_MAX);
   static final ShardId SHARD = new ShardId("cart", 7);
+  static final Set<String> CARTS = Set.of("cart");
 
   final String cluster = UUID.randomUUID().toString();
   private final List<Database> opened = Collections.synchronizedList(new ArrayList<>());
@@ -97,7 +100,7 @@ abstract class StoreContract {
 
   @Test
   void clusters_do_not_see_each_other() throws StoreException {
-    commit(put(lease, "x", 0, "one"));
+    commit(put(lease, "x", 0, indexed(5, "open")));
     store.keep(kept("x", "k"));
     store.nodes().beat(presence(A, 1));
 
@@ -107,6 +110,8 @@ abstract class StoreContract {
     assertThat(other.headers()).isEmpty();
     assertThat(other.counts()).isEmpty();
     assertThat(other.scan("cart", "", 9)).isEmpty();
+    assertThat(other.due(CARTS, Due.START, 9, 9)).isEmpty();
+    assertThat(other.labelled("open", "", 9)).isEmpty();
     assertThat(other.kept(9)).isEmpty();
     assertThat(other.commit(List.of(put(lease, "x", 1, "two")))).containsExactly(FENCED);
     assertThat(other.nodes().beat(presence(B, 1)))
@@ -190,6 +195,146 @@ abstract class StoreContract {
     for (String it : names) {
       assertThat(load(it)).isEqualTo(row(1, it));
     }
+  }
+
+  @Test
+  void due_ids_are_listed_by_time_and_name_up_to_the_first_later_one() throws StoreException {
+    Header orders = open(Header.unopened(new ShardId("order", 0)), A);
+    commit(
+        put(lease, "😀", 0, indexed(20)),
+        put(orders, "～", 0, indexed(20)),
+        put(lease, "z", 0, indexed(10)),
+        put(lease, "never", 0, indexed(0)),
+        put(orders, "later", 0, indexed(30)),
+        put(lease, "last", 0, indexed(40)));
+    var types = Set.of("cart", "order");
+    var all = List.of(new Due(10, "z"), new Due(20, "～"), new Due(20, "😀"), new Due(30, "later"));
+
+    assertThat(store.due(types, Due.START, 20, 9)).isEqualTo(all);
+    assertThat(store.due(types, Due.START, 20, 2)).isEqualTo(all.subList(0, 2));
+    assertThat(store.due(types, all.get(1), 20, 9)).isEqualTo(all.subList(2, 4));
+    assertThat(store.due(types, all.getLast(), 20, 9)).containsExactly(new Due(40, "last"));
+    assertThat(store.due(CARTS, Due.START, 99, 9))
+        .map(Due::name)
+        .containsExactly("z", "😀", "last");
+    assertThat(store.due(Set.of(), Due.START, 99, 9)).isEmpty();
+  }
+
+  @Test
+  void the_index_follows_the_state_until_the_row_is_deleted_or_erased() throws StoreException {
+    commit(put(lease, "x", 0, indexed(1, "old", "both")), put(lease, "y", 0, indexed(2, "both")));
+
+    commit(put(lease, "x", 1, indexed(3, "both", "new")));
+
+    assertThat(due()).containsExactly(new Due(2, "y"), new Due(3, "x"));
+    assertThat(labelled("old")).isEmpty();
+    assertThat(labelled("new")).containsExactly("x");
+    assertThat(labelled("both")).containsExactly("x", "y");
+
+    commit(change(lease, "x", Change.Kind.DELETE, 2), change(lease, "y", Change.Kind.ERASE, 1));
+
+    assertThat(due()).isEmpty();
+    assertThat(labelled("both")).isEmpty();
+  }
+
+  @Test
+  void a_change_that_does_not_apply_leaves_the_index() throws StoreException {
+    commit(put(lease, "x", 0, indexed(1, "old")));
+    Header next = open(lease, B);
+
+    assertThat(commit(put(lease, "x", 1, indexed(2, "new")))).containsExactly(FENCED);
+    assertThat(commit(put(next, "x", 0, indexed(2, "new")))).containsExactly(COMMITTED);
+    assertThat(commit(put(next, "x", 5, indexed(2, "new")))).containsExactly(CONFLICT);
+    assertThat(commit(change(next, "x", Change.Kind.DELETE, 5))).containsExactly(CONFLICT);
+    assertThat(store.insert(List.of(id("x", indexed(2, "new"))))).containsExactly(DIFFERENT);
+
+    assertThat(due()).containsExactly(new Due(1, "x"));
+    assertThat(labelled("old")).containsExactly("x");
+    assertThat(labelled("new")).isEmpty();
+  }
+
+  @Test
+  void a_declared_worker_has_labels_until_it_is_removed_and_is_never_due() throws StoreException {
+    var state = Optional.of(indexed(1, "open"));
+    var worker = new Imported("cart", name("d"), Optional.of(ByteString.EMPTY), state, List.of());
+
+    store.insert(List.of(worker, id("x", indexed(2, "open"))));
+
+    assertThat(due()).containsExactly(new Due(2, "x"));
+    assertThat(labelled("open")).containsExactly("d", "x");
+    assertThat(store.labelled("open", "", 1)).containsExactly(name("d"));
+    assertThat(store.labelled("open", "d", 1)).containsExactly(name("x"));
+
+    store.remove(store.headers(List.of(ShardId.declared(name("d")))));
+
+    assertThat(labelled("open")).containsExactly("x");
+  }
+
+  @Test
+  void labels_are_only_text() throws StoreException {
+    String[] labels = {
+      "", " ", "\"", "\\", "a\",\"b", "{a,b}", "NULL", "%", "007", "é".repeat(500)
+    };
+
+    commit(put(lease, "x", 0, indexed(0, labels)), put(lease, "y", 0, indexed(0, labels)));
+    store.insert(List.of(id("z", indexed(0, labels))));
+    commit(put(lease, "y", 1, indexed(0)));
+
+    for (String label : labels) {
+      assertThat(labelled(label)).as(label).containsExactly("x", "z");
+    }
+    for (String label : List.of("a", "b", "null", "7", "\0")) {
+      assertThat(labelled(label)).as(label).isEmpty();
+    }
+  }
+
+  @Test
+  void a_deleted_worker_keeps_its_row_but_does_not_exist() throws StoreException {
+    var mail = ByteString.copyFromUtf8("m".repeat(10_000));
+    var deleted = new RowBytes(5, List.of(), 1, ByteString.EMPTY, mail, Optional.empty()).encode();
+    commit(put(lease, "x", 0, indexed(5)), put(lease, "z", 0, ""));
+
+    commit(put(lease, "x", 1, deleted));
+    store.insert(List.of(id("y", deleted)));
+
+    assertThat(store.exists("cart", name("x"))).isFalse();
+    assertThat(store.exists("cart", name("y"))).isFalse();
+    assertThat(store.exists("cart", name("z"))).isTrue();
+    assertThat(store.scan("cart", "", 9)).map(Listed::isDeleted).containsExactly(true, true, false);
+    assertThat(load("x")).isEqualTo(new Row(2, Optional.of(deleted), ByteString.EMPTY, List.of()));
+    assertThat(due()).map(Due::name).containsExactly("x", "y");
+    assertThat(store.counts()).isEqualTo(Map.of("cart", 3L));
+
+    commit(put(lease, "x", 2, indexed(5)));
+
+    assertThat(store.exists("cart", name("x"))).isTrue();
+  }
+
+  @Test
+  void a_row_with_a_truncated_header_is_stored_without_an_index() throws StoreException {
+    ByteString whole = indexed(5, "l".repeat(130));
+    var changes =
+        IntStream.rangeClosed(0, whole.size())
+            .mapToObj(size -> put(lease, "x" + size, 0, whole.substring(0, size)))
+            .toList();
+
+    assertThat(store.commit(changes)).containsOnly(COMMITTED);
+
+    assertThat(due()).containsExactly(new Due(5, "x" + whole.size()));
+    assertThat(labelled("l".repeat(130))).containsExactly("x" + whole.size());
+  }
+
+  private List<Due> due() throws StoreException {
+    return store.due(CARTS, Due.START, Long.MAX_VALUE, 99);
+  }
+
+  private List<String> labelled(String label) throws StoreException {
+    return store.labelled(label, "", 99).stream().map(ProcessName::value).toList();
+  }
+
+  static ByteString indexed(long dueMillis, String... labels) {
+    var none = ByteString.EMPTY;
+    return new RowBytes(dueMillis, List.of(labels), 1, none, none, Optional.of(none)).encode();
   }
 
   @Test
@@ -326,6 +471,10 @@ abstract class StoreContract {
     return id(name, state, List.of());
   }
 
+  private static Imported id(String name, ByteString state) {
+    return new Imported("cart", name(name), Optional.empty(), Optional.of(state), List.of());
+  }
+
   private static Imported id(String name, String state, List<Kept> kept) {
     var bytes = Optional.of(ByteString.copyFromUtf8(state));
     return new Imported("cart", name(name), Optional.empty(), bytes, kept);
@@ -359,8 +508,11 @@ abstract class StoreContract {
   }
 
   static Change put(Header lease, String name, long base, String state) {
-    return new Change(
-        lease, name(name), Change.Kind.PUT, base, ByteString.copyFromUtf8(state), List.of());
+    return put(lease, name, base, ByteString.copyFromUtf8(state));
+  }
+
+  static Change put(Header lease, String name, long base, ByteString state) {
+    return new Change(lease, name(name), Change.Kind.PUT, base, state, List.of());
   }
 
   static Change change(Header lease, String name, Change.Kind kind, long base) {

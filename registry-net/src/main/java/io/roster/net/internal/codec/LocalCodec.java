@@ -58,6 +58,16 @@ public interface LocalCodec<E extends Exception> {
   /** Decodes the result of {@code TypeCodec.encode}, without the limits for untrusted input. */
   Object loadValue(Type type, ByteString bytes, Function<Alias, ReplyTo<?>> replies) throws E;
 
+  /** A short description of how a state of this type is encoded, to be stored with it. Cached. */
+  ByteString layoutOf(Type type);
+
+  /**
+   * Throws if a state that was stored with {@code layout} would be misread as this type, and names
+   * the component. Also throws if the layout is damaged. An empty layout is not checked, nor is the
+   * content of a protobuf message or of a value that is declared as {@code Object}.
+   */
+  void checkLayout(Type type, ByteString layout) throws E;
+
   /** The codec that a module has added for {@code type} or one of its supertypes. */
   Optional<Conversion> addedCodecOf(Class<?> type);
 }

@@ -30,6 +30,7 @@ public final class ClientAcceptor {
   final MessageTypes types;
   final NameResolver names;
   final Part part;
+  final ClientSearches searches;
   private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> deserted = new CompletableFuture<>();
   private volatile ByteString members = announcement(new Result.Members(List.of()));
@@ -40,6 +41,7 @@ public final class ClientAcceptor {
     this.types = types;
     this.names = names;
     this.part = Part.start(system, "clients");
+    this.searches = new ClientSearches(names, "search@" + system.node().name());
   }
 
   public static ClientAcceptor start(
@@ -135,6 +137,7 @@ public final class ClientAcceptor {
     public void onClose(ClientSession session) {
       var conversation = conversations.remove(session);
       if (conversation != null) {
+        conversation.feed.unsubscribeAll();
         part.execute(conversation::cancelAll);
         completeIfDeserted();
       }

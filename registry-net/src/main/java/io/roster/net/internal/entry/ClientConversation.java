@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.call.SendOrder;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -33,6 +34,7 @@ final class ClientConversation {
   /** A few replies of this size fill the send buffer although the client reads them promptly. */
   private static final int LARGE_REPLY_BYTES = 1 << 20;
 
+  final ClientFeed feed;
   private final ClientSession session;
   private final ClientAcceptor node;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
@@ -43,6 +45,7 @@ final class ClientConversation {
   ClientConversation(ClientSession session, ClientAcceptor node) {
     this.session = session;
     this.node = node;
+    this.feed = new ClientFeed(session, TopicListeners.of(node.system));
     this.order = new SendOrder<>(node.part);
   }
 
@@ -74,6 +77,9 @@ final class ClientConversation {
               .<Result>thenApply(Result.Owner::new)
               .exceptionally(e -> new Result.Failure(new CallFailure.Unknown(e.toString())))
               .thenAccept(result -> respond(id, result));
+      case Operation.Listen(var topic, boolean isOn) ->
+          respond(id, isOn ? feed.subscribe(topic.value()) : feed.unsubscribe(topic.value()));
+      case Operation.Find search -> node.searches.start(search, result -> respond(id, result));
       case Operation.Cancel() -> {
         var found = pending.get(id);
         if (found != null) {

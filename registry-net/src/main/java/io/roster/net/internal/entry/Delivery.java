@@ -19,6 +19,7 @@ import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.internal.call.SendOrder;
+import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Recipient;
@@ -81,6 +82,8 @@ final class Delivery {
     this.ticket = ticket;
     if (message.type().equals(Rpc.ALIAS)) {
       fail(new CallFailure.NotEncodable("only nodes can use rpc"));
+    } else if (message.type().equals(MailMessage.ALIAS)) {
+      fail(new CallFailure.NotEncodable("only nodes can send a worker's stored messages"));
     } else if (message.to() instanceof Recipient.Global(var name)) {
       forwardAfterLookup(name, Optional.empty());
     } else if (message.to() instanceof Recipient.At(var destination)) {

@@ -2,13 +2,16 @@ package io.roster.net.internal.entry;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.ClientMessage.Operation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Resolves the global names in client requests. Thread-safe and non-blocking. A lookup may complete
- * later, for example while a worker moves. The {@code budget} is the client's remaining timeout.
+ * Resolves the global names in client requests. Thread-safe; only {@link #find} blocks. A lookup
+ * may complete later, for example while a worker moves. The {@code budget} is the client's
+ * remaining timeout.
  */
 public interface NameResolver {
 
@@ -36,5 +39,16 @@ public interface NameResolver {
   default CompletionStage<Optional<Pid>> resolveDeclared(
       ProcessName name, String workerType, Optional<Pid> gone, Duration budget) {
     return gone.isPresent() ? resolveAnew(name, gone.get(), budget) : resolve(name, budget);
+  }
+
+  /**
+   * Searches the stored workers, and waits for the store.
+   *
+   * @return a page of ids; for a search by name, that name if the worker exists
+   * @throws IllegalArgumentException for an invalid search
+   * @throws IllegalStateException if the store does not answer
+   */
+  default List<String> find(Operation.Find search) {
+    throw new IllegalStateException("this node has no store");
   }
 }

@@ -8,8 +8,10 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.CallFailure;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,7 @@ class ClientAcceptorTest {
       ProcessSystem.builder(new NodeId(new NodeName("a"), 1)).reporter(_ -> {}).build();
   private final MessageTypes types = MessageTypes.standard();
   private final CompletableFuture<Optional<Pid>> lookup = new CompletableFuture<>();
+  private final CompletableFuture<List<String>> stored = new CompletableFuture<>();
   private final CompletableFuture<ClientPort.ClientListener> listener = new CompletableFuture<>();
   private final ClientAcceptor acceptor =
       ClientAcceptor.start(system, listener::complete, types, new SlowResolver());
@@ -93,6 +97,55 @@ class ClientAcceptorTest {
     assertThat(received.get()).containsExactly(1, 3);
   }
 
+  @Test
+  void the_topics_of_a_client_are_limited_and_are_freed_when_it_disconnects() throws Exception {
+    for (int i = 0; i < TopicListeners.CLIENT_TOPICS_MAX; i++) {
+      assertThat(subscribe("topic " + i)).isEqualTo(new Result.Delivered());
+    }
+    assertThat(subscribe("topic 0")).isEqualTo(new Result.Delivered());
+    assertThat(subscribe("another"))
+        .isEqualTo(new Result.Failure(new CallFailure.Overloaded(null, 10_000)));
+    assertThat(TopicListeners.of(system).counts()).hasSize(10_000);
+
+    listener.join().onClose(session);
+
+    assertThat(TopicListeners.of(system).counts()).isEmpty();
+  }
+
+  private Result subscribe(String topic) throws Exception {
+    request(1, new Operation.Listen(new ProcessName(topic), true));
+    return session.next();
+  }
+
+  @Test
+  void searches_wait_for_the_store_on_other_threads_up_to_a_limit() throws Exception {
+    var search = new Operation.Find("cart", Operation.Find.By.PREFIX, "", "", 10);
+    var found = new Result.Found(List.of("ada"));
+
+    LongStream.rangeClosed(0, ClientSearches.WAITING_MAX).forEach(id -> request(id, search));
+
+    assertThat(session.next().toString()).contains("1024 searches already wait for the store");
+    stored.complete(found.ids());
+    for (int i = 0; i < ClientSearches.WAITING_MAX; i++) {
+      assertThat(session.next()).isEqualTo(found);
+    }
+    request(1, search);
+    assertThat(session.next()).isEqualTo(found);
+  }
+
+  @Test
+  void a_search_fails_with_the_reason_of_the_store() throws Exception {
+    stored.completeExceptionally(new IllegalStateException("the store does not answer"));
+
+    request(1, new Operation.Find("cart", Operation.Find.By.TAG, "open", "", 10));
+
+    assertThat(session.next().toString()).contains("NotSent", "the store does not answer");
+  }
+
+  private void request(long id, Operation operation) {
+    listener.join().onFrame(session, ClientWire.encode(new Request(id, operation, 30_000, "")));
+  }
+
   private void send(int number) throws CodecException {
     var encoded = types.encode(number);
     var to = new Recipient.Global(new ProcessName("name"));
@@ -109,6 +162,11 @@ class ClientAcceptorTest {
     @Override
     public CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget) {
       throw new AssertionError("unexpected retry");
+    }
+
+    @Override
+    public List<String> find(Operation.Find search) {
+      return stored.join();
     }
   }
 

@@ -12,6 +12,7 @@ import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
@@ -270,8 +271,9 @@ public final class ClusterPicture {
     int stuck = (int) missing.values().stream().filter(at -> now - at > START_MILLIS).count();
     int moving = chronicle.hasRecentMoves(now) ? misplaced(sample) : 0;
     boolean isFrozen = parts.fleet().isFrozen();
+    var letters = parts.fleet().inspector().countDeadLetters().orElse(DeadLetterCount.NONE);
     return new Findings.Workers(
-        runningOn, idle, stuck, unreachable, moving, cannotStart, states, isFrozen);
+        runningOn, idle, stuck, unreachable, moving, cannotStart, states, isFrozen, letters);
   }
 
   private static int misplaced(WorkerSample sample) {

@@ -1,6 +1,7 @@
 package io.roster.node.admin.picture;
 
 import io.roster.node.admin.picture.NodeStatus.State;
+import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ final class Findings {
       int moving,
       int cannotStart,
       StoredStates states,
-      boolean isFrozen) {}
+      boolean isFrozen,
+      DeadLetterCount letters) {}
 
   private record Finding(String level, String text) {}
 
@@ -118,6 +120,7 @@ final class Findings {
     var states = workers.states;
     states.fillProblem().ifPresent(text -> add(!states.isFull(), "warn", text));
     states.keptProblem().ifPresent(text -> add(true, "warn", text));
+    workers.letters.problem().ifPresent(text -> add(true, "warn", text));
   }
 
   private void addWarnings(String self, String notReady) {

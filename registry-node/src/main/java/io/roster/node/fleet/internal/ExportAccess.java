@@ -95,7 +95,7 @@ public final class ExportAccess {
     host.execute(() -> host.node.notice(declared));
   }
 
-  /** Like {@code Fleet.stop}, but also in a frozen cluster. */
+  /** Like {@code Fleet.stop}, but also in a frozen cluster, and it leaves no mail behind. */
   public void stop(ProcessName worker) {
     stop.accept(worker);
   }

@@ -4,6 +4,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
 import io.roster.node.names.GlobalNames;
+import java.time.InstantSource;
 import java.util.Map;
 
 /** The dependencies of a fleet. Modules supply the {@code provided} objects for workers. */
@@ -13,4 +14,5 @@ public record FleetPorts(
     Membership membership,
     GlobalNames names,
     MessageCodec messages,
-    Map<Class<?>, Object> provided) {}
+    Map<Class<?>, Object> provided,
+    InstantSource clock) {}

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldMessages {
 
   /** The continuation of {@code init}, which is handled first. */
-  private final Deque<Signal.Message> first = new ArrayDeque<>(0);
+  private Signal.@Nullable Message first;
 
   /** Messages and {@link ServerSignal}s. */
   private final Deque<Object> items = new ArrayDeque<>(0);
@@ -42,8 +42,13 @@ final class HeldMessages {
   /** Queues the continuation of {@code init} ahead of everything else. */
   void addContinuation(Object body) {
     var message = new Signal.Message(body);
-    first.addFirst(message);
+    first = message;
     setOrigin(message, Origin.INIT);
+  }
+
+  /** Makes the item that {@link #next} has returned the next one again. */
+  void putBack(Object item) {
+    items.addFirst(item);
   }
 
   private void setOrigin(Object item, Origin origin) {
@@ -62,7 +67,8 @@ final class HeldMessages {
   /** Removes the next signal or unexpired message. */
   @Nullable Object next() {
     while (true) {
-      Object item = first.isEmpty() ? items.poll() : first.poll();
+      Object item = first == null ? items.poll() : first;
+      first = null;
       if (!(item instanceof Signal.Message message) || !system.dropIfExpired(message)) {
         return item;
       }
@@ -70,7 +76,7 @@ final class HeldMessages {
   }
 
   int size() {
-    return first.size() + items.size();
+    return (first == null ? 0 : 1) + items.size();
   }
 
   /** The held messages. */
@@ -106,9 +112,9 @@ final class HeldMessages {
 
   /** Removes everything. Returns the messages, even expired ones. */
   List<Signal.Message> drain() {
-    var messages = new ArrayList<>(first);
+    var messages = new ArrayList<Signal.Message>(first == null ? List.of() : List.of(first));
     messages().forEach(messages::add);
-    first.clear();
+    first = null;
     items.clear();
     origins = null;
     return messages;

@@ -55,6 +55,11 @@ public final class HeldOutput implements Executor {
     return current;
   }
 
+  /** Whether the current message has sent more than a reply. */
+  synchronized boolean hasSeveralSends() {
+    return sends.reversed().stream().limit(2).filter(it -> it.number == current).count() == 2;
+  }
+
   /** Drops what the current message has sent so far. */
   synchronized void dropCurrent() {
     while (!sends.isEmpty() && sends.getLast().number == current) {

@@ -1,7 +1,10 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
@@ -12,7 +15,9 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.net.internal.mail.Packed;
 import io.roster.worker.WorkerType;
+import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -73,6 +78,16 @@ public final class MessageCodec {
       restored.accept(alias);
       return replies.replyTo(alias);
     };
+  }
+
+  Packed pack(@Nullable Object message) throws CodecException {
+    Encoded encoded = types.encode(message);
+    return new Packed(encoded.type(), encoded.value().toByteArray());
+  }
+
+  /** The codec reads the array and does not change it. */
+  Object unpack(Packed message) throws CodecException {
+    return types.decode(message.type(), UnsafeByteOperations.unsafeWrap(message.value()), replies);
   }
 
   /** Why a link would refuse a message: its size, or a fault of encoding that {@code counts}. */
@@ -159,24 +174,60 @@ public final class MessageCodec {
     return snapshot(type, state, null, Integer.MAX_VALUE).bytes();
   }
 
-  <S> S decodeState(WorkerType<S, ?, ?> type, ByteString bytes) throws CodecException {
-    return decodeState(type, bytes, _ -> {});
+  <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state) throws CodecException {
+    return decodeState(type, state, _ -> {});
   }
 
   /** Also passes each reply address in the state to {@code restored}. */
-  <S> S decodeState(WorkerType<S, ?, ?> type, ByteString bytes, Consumer<Alias> restored)
+  <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state, Consumer<Alias> restored)
       throws CodecException {
-    var form = type.form();
-    return form.from().apply(local.loadState(form.type(), bytes, reporting(restored)::replyTo));
+    Traits.Migration<S> reader = readerOf(type, state.version(type));
+    return requireNonNull(
+        reader.upgrade().apply(load(reader.form(), state, reporting(restored))),
+        "expected a state from its conversion, got: null");
   }
 
-  /** The state as it is stored, without the conversion of {@code withStoredForm}. */
-  Object decodeStoredForm(WorkerType<?, ?, ?> type, ByteString bytes) throws CodecException {
-    return local.loadState(type.form().type(), bytes, replies::replyTo);
+  /** The state as it is stored, without the conversion of a stored form or a migration. */
+  Object decodeStoredForm(WorkerType<?, ?, ?> type, StateSnapshot state) throws CodecException {
+    return load(readerOf(type, state.version(type)).form(), state, replies);
+  }
+
+  private Object load(Type form, StateSnapshot state, ReplyAddresses handles)
+      throws CodecException {
+    if (state.encoded instanceof StateSnapshot.Loaded loaded) {
+      local.checkLayout(form, loaded.layout());
+    }
+    return local.loadState(form, state.bytes(), handles::replyTo);
+  }
+
+  private static <S> Traits.Migration<S> readerOf(WorkerType<S, ?, ?> type, int version)
+      throws CodecException {
+    int own = type.traits().version();
+    if (version == own) {
+      return new Traits.Migration<>(type.form().type(), type.form().from());
+    }
+    Traits.Migration<S> migration = type.traits().migrations().get(version);
+    if (migration == null) {
+      String advice =
+          version > own ? "which only newer code can read" : "which needs withMigration";
+      throw new CodecException(
+          CodecException.Kind.MALFORMED,
+          "expected version %d of its state, got: version %d, %s".formatted(own, version, advice));
+    }
+    return migration;
+  }
+
+  ByteString layoutOf(WorkerType<?, ?, ?> type) {
+    return local.layoutOf(type.form().type());
   }
 
   void requireEncodable(WorkerType<?, ?, ?> type) {
     requireEncodable(type.args(), type + ": its arguments cannot be sent to other nodes. ");
+    type.traits()
+        .migrations()
+        .forEach(
+            (from, it) ->
+                requireEncodable(it.form(), type + ": its version " + from + " cannot be read. "));
     if (type.isMovable()) {
       requireEncodable(
           type.form().type(),

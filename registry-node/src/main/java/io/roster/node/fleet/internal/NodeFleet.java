@@ -12,6 +12,7 @@ import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.worker.WorkerRef;
+import io.roster.worker.Workers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,16 @@ public interface NodeFleet extends Fleet {
   /** Like {@link #activeWorkers()}, but only those ids that are wanted. */
   List<WorkerView> activeWorkers(Predicate<ProcessName> isWantedId);
 
+  /** See {@link Workers#exists}. Like the next two, it takes the type's alias, and blocks. */
+  boolean exists(String type, ProcessName name);
+
+  List<String> ids(String type, String prefix, String after, int limit);
+
+  List<String> idsTagged(String type, String tag, String after, int limit);
+
   KeptStates keptStates();
+
+  WorkerInspector inspector();
 
   /** Whether this node runs workers. */
   Standing standing();

@@ -1,10 +1,18 @@
 package io.roster.node.fleet.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.ServerRef;
 import io.roster.core.time.Timers;
+import io.roster.net.codec.CodecException;
+import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.MailDesk;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.groups.Topics;
 import io.roster.node.names.GlobalNames;
@@ -13,19 +21,43 @@ import io.roster.worker.ObjectSource;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 
 /** The services of this node for one process of a worker. */
-record NodeWorkerContext(WorkerRuntime fleet, ProcessName name, String id, ProcessContext self)
-    implements WorkerContext {
+record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implements WorkerContext {
+
+  private static final int MESSAGE_BYTES_MAX = 1 << 20;
+  private static final int KEY_CHARS_MAX = 255;
+  private static final Duration PERIOD_MIN = Duration.ofMillis(10);
+  private static final Duration PERIOD_MAX = Duration.ofDays(36_500);
+  private static final Instant TIME_MAX = Instant.parse("9999-12-31T23:59:59Z");
+
+  private WorkerRuntime fleet() {
+    return host.fleet;
+  }
+
+  @Override
+  public ProcessName name() {
+    return host.name;
+  }
+
+  @Override
+  public String id() {
+    return host.type.idOf(host.name).orElse(host.name.value());
+  }
 
   @Override
   public NodeName node() {
-    return fleet.self;
+    return fleet().self;
   }
 
   @Override
   public GlobalNames names() {
-    return fleet.ports.names();
+    return fleet().ports.names();
   }
 
   @Override
@@ -35,17 +67,155 @@ record NodeWorkerContext(WorkerRuntime fleet, ProcessName name, String id, Proce
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String otherId) {
-    return fleet.api.worker(type, otherId);
+    return fleet().api.worker(type, otherId);
+  }
+
+  @Override
+  public boolean exists(WorkerType<?, ?, ?> type, String otherId) {
+    return fleet().api.exists(type, otherId);
+  }
+
+  @Override
+  public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    return fleet().api.ids(type, prefix, after, limit);
+  }
+
+  @Override
+  public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    return fleet().api.idsTagged(type, tag, after, limit);
+  }
+
+  @Override
+  public <M> void send(WorkerType<?, M, ?> type, String otherId, M message) {
+    MailDesk desk = desk("send");
+    var to =
+        new Addressee(fleet().nameOf(type, otherId).value(), type.isPerId() ? "" : type.alias());
+    checkArgument(
+        type.durability().holdsAnswers(),
+        "expected a receiver with the default durability, got: %s with %s",
+        type,
+        type.durability());
+    desk.enqueue(to, pack(type, message));
+  }
+
+  @Override
+  public void schedule(String key, Instant time, Object message) {
+    desk("schedule").schedule(checked(key), millisOf(time), 0, pack(host.type, message));
+  }
+
+  @Override
+  public void scheduleEvery(String key, Instant first, Duration period, Object message) {
+    checkArgument(
+        period.compareTo(PERIOD_MIN) >= 0 && period.compareTo(PERIOD_MAX) <= 0,
+        "expected a period from 10 ms to 100 years, got: %s",
+        period);
+    desk("schedule")
+        .schedule(checked(key), millisOf(first), period.toMillis(), pack(host.type, message));
+  }
+
+  @Override
+  public void scheduleEvery(String key, Duration period, Object message) {
+    Instant first =
+        desk("schedule")
+            .timer(key)
+            .filter(known -> Duration.ofMillis(known.periodMillis()).equals(period))
+            .map(known -> Instant.ofEpochMilli(known.dueMillis()))
+            .orElseGet(() -> now().plus(period));
+    scheduleEvery(key, first, period, message);
+  }
+
+  @Override
+  public boolean cancel(String key) {
+    return desk("cancel").cancel(key);
+  }
+
+  private MailDesk desk(String method) {
+    checkState(
+        host.isInHandler(),
+        "worker %s: expected %s in a handler or in onStart, on its thread",
+        name(),
+        method);
+    checkState(
+        host.type.durability().holdsAnswers(),
+        "%s: expected the default durability for %s, got: %s",
+        host.type,
+        method,
+        host.type.durability());
+    return host.row.mail().desk;
+  }
+
+  private static String checked(String key) {
+    checkArgument(
+        key.length() <= KEY_CHARS_MAX && UTF_8.newEncoder().canEncode(key),
+        "expected a key of at most %s characters of valid text, got: %s characters",
+        KEY_CHARS_MAX,
+        key.length());
+    return key;
+  }
+
+  private static long millisOf(Instant time) {
+    checkArgument(!time.isAfter(TIME_MAX), "expected a time before the year 10000, got: %s", time);
+    return time.isAfter(Instant.EPOCH) ? time.toEpochMilli() : 0;
+  }
+
+  private Packed pack(WorkerType<?, ?, ?> receiver, Object message) {
+    checkArgument(
+        receiver.messages().isInstance(message),
+        "expected a message of %s, got: %s",
+        receiver,
+        message.getClass().getName());
+    try {
+      Packed packed = fleet().ports.messages().pack(message);
+      int bytesMax = Math.min(MESSAGE_BYTES_MAX, fleet().messageBytesMax / 2);
+      checkArgument(
+          packed.bytes() <= bytesMax,
+          "expected a stored message of at most %s bytes, got: %s",
+          bytesMax,
+          packed.bytes());
+      return packed;
+    } catch (CodecException e) {
+      throw new IllegalArgumentException("the message cannot be stored: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.ofEpochMilli(fleet().ports.clock().millis());
+  }
+
+  @Override
+  public Optional<Instant> dueTime() {
+    return current().flatMap(MailDesk::dueTime);
+  }
+
+  @Override
+  public Optional<String> messageId() {
+    return current().flatMap(MailDesk::messageId).map(UUID::toString);
+  }
+
+  private Optional<MailDesk> current() {
+    return Optional.ofNullable(host.isInHandler() ? host.row.mailIfAny() : null).map(it -> it.desk);
+  }
+
+  @Override
+  public Timers.Scheduled sendAfter(Duration delay, Object message) {
+    if (host.type.idleTimeout().filter(idle -> delay.compareTo(idle) > 0).isPresent()) {
+      host.office.onFleetingTimer(host.type);
+    }
+    return WorkerContext.super.sendAfter(delay, message);
   }
 
   @Override
   public Timers timers() {
-    return fleet.system.timers();
+    return fleet().system.timers();
   }
 
   @Override
   public void subscribe(String topic) {
     var _ = topics().subscribe(topic, self.pid());
+    if (host.type.isPerId()) {
+      host.office.onFleetingSubscription(host.type);
+    }
   }
 
   @Override
@@ -61,12 +231,12 @@ record NodeWorkerContext(WorkerRuntime fleet, ProcessName name, String id, Proce
   }
 
   private Topics topics() {
-    return Toolbox.of(fleet.system).topics();
+    return Toolbox.of(fleet().system).topics();
   }
 
   @Override
   public <T> T provided(Class<T> type) {
-    var objects = fleet.ports.provided();
+    var objects = fleet().ports.provided();
     Object found = type == GlobalNames.class ? names() : objects.get(type);
     if (found == null && objects.get(ObjectSource.class) instanceof ObjectSource source) {
       found = source.find(type).orElse(null);
@@ -74,7 +244,7 @@ record NodeWorkerContext(WorkerRuntime fleet, ProcessName name, String id, Proce
     if (found == null) {
       throw new IllegalArgumentException(
           "worker %s: expected a module that provides a %s, got: %s"
-              .formatted(name, type.getName(), objects.keySet()));
+              .formatted(name(), type.getName(), objects.keySet()));
     }
     return type.cast(found);
   }

@@ -236,7 +236,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
    *
    * @throws IllegalStateException if the stop is refused
    */
-  void stop() {
+  void stop(Kind kind) {
     long startNanos = System.nanoTime();
     while (true) {
       Request request = Request.of(system()).expiringAfter(STOP_TIMEOUT);
@@ -245,7 +245,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
               && request.from().equals(host.addresses.processOf(to.worker()));
       var done = new CompletableFuture<Outcome>();
       request.whenDone(done::complete);
-      host.parcels.call(to, Kind.STOP, request, Parcels.NO_BODY);
+      host.parcels.call(to, kind, request, Parcels.NO_BODY);
       Duration rest = isOwn ? Duration.ZERO : STOP_WAIT.minusNanos(System.nanoTime() - startNanos);
       Outcome outcome = Waits.await(done, rest, new Outcome.Replied(null));
       if (!(outcome instanceof Outcome.Refused(SendResult.ConnectionLost _))) {

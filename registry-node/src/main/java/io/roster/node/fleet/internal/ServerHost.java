@@ -69,13 +69,15 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   }
 
   /** A failed handler, until the process exits. */
-  private record Crash(Object item, Throwable thrown) {}
+  private record Crash(Object item, Throwable thrown, boolean isAnswered) {}
 
   final WorkerRuntime fleet;
   final ProcessSystem system;
   final ProcessName name;
   final WorkerType<S, M, A> type;
   final UserServer<S, M, A> server;
+  final WorkerRow<S> row = new WorkerRow<>(this);
+  final PostOffice office;
   final HeldMessages held;
   final MessageMeter meter;
   final HeldOutput output;
@@ -104,6 +106,9 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
   private @Nullable Crash crash;
 
+  /** Whether {@code init}, {@code onStart} or the factory runs. */
+  private boolean isStarting;
+
   /** The number of the last message whose handler failed. */
   private long failedNumber;
 
@@ -130,14 +135,15 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   /** Makes the process exit after the current item. */
   volatile @Nullable ExitReason exitReason;
 
-  ServerHost(WorkerRuntime fleet, ProcessName name, WorkerType<S, M, A> type) {
+  ServerHost(WorkerRuntime fleet, PostOffice office, ProcessName name, WorkerType<S, M, A> type) {
+    this.office = office;
     this.fleet = fleet;
     this.name = name;
     this.type = type;
     system = fleet.system;
     runs = new UserCodeRuns(fleet, name, this::stopHolding);
     calls = new OpenCalls(fleet);
-    server = new UserServer<>(fleet, type, name, calls);
+    server = new UserServer<>(fleet, type, calls);
     held = new HeldMessages(system);
     meter = new MessageMeter(fleet.meters.ofType(type.alias()));
     output = new HeldOutput(type.durability().holdsAnswers());
@@ -201,6 +207,16 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
   final boolean hasCrashed() {
     return crash != null;
+  }
+
+  /** Whether an export needs its row to stay as it is. */
+  final boolean isFrozen() {
+    return refuseChange(0, 0).isPresent();
+  }
+
+  /** Whether this thread runs code of the server whose changes are stored. */
+  final boolean isInHandler() {
+    return system.self().equals(pid) && (current != null || isStarting);
   }
 
   /** Whether the worker must not restart after this exit. */
@@ -329,14 +345,17 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
     output.begin(handled + 1);
     isPartlyDone = false;
+    WorkerMail mail = row.mailIfAny();
+    Object opened;
     Next<S> next;
     try {
-      next = runHandler(item, isFresh);
+      opened = mail == null ? item : mail.open(item);
+      next = runHandler(item, opened, isFresh);
       if (next instanceof Next.Stop<S>(ExitReason reason, S _) && isFinal(reason)) {
         gate().checkDeletion();
       }
       // Not inside the run: a write must not contain a message that the machine has not counted.
-      accept(next.state());
+      accept(next.state(), next instanceof Next.Stop);
     } catch (ChangeGate.Refused refused) {
       onRefused(item, refused);
       return;
@@ -345,37 +364,50 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
       onFailure(item, thrown);
       return;
     }
-    if (item instanceof Signal.Message message && type.durability().holdsAnswers()) {
-      output.remember(message);
-    }
     meter.end(item, startNanos, output);
-    handled++;
+    endStep(item);
     if (!type.isMovable()) {
       calls.addIfDeferred(item, hosted);
     }
     switch (next) {
       case Next.Proceed<S>(S _, Follow follow) -> follow(follow);
-      case Next.Unhandled<S> _ -> reportUnhandled(item);
+      case Next.Unhandled<S> _ -> reportUnhandled(opened);
       case Next.Stop<S> _ -> {}
     }
     onHandled(next instanceof Next.Stop<S>(ExitReason reason, S _) ? reason : null);
   }
 
+  /** Counts a step, whose output then waits for the store. */
+  final void endStep(@Nullable Object item) {
+    if (item instanceof Signal.Message message
+        && type.durability().holdsAnswers()
+        && !(message.body() instanceof WorkerMail.Due)) {
+      output.remember(message);
+    }
+    WorkerMail mail = row.mailIfAny();
+    if (mail != null) {
+      mail.send();
+    }
+    handled++;
+  }
+
   /** If output waits for a write, a message and its continuations succeed or fail together. */
-  private Next<S> runHandler(Object item, boolean isFresh) throws Exception {
+  private Next<S> runHandler(Object item, Object opened, boolean isFresh) throws Exception {
     current = item;
     runs.enter(hosted);
     try {
       Next<S> next =
           !isFresh && item instanceof Signal.Message late && late.isTraced()
-              ? system.tracing().handle(late.body(), late.traceparent(), () -> server.handle(item))
-              : server.handle(item);
+              ? system
+                  .tracing()
+                  .handle(late.body(), late.traceparent(), () -> server.handle(opened))
+              : server.handle(opened);
       while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
           && system.isAlive(self.pid())) {
         if (type.durability().holdsAnswers() || mayRefuse()) {
           server.continueWith(after);
         } else {
-          accept(after);
+          accept(after, false);
           isPartlyDone = true;
           output.flush();
         }
@@ -388,12 +420,19 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     }
   }
 
-  private void accept(S state) {
+  private void accept(S state, boolean isStopping) {
     Optional<String> excess = boundary.takeExcess();
     if (excess.isPresent()) {
       throw new IllegalStateException("the reply cannot be sent: " + excess.get());
     }
+    StateSnapshot before = server.good();
     server.accept(state, gate());
+    try {
+      row.onHandled(before, isStopping, gate());
+    } catch (RuntimeException | Error e) {
+      server.revertTo(before);
+      throw e;
+    }
   }
 
   /** A start cannot be refused, and neither can a message that has already had an effect. */
@@ -411,6 +450,20 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
       onFailure(item, e);
       return;
     }
+    refuse(item, refused.reason());
+  }
+
+  /** Tells the sender that the message has not run. It counts as handled. */
+  final void refuse(Object item, String reason) {
+    WorkerMail mail = row.mailIfAny();
+    if (mail == null || !mail.desk.refuse(reason)) {
+      tellSender(item, reason);
+    }
+    handled++;
+    onHandled(null);
+  }
+
+  private void tellSender(Object item, String reason) {
     Optional<Alias> caller = calls.callerOf(item);
     if (origin == Origin.PROCESS && repeats < REPEATS_MAX) {
       // Otherwise a timer that sets the next one would end for good.
@@ -418,12 +471,10 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
       var repeat = new Repeat(item, pid);
       var _ = system.timers().after(REPEAT_DELAY, () -> send(repeat));
     } else if (caller.isPresent()) {
-      fleet.probes.refuse(caller.get(), refused.reason());
+      fleet.probes.refuse(caller.get(), reason);
     } else {
-      fleet.refusedCasts.report(name, refused.reason());
+      fleet.refusedCasts.report(name, reason);
     }
-    handled++;
-    onHandled(null);
   }
 
   /** Whether the handler of this call runs, and its changes can be discarded. */
@@ -493,9 +544,15 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
       thrown.addSuppressed(e);
       continues = false;
     }
+    WorkerMail mail = row.mailIfAny();
+    boolean isAnswered = mail != null && mail.desk.fail(WorkerFailures.describe(reason));
     if (continues && system.isAlive(self.pid())) {
-      crash = new Crash(item, thrown);
+      crash = new Crash(item, thrown, isAnswered);
     } else {
+      if (isAnswered) {
+        handled++;
+        onHandled(null);
+      }
       failure = thrown;
       onStop(reason);
     }
@@ -508,7 +565,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     failedNumber = ++handled;
     onHandled(null);
     lastCrash = reason;
-    List<Alias> failed = failedCalls(cause.item);
+    List<Alias> failed = failedCalls(cause);
 
     idleTimeoutNanos = Machine.NEVER;
     hasServed = false;
@@ -529,9 +586,9 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   }
 
   /** The call of the failed message, and those whose reply address ends with the process. */
-  private List<Alias> failedCalls(Object item) {
+  private List<Alias> failedCalls(Crash cause) {
     var failed = new ArrayList<>(calls.takeDeferred(hosted));
-    calls.callerOf(item).ifPresent(failed::add);
+    calls.callerOf(cause.item).filter(_ -> !cause.isAnswered).ifPresent(failed::add);
     var dropped = new ArrayList<>(held.keepOnlyOthers());
     for (Object message : hosted.timerMessages()) {
       dropped.add(message instanceof OwnMessage own ? own.body() : message);
@@ -558,24 +615,29 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   /** Starts the server of an heir with the last good state. */
   final Init<S> restartServer(ByteString args) {
     calls.forgetRestored();
-    Init<S> result = startServer(args, server.encoded());
+    Init<S> result = startServer(args, Optional.ofNullable(server.good()));
     restartNanos = system.ticker().nowNanos();
     hasFailedToStart = result instanceof Init.Stop<S>;
     return result;
   }
 
   /** Never returns {@link Init.Fail}: any failure is an {@link Init.Stop}. */
-  final Init<S> startServer(ByteString args, Optional<ByteString> stored) {
+  final Init<S> startServer(ByteString args, Optional<StateSnapshot> stored) {
     origin = Origin.INIT;
     Init<S> init;
     runs.enter(hosted);
+    isStarting = true;
     try {
       self.setLabel(name.value());
-      init = server.start(self, args, stored, output);
+      init = server.start(new NodeWorkerContext(this, self), args, stored, output);
+      if (init instanceof Init.Ok<S>) {
+        row.onStarted(stored.isEmpty());
+      }
     } catch (Throwable thrown) {
       failure = thrown;
       return new Init.Stop<>(new ExitReason.Crashed(String.valueOf(thrown)));
     } finally {
+      isStarting = false;
       runs.leave();
     }
     if (init instanceof Init.Ok<S>(S _, Follow follow)) {

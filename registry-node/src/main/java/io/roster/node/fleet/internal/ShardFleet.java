@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -21,12 +23,15 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.upgrade.FleetRequest;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.text.Words;
+import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -52,6 +57,8 @@ public final class ShardFleet implements NodeFleet {
   private final WorkerRuntime runtime;
   private final ShardHost host;
   private final StoredWorkers stored;
+  private final WorkerSearch search;
+  private final WorkerInspector inspector;
   private final Duration startTimeout;
   private final Pid supervisor;
   private volatile boolean isClosed;
@@ -60,6 +67,8 @@ public final class ShardFleet implements NodeFleet {
     runtime = new WorkerRuntime(this, ports, options);
     host = new ShardHost(runtime, setup, options);
     stored = new StoredWorkers(host);
+    search = new WorkerSearch(host, stored);
+    inspector = new WorkerInspector(host, search);
     startTimeout = options.startTimeout();
     supervisor = Part.supervisor(runtime.system);
   }
@@ -88,6 +97,7 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public void register(WorkerType<?, ?, ?> type) {
     runtime.register(type);
+    host.topics.onRegistered(type);
     host.execute(() -> host.node.setTypes(types()));
   }
 
@@ -105,6 +115,10 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    return type.traits().isExactlyOnce() ? host.once.wrap(plainRef(type, id)) : plainRef(type, id);
+  }
+
+  private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
     ProcessName name = runtime.nameOf(type, id);
     return type.isPerId()
         ? routed(host.addresses.shardOf(type.alias(), name), name, "")
@@ -186,6 +200,12 @@ public final class ShardFleet implements NodeFleet {
     return result.cancelling(() -> woken.cancel(false));
   }
 
+  @Override
+  public <T> TopicSubscription subscribe(
+      String topic, Class<T> type, Consumer<? super T> callback) {
+    return Toolbox.of(runtime.system).topics().subscribe(topic, type, callback);
+  }
+
   // Starts and stops
 
   @Override
@@ -251,22 +271,22 @@ public final class ShardFleet implements NodeFleet {
       throw new IllegalStateException("cannot stop worker " + name + ": " + obstacle.get());
     }
     boolean wasDesired = isDesired(name);
-    delete(name);
+    delete(name, Parcel.Kind.STOP);
     return wasDesired;
   }
 
   @Override
   public Optional<ExportAccess> exportAccess() {
-    return Optional.of(new ExportAccess(host, this::delete))
+    return Optional.of(new ExportAccess(host, name -> delete(name, Parcel.Kind.PURGE)))
         .filter(_ -> host.upgrading().isEmpty());
   }
 
-  private void delete(ProcessName name) {
+  private void delete(ProcessName name, Parcel.Kind kind) {
     ShardId shard = host.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     if (shard.isDeclared()) {
       host.starts.submit(new FleetRequest.Stop(name));
     } else {
-      routed(shard, name, "").stop();
+      routed(shard, name, "").stop(kind);
     }
   }
 
@@ -275,6 +295,41 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public boolean isDesired(ProcessName name) {
     return stored.isDesired(name);
+  }
+
+  @Override
+  public boolean exists(WorkerType<?, ?, ?> type, String id) {
+    return exists(type.alias(), runtime.nameOf(type, id));
+  }
+
+  @Override
+  public boolean exists(String type, ProcessName name) {
+    return search.exists(type, name);
+  }
+
+  @Override
+  public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    return ids(aliasWithIds(type), prefix, after, limit);
+  }
+
+  @Override
+  public List<String> ids(String type, String prefix, String after, int limit) {
+    return search.ids(type, prefix, after, limit);
+  }
+
+  @Override
+  public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    return idsTagged(aliasWithIds(type), tag, after, limit);
+  }
+
+  @Override
+  public List<String> idsTagged(String type, String tag, String after, int limit) {
+    return search.idsTagged(type, tag, after, limit);
+  }
+
+  private static String aliasWithIds(WorkerType<?, ?, ?> type) {
+    checkArgument(type.isPerId(), "expected a type from WorkerType.perId, got: %s", type);
+    return type.alias();
   }
 
   @Override
@@ -312,6 +367,11 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public KeptStates keptStates() {
     return stored;
+  }
+
+  @Override
+  public WorkerInspector inspector() {
+    return inspector;
   }
 
   @Override
@@ -400,6 +460,7 @@ public final class ShardFleet implements NodeFleet {
       return;
     }
     isClosed = true;
+    host.once.close();
     host.memory.ifPresent(MemoryHost::close);
     if (host.memory.isEmpty() && host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
       leaveNodeTable();

@@ -13,6 +13,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.core.time.Timers;
 import io.roster.net.codec.CodecException;
+import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -33,6 +34,7 @@ import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.names.NameEvent;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -94,6 +96,9 @@ final class ShardHost implements ShardNode.Host {
   final Declarations starts;
   final ShardDrain drain;
   final Freeze freeze;
+  final OnceCalls once;
+  final PostOffice office = new PostOffice(this);
+  final StoredTopics topics = new StoredTopics(this);
   final HeapWatch heap = new HeapWatch();
   final PendingCalls pending = new PendingCalls();
 
@@ -102,6 +107,7 @@ final class ShardHost implements ShardNode.Host {
 
   final Optional<Upgrade> upgrade;
 
+  private final Alarms alarms = new Alarms(this);
   private final Membership membership;
   private final long startNanos;
 
@@ -148,6 +154,9 @@ final class ShardHost implements ShardNode.Host {
     starts = new Declarations(this, options.startTimeout());
     drain = new ShardDrain(this);
     freeze = new Freeze(this);
+    once =
+        new OnceCalls(
+            runtime.system, runtime.ports.messages().types(), runtime.ports.clock(), false);
   }
 
   void start() {
@@ -158,6 +167,7 @@ final class ShardHost implements ShardNode.Host {
           node.reviewAll();
         });
     links.listen();
+    PublicationTap.of(runtime.system).listen(topics::onPublished);
     memory.ifPresent(MemoryHost::start);
     upgrade.ifPresent(Upgrade::start);
     membership.subscribe(event -> execute(() -> onMember(event.member())));
@@ -205,6 +215,7 @@ final class ShardHost implements ShardNode.Host {
     freeze.tick();
     watchStore();
     watchStanding();
+    alarms.tick();
     heap.relieve(runtime, this::slots, setup.partitions().localBytes());
   }
 

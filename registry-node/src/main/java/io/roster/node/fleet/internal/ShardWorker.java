@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
@@ -19,6 +18,8 @@ import io.roster.core.supervisor.Restart;
 import io.roster.core.time.Timers;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.shard.Cue;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Shard;
@@ -27,6 +28,7 @@ import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.names.internal.WorkerNames;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
@@ -43,8 +45,6 @@ import org.slf4j.LoggerFactory;
 final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Body, ExitHook {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardWorker.class);
-
-  private static final Snapshot NO_STATE = StateSnapshot.of(Row.NO_STATE).encoded;
 
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(1);
 
@@ -69,6 +69,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   /** Whether the store had no state for it. */
   private boolean isNew;
+
+  /** Whether the store had a state or the remains of one, so that the id is counted. */
+  private boolean hadRow;
 
   /** Whether it refuses all messages, because its state is lost. */
   private boolean isUnreachable;
@@ -102,7 +105,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   private volatile long weight;
 
   ShardWorker(ShardHost host, Slot slot, WorkerType<S, M, A> type) {
-    super(host.runtime, slot.name(), type);
+    super(host.runtime, host.office, slot.name(), type);
     this.host = host;
     this.slot = slot;
     usedNanos = system.ticker().nowNanos();
@@ -187,6 +190,22 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     return slot.lease().generation();
   }
 
+  /** A declared worker stays only for its messages: callers would start it again and again. */
+  @Override
+  public Optional<ByteString> remainsOf(Snapshot last) {
+    try {
+      Mail mail =
+          last instanceof RowSnapshot known
+              ? known.mail
+              : Mail.decode(RowBytes.decode(last.bytes()).mail());
+      return mail.remains(fleet.ports.clock().millis())
+          .filter(rest -> !isDeclared() || rest.hasMessages())
+          .map(RowSnapshot::remainsOf);
+    } catch (IllegalArgumentException _) {
+      return Optional.empty(); // a damaged row can be deleted
+    }
+  }
+
   @Override
   public Kept unsaved(ByteString state, long baseHash) {
     String id = Hashing.murmur3_32_fixed().hashString(pid().toString(), UTF_8).toString();
@@ -209,7 +228,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   @Override
   boolean isControl(Object message) {
-    return message instanceof Control || message instanceof StopRequest;
+    return message instanceof Control
+        || message instanceof StopRequest
+        || message instanceof WorkerMail.Chore;
   }
 
   @Override
@@ -224,6 +245,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       case Control.RELOAD -> slot.load();
       case Control.LAST -> leave(requireNonNull(last));
       case StopRequest(ExitReason reason) -> stopRequest = reason;
+      case WorkerMail.Chore(Runnable task) -> task.run();
       default -> {}
     }
     if (last == null && !isInheriting && work(item) && held.size() > 0) {
@@ -234,11 +256,12 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   /** Takes steps until the slot says wait. Returns whether that is why it has returned. */
   private boolean work(Object item) {
     while (!hasCrashed() && !isExited) {
-      boolean needsRestart = isStarted && !server.isStarted();
+      boolean needsRestart = isStarted && !server.isStarted() && !row.isDeleted;
+      WorkerMail mail = isStarted ? row.mailIfAny() : null;
       if (stopRequest != null && held.size() == 0 && !needsRestart) {
         stopOnRequest(stopRequest);
       }
-      switch (slot.next(needsRestart || held.size() > 0)) {
+      switch (slot.next(needsRestart || held.size() > 0 || (mail != null && mail.hasWork()))) {
         case Cue.Wait() when Slot.STOPPED.equals(stopRequest) -> stopOnRequest(Slot.STOPPED);
         case Cue.Wait() when isUnreachable -> {
           held.drain().forEach(call -> self.refuse(call, new ExitReason.StateUnreachable(name)));
@@ -248,9 +271,12 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
           isUnreachable = false;
         }
         case Cue.Wait() -> {
+          if (mail != null && held.size() == 0) {
+            endIfOver(mail);
+          }
           return true;
         }
-        case Cue.Start(Row row) -> start(row);
+        case Cue.Start(Row stored) -> start(stored);
         case Cue.Serve() when needsRestart -> onStart(restartServer(args));
         case Cue.Serve() -> serveNext(item);
         case Cue.Merge(List<Kept> states) -> merge(states);
@@ -271,12 +297,65 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   @SuppressWarnings("ReferenceEquality") // two messages may be equal
   private void serveNext(Object arrived) {
-    Object next = held.next();
+    WorkerMail mail = row.mailIfAny();
+    Object due = mail == null ? null : mail.takeDue();
+    Object next = due == null ? held.next() : due;
     if (next == null) {
+      if (mail != null && mail.takeChores()) {
+        output.begin(handled + 1);
+        endStep(null);
+      }
       onHandled(null);
+    } else if (WorkerMail.isMail(next) && !admit((Signal.Message) next)) {
+      onHandled(null);
+    } else if (row.isDeleted) {
+      revive(next, due != null);
     } else {
       usedNanos = system.ticker().nowNanos();
       serve(next, next == arrived);
+    }
+  }
+
+  /** Returns whether the server handles the message. */
+  private boolean admit(Signal.Message message) {
+    output.begin(handled + 1);
+    WorkerMail.Verdict verdict = row.mail().admit(message.body());
+    if (verdict == WorkerMail.Verdict.ANSWERED) {
+      endStep(message);
+    } else if (verdict == WorkerMail.Verdict.NOTED) {
+      output.begin(handled); // what other threads send must not wait for a step that never ends
+    }
+    return verdict == WorkerMail.Verdict.RUN;
+  }
+
+  /** A message to a deleted id creates it again, and is then the first that the server gets. */
+  private void revive(Object item, boolean isDue) {
+    Optional<String> refusal =
+        isDeclared() ? Optional.of("worker " + name + " has ended") : refuseNewId();
+    output.begin(handled + 1);
+    if (refusal.isEmpty()) {
+      var _ = row.mail().desk.undo();
+      if (!isDue) {
+        held.putBack(item);
+      }
+      launch(Optional.empty());
+    } else if (isDeclared() && item instanceof Signal.Message(MailMessage.Post post, _, _, _)) {
+      var _ = row.mail().desk.undo();
+      row.mail().answer(post.replyTo().alias(), MailMessage.Answer.MISSING);
+      endStep(item);
+      onHandled(null);
+    } else {
+      refuse(item, refusal.get());
+    }
+  }
+
+  /** Deletes a state that has expired, and ends the process of a deleted worker that is done. */
+  private void endIfOver(WorkerMail mail) {
+    boolean hasEnded =
+        isDeclared() ? row.isDeleted && !mail.desk.mail().hasMessages() : mail.hasEnded();
+    boolean isDone = hasEnded || (row.isDeleted && !isDeclared() && !mail.isDueSoon());
+    if (isDone && (isFrozen() || !end(hasEnded))) {
+      mail.poll();
     }
   }
 
@@ -292,7 +371,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   }
 
   private Snapshot state() {
-    return requireNonNullElse(server.snapshot(), NO_STATE);
+    return row.snapshot();
   }
 
   @Override
@@ -308,6 +387,10 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     } else {
       isStarted = true;
       slot.started(handled, state());
+    }
+    WorkerMail mail = row.mailIfAny();
+    if (mail != null) {
+      mail.setAlarm();
     }
     if (type.durability() instanceof Durability.Interval(Duration interval) && !isFlushSet) {
       isFlushSet = true;
@@ -334,37 +417,70 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   // Starts
 
-  private void start(Row row) {
-    args = isDeclared() ? row.args() : host.emptyArgs;
-    isNew = row.state().isEmpty() && !row.isLost();
+  private void start(Row loaded) {
+    args = isDeclared() ? loaded.args() : host.emptyArgs;
+    hadRow = loaded.state().isPresent() || loaded.isLost();
+    isNew = !hadRow;
     startMicros = host.nowMicros();
-    boolean isLost = row.isLost() || row.state().equals(Optional.of(Row.LOST_STATE));
-    if (isLost && (needsState() || row.equals(Row.LOST_WITH_ARGS))) {
+    boolean isLost = loaded.isLost() || loaded.state().equals(Optional.of(Row.LOST_STATE));
+    if (isLost && (needsState() || loaded.equals(Row.LOST_WITH_ARGS))) {
       awaitState();
       return;
     }
     isUnreachable = false;
-    if (!isNew && !slot.hasMoved() && type.restart() == Restart.TEMPORARY) {
+    var bytes =
+        loaded.state().filter(it -> type.isMovable() && !isLost && !it.equals(Row.NO_STATE));
+    boolean wasDeleted = bytes.filter(RowBytes::isDeleted).isPresent();
+    if (hadRow && !wasDeleted && !slot.hasMoved() && type.restart() == Restart.TEMPORARY) {
       slot.stop(Slot.STOPPED, true); // it has had its one run
       return;
     }
-
-    if (isNew && !isDeclared()) {
-      Optional<String> excess = refuseChange(0, 1);
-      if (excess.isEmpty() && type.hasIdsMax()) {
-        excess = host.idLimits.acquire(type);
-      }
-      if (excess.isPresent()) {
-        refuseStart(new ExitReason.Shutdown(excess.get()), excess.get(), false);
-        return;
-      }
-      hasIdSlot = type.hasIdsMax();
+    Optional<StateSnapshot> stored;
+    try {
+      stored = bytes.flatMap(row::load);
+    } catch (IllegalArgumentException e) {
+      failStart(new ExitReason.Crashed(e.toString()), String.valueOf(e.getMessage()));
+      return;
     }
+    isNew |= wasDeleted;
     if (slot.hasMoved()) {
       // Their callers have followed the move, with monitors that do not look like those of calls.
       held.messages().forEach(message -> calls.callerOf(message).ifPresent(calls));
     }
-    var stored = row.state().filter(it -> type.isMovable() && !isLost && !it.equals(Row.NO_STATE));
+    // The wake after a split is for the merge, which creates the id if the other side has a state.
+    if (staysDeleted(wasDeleted) || (wasDeleted && !loaded.kept().isEmpty())) {
+      row.isDeleted = true;
+      var _ = row.mail();
+      onHandled(null);
+      return;
+    }
+    Optional<String> excess = isNew && !isDeclared() ? refuseNewId() : Optional.empty();
+    if (excess.isPresent()) {
+      refuseStart(new ExitReason.Shutdown(excess.get()), excess.get(), false);
+    } else {
+      launch(stored);
+    }
+  }
+
+  /** Mail creates an id only once its desk has admitted it: it may be a late copy. */
+  private boolean staysDeleted(boolean wasDeleted) {
+    if (isDeclared()) {
+      return wasDeleted;
+    }
+    return isNew && !slot.hasWake() && held.messages().allMatch(WorkerMail::isMail);
+  }
+
+  private Optional<String> refuseNewId() {
+    Optional<String> excess = refuseChange(0, 1);
+    if (excess.isEmpty() && type.hasIdsMax() && !hadRow) {
+      excess = host.idLimits.acquire(type);
+      hasIdSlot = excess.isEmpty();
+    }
+    return excess;
+  }
+
+  private void launch(Optional<StateSnapshot> stored) {
+    row.isDeleted = false;
     Init<S> init = startServer(args, stored);
     if (!system.isAlive(pid())) {
       isExited = true; // killed meanwhile
@@ -450,12 +566,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
         continue; // read before the write that deletes it
       }
       try {
-        if (other.state().equals(Row.NO_STATE)) {
-          merged.add(other.id());
-        } else if (merged.isEmpty() && server.isStarted() && other.baseHash() == slot.stateHash()) {
-          server.adopt(other.state());
-          merged.add(other.id());
-        } else if (server.merge(other.state())) {
+        if (other.state().equals(Row.NO_STATE) || merge(other, merged.isEmpty())) {
           merged.add(other.id());
         }
       } catch (CodecException | RuntimeException e) {
@@ -463,7 +574,31 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       }
     }
     mergedIds = Set.copyOf(Sets.union(mergedIds, Set.copyOf(merged)));
-    slot.merged(merged, state());
+    if (!hasFailedToStart) {
+      slot.merged(merged, state());
+    }
+  }
+
+  /** Returns whether this worker now has all that the other row had. */
+  private boolean merge(Kept other, boolean isFirst) throws CodecException {
+    RowBytes theirs = RowBytes.decode(other.state());
+    Mail mail = Mail.decode(theirs.mail());
+    StateSnapshot state = StateSnapshot.of(theirs).orElse(null);
+    if (state != null && row.isDeleted) {
+      launch(Optional.of(state)); // a write wins against a deletion
+    } else if (state != null) {
+      if (isFirst && server.isStarted() && other.baseHash() == slot.stateHash()) {
+        server.adopt(state);
+      } else if (!server.merge(state)) {
+        return false;
+      }
+      row.onStarted(false);
+    }
+    if (mail.hasMessages()) {
+      row.mail().desk.merge(mail);
+      row.mail().setAlarm();
+    }
+    return !hasFailedToStart;
   }
 
   // Passivation
@@ -477,13 +612,26 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     Duration rest = timeout.minusNanos(system.ticker().nowNanos() - usedNanos);
     if (rest.isPositive()) {
       setIdleTimer(rest);
+    } else if (row.mailIfAny() != null && row.mail().isDueSoon()) {
+      setIdleTimer(Comparators.max(timeout, Duration.ofMillis(Alarms.AHEAD_MILLIS)));
     } else if (!passivate()) {
       setIdleTimer(Comparators.min(timeout, Duration.ofSeconds(1)));
     }
   }
 
   private boolean passivate() {
-    if (isDeclared() || !slot.passivate(() -> held.size() == 0 && hosted.isMailboxEmpty())) {
+    if (isDeclared() || !end(false)) {
+      return false;
+    }
+    if (!hosted.timerMessages().isEmpty()) {
+      office.onFleetingTimer(type);
+    }
+    return true;
+  }
+
+  /** Exits, unless it has messages. */
+  private boolean end(boolean deletes) {
+    if (!slot.passivate(() -> held.size() == 0 && hosted.isMailboxEmpty(), deletes)) {
       return false;
     }
     host.names.remove(name, pid(), false); // early, because a message to its pid could be lost
@@ -566,6 +714,10 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     Timers.Scheduled timer = idleTimer;
     if (timer != null) {
       var _ = timer.cancel();
+    }
+    WorkerMail mail = row.mailIfAny();
+    if (mail != null) {
+      mail.cancelAlarm();
     }
     if (!isNameReleased) {
       host.names.remove(name, process, reason instanceof ExitReason.Moved);

@@ -2,11 +2,15 @@ package io.roster.node.fleet.internal;
 
 import com.google.protobuf.ByteString;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.worker.WorkerType;
+import java.util.Optional;
 
 /** A worker's state as it was at one moment. Thread-safe. */
 public final class StateSnapshot {
 
-  private record Loaded(ByteString bytes) implements Snapshot {
+  /** A state as a row had it, which another version of its type may have written. */
+  record Loaded(ByteString bytes, int version, ByteString layout) implements Snapshot {
     @Override
     public int size() {
       return bytes.size();
@@ -19,9 +23,9 @@ public final class StateSnapshot {
     this.encoded = encoded;
   }
 
-  /** The snapshot of a state that was loaded from {@code bytes}. */
-  public static StateSnapshot of(ByteString bytes) {
-    return new StateSnapshot(new Loaded(bytes));
+  /** Empty if the row has no state. */
+  static Optional<StateSnapshot> of(RowBytes row) {
+    return row.state().map(it -> new StateSnapshot(new Loaded(it, row.version(), row.layout())));
   }
 
   /** The first call may take linear time. */
@@ -31,5 +35,18 @@ public final class StateSnapshot {
 
   public int size() {
     return encoded.size();
+  }
+
+  int version(WorkerType<?, ?, ?> type) {
+    return encoded instanceof Loaded loaded ? loaded.version : type.traits().version();
+  }
+
+  /** May take linear time. */
+  @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
+  boolean isSame(StateSnapshot other, WorkerType<?, ?, ?> type) {
+    return other == this
+        || (size() == other.size()
+            && version(type) == other.version(type)
+            && bytes().equals(other.bytes()));
   }
 }

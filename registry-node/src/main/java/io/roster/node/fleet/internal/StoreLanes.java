@@ -66,6 +66,7 @@ final class StoreLanes implements StoreClient {
   private final Lane<WorkerStore.Load, Row> loads;
   private final Lane<Query<Runnable>, Runnable> queries;
   private final Lane<Query<Runnable>, Runnable> urgent;
+  private final Lane<Query<Runnable>, Runnable> searches;
   private volatile boolean isClosed;
 
   /** {@code afterReply} runs on the part, after each reply there. */
@@ -79,6 +80,8 @@ final class StoreLanes implements StoreClient {
     loads = new Lane<>("load", store::loadSome, () -> _ -> true);
     queries = new Lane<>("store", this::query, StoreLanes::onlyOne);
     urgent = new Lane<>("beat", this::query, StoreLanes::onlyOne);
+    searches = new Lane<>("search", this::query, StoreLanes::onlyOne);
+    lanes.remove(searches); // a slow search is no outage
   }
 
   /** A shard that was lost and opened again may still write under both leases. */
@@ -144,8 +147,18 @@ final class StoreLanes implements StoreClient {
 
   /** Runs a query once. The future completes on the part. */
   <T> CompletableFuture<T> ask(Query<T> query) {
+    return ask(queries, query);
+  }
+
+  /** Like {@link #ask(Query)}, for a query that must not delay the opening of shards. */
+  <T> CompletableFuture<T> search(Query<T> query) {
+    return ask(searches, query);
+  }
+
+  private <T> CompletableFuture<T> ask(Lane<Query<Runnable>, Runnable> lane, Query<T> query) {
     var result = new CompletableFuture<T>();
     submit(
+        lane,
         query,
         new Reply<>() {
           @Override

@@ -14,6 +14,7 @@ import io.roster.node.fleet.internal.shard.StoreClient;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -64,7 +65,7 @@ final class StoredWorkers implements KeptStates {
    *
    * @param unknown see {@link MemoryHost#read}
    */
-  private <T> T read(StoreClient.Query<T> query, T unknown) {
+  <T> T read(StoreClient.Query<T> query, T unknown) {
     Optional<Upgrade> upgrade = host.upgrading();
     if (upgrade.isPresent()) {
       throw new IllegalStateException("cannot read the store yet: " + upgrade.get().describe());
@@ -128,7 +129,7 @@ final class StoredWorkers implements KeptStates {
     Map<String, Long> counts =
         host.upgrading().isPresent() ? Map.of() : read(WorkerStore::counts, Map.of());
     for (String type : counts.keySet()) {
-      for (var row : read(store -> store.scan(type, after, limit), List.<WorkerStore.Listed>of())) {
+      for (var row : living(type, after, limit)) {
         page.put(row.name().value(), viewOfId(type, row.name(), row.generation()));
       }
     }
@@ -136,6 +137,26 @@ final class StoredWorkers implements KeptStates {
         .filter(worker -> BY_BYTES.compare(worker.name().value(), after) > 0)
         .forEach(worker -> page.put(worker.name().value(), worker));
     return page.values().stream().limit(limit).toList();
+  }
+
+  /**
+   * Reads on past deleted workers, until it has at least {@code limit} others or there are none.
+   */
+  private List<WorkerStore.Listed> living(String type, String after, int limit) {
+    var living = new ArrayList<WorkerStore.Listed>();
+    String last = after;
+    for (int size = limit; ; size = Math.max(limit, WorkerStore.BATCH_MAX)) {
+      List<WorkerStore.Listed> rows = scan(type, last, size);
+      rows.stream().filter(row -> !row.isDeleted()).forEach(living::add);
+      if (rows.size() < size || living.size() >= limit) {
+        return living;
+      }
+      last = rows.getLast().name().value();
+    }
+  }
+
+  private List<WorkerStore.Listed> scan(String type, String after, int limit) {
+    return read(store -> store.scan(type, after, limit), List.of());
   }
 
   List<WorkerView> active(Predicate<ProcessName> isWantedId) {
@@ -258,7 +279,9 @@ final class StoredWorkers implements KeptStates {
           "expected a node with the type of worker %s (%s), got: %s"
               .formatted(worker, kept.type(), host.runtime.types.keySet()));
     }
-    return Optional.of(host.runtime.ports.messages().decodeStoredForm(type, kept.state()));
+    StateSnapshot state = StateSnapshot.of(RowBytes.decode(kept.state())).orElse(null);
+    return Optional.of(
+        state == null ? "deleted" : host.runtime.ports.messages().decodeStoredForm(type, state));
   }
 
   @Override

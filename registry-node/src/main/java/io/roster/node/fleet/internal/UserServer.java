@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
-import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.Follow;
 import io.roster.core.server.GenServer;
@@ -14,8 +13,8 @@ import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
-import io.roster.net.internal.codec.Snapshot;
 import io.roster.worker.Worker;
+import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -26,31 +25,23 @@ import org.jspecify.annotations.Nullable;
  * The user's server of one worker, its state, and a snapshot of the last good state. Only snapshots
  * are stored, so a handler that changes the state in place and then throws leaves no trace.
  *
- * <p>Confined to the worker's process, except for {@link #encoded}.
+ * <p>Confined to the worker's process.
  */
 final class UserServer<S, M, A> {
 
-  private final WorkerRuntime fleet;
   private final MessageCodec codec;
   private final WorkerType<S, M, A> type;
-  private final ProcessName name;
   private final Consumer<Alias> restoredCalls;
 
   private @Nullable GenServer<S, M> server;
   private @Nullable S state;
 
   /** Null before the first start, and always if the type stores no state. */
-  private volatile @Nullable StateSnapshot snapshot;
+  private @Nullable StateSnapshot snapshot;
 
   /** {@code restoredCalls} gets the reply addresses of each state that is loaded. */
-  UserServer(
-      WorkerRuntime fleet,
-      WorkerType<S, M, A> type,
-      ProcessName name,
-      Consumer<Alias> restoredCalls) {
-    this.fleet = fleet;
+  UserServer(WorkerRuntime fleet, WorkerType<S, M, A> type, Consumer<Alias> restoredCalls) {
     this.type = type;
-    this.name = name;
     this.restoredCalls = restoredCalls;
     codec = fleet.ports.messages();
   }
@@ -64,14 +55,13 @@ final class UserServer<S, M, A> {
   }
 
   /** The last good state, which is not encoded again; null if the type stores none. */
-  @Nullable Snapshot snapshot() {
-    StateSnapshot good = snapshot;
-    return good == null ? null : good.encoded;
+  @Nullable StateSnapshot good() {
+    return snapshot;
   }
 
-  /** The last good state. Empty if the type stores none. */
-  Optional<ByteString> encoded() {
-    return Optional.ofNullable(snapshot).map(StateSnapshot::bytes);
+  /** Makes an earlier state the last good one again. {@link #rollBack} must follow. */
+  void revertTo(@Nullable StateSnapshot earlier) {
+    snapshot = earlier;
   }
 
   /**
@@ -81,11 +71,13 @@ final class UserServer<S, M, A> {
    * @param output takes all that the server sends after {@code init}
    */
   Init<S> start(
-      ProcessContext self, ByteString encodedArgs, Optional<ByteString> stored, Executor output)
+      WorkerContext context,
+      ByteString encodedArgs,
+      Optional<StateSnapshot> stored,
+      Executor output)
       throws Exception {
     A args = type.args().cast(codec.decodeValue(type.args(), encodedArgs));
-    String id = type.idOf(name).orElse(name.value());
-    var context = new NodeWorkerContext(fleet, name, id, self);
+    ProcessContext self = context.self();
     GenServer<S, M> created = type.factory().create(context, args);
     Init<S> init = created.init(self);
     if (!(init instanceof Init.Ok<S>(S first, Follow follow))) {
@@ -94,7 +86,7 @@ final class UserServer<S, M, A> {
     server = created;
     state = null;
     if (stored.isPresent()) {
-      snapshot = StateSnapshot.of(stored.get());
+      snapshot = stored.get();
       rollBack();
     } else {
       accept(first); // a state that cannot be stored fails the start instead of the first reply
@@ -164,10 +156,10 @@ final class UserServer<S, M, A> {
 
   /** An earlier version may have encoded the same state in another way. */
   private boolean differs(StateSnapshot before, StateSnapshot after) throws CodecException {
-    if (before.bytes().equals(after.bytes())) {
+    if (before.isSame(after, type)) {
       return false;
     }
-    S loaded = codec.decodeState(type, before.bytes());
+    S loaded = codec.decodeState(type, before);
     return !codec.encodeState(type, loaded).equals(after.bytes());
   }
 
@@ -182,7 +174,7 @@ final class UserServer<S, M, A> {
         throw e;
       }
       // An earlier version may have encoded the same state in fewer bytes.
-      S before = codec.decodeState(type, previous.bytes());
+      S before = codec.decodeState(type, previous);
       int bytesBefore = codec.encodeState(type, before).size();
       if (bytesBefore <= bytesMax) {
         throw e;
@@ -197,7 +189,7 @@ final class UserServer<S, M, A> {
     if (good != null) {
       state = null;
       try {
-        state = codec.decodeState(type, good.bytes(), restoredCalls);
+        state = codec.decodeState(type, good, restoredCalls);
       } catch (CodecException e) {
         throw new IllegalStateException("its state cannot be loaded: " + e.getMessage(), e);
       }
@@ -205,7 +197,7 @@ final class UserServer<S, M, A> {
   }
 
   /** Merges the state from the other side of a split. False if the type has no merge function. */
-  boolean merge(ByteString other) throws CodecException {
+  boolean merge(StateSnapshot other) throws CodecException {
     if (type.merge().isEmpty()) {
       return false;
     }
@@ -223,7 +215,7 @@ final class UserServer<S, M, A> {
   }
 
   /** Replaces the state with one that continues it. */
-  void adopt(ByteString later) throws CodecException {
+  void adopt(StateSnapshot later) throws CodecException {
     accept(codec.decodeState(type, later, restoredCalls));
   }
 

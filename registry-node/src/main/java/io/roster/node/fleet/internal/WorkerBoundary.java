@@ -69,6 +69,10 @@ final class WorkerBoundary implements Boundary {
   /** Otherwise a handler that hands over its data and then deletes it would lose that data. */
   @Override
   public void beforeReply(Alias call, Object reply) {
+    WorkerMail mail = process.row.mailIfAny();
+    if (mail != null && process.isInHandler()) {
+      mail.desk.onReply(call, reply);
+    }
     if (process.canUndo(call)) {
       fleet
           .ports

@@ -5,13 +5,19 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.net.wire.WireException;
 
 /** An encoded message, with the alias of its type, for the subscribers of a topic. */
-public record Publication(String topic, String type, ByteString value) {
+public record Publication(String topic, String type, ByteString value, long serial) {
+
+  /** Without a serial number, as older nodes send it. */
+  public Publication(String topic, String type, ByteString value) {
+    this(topic, type, value, 0);
+  }
 
   public ByteString encode() {
     return io.roster.proto.groups.Publication.newBuilder()
         .setTopic(topic)
         .setType(type)
         .setValue(value)
+        .setSerial(serial)
         .build()
         .toByteString();
   }
@@ -19,7 +25,8 @@ public record Publication(String topic, String type, ByteString value) {
   public static Publication decode(ByteString frame) throws WireException {
     try {
       var parsed = io.roster.proto.groups.Publication.parseFrom(frame);
-      return new Publication(parsed.getTopic(), parsed.getType(), parsed.getValue());
+      return new Publication(
+          parsed.getTopic(), parsed.getType(), parsed.getValue(), parsed.getSerial());
     } catch (InvalidProtocolBufferException e) {
       throw new WireException("expected a publication, got: " + e.getMessage(), e);
     }

@@ -6,16 +6,18 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.internal.entry.NameResolver;
 import io.roster.net.internal.entry.WorkerRoute;
+import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.names.GlobalNames;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Resolves names for clients without blocking. An unregistered name fails at once, unless it is the
- * name of a worker: then the client waits for it to start. Thread-safe.
+ * Resolves names for clients; only {@link #find} blocks. An unregistered name fails at once, unless
+ * it is the name of a worker: then the client waits for it to start. Thread-safe.
  */
 public record WorkerResolver(GlobalNames names, NodeFleet fleet) implements NameResolver {
 
@@ -43,6 +45,17 @@ public record WorkerResolver(GlobalNames names, NodeFleet fleet) implements Name
   @Override
   public CompletionStage<Optional<Pid>> whereis(ProcessName name, Duration timeout) {
     return CompletableFuture.completedFuture(names.whereis(name));
+  }
+
+  @Override
+  public List<String> find(Operation.Find search) {
+    String type = search.type();
+    String text = search.text();
+    return switch (search.by()) {
+      case NAME -> fleet.exists(type, new ProcessName(text)) ? List.of(text) : List.of();
+      case PREFIX -> fleet.ids(type, text, search.after(), search.limit());
+      case TAG -> fleet.idsTagged(type, text, search.after(), search.limit());
+    };
   }
 
   private static Optional<Pid> owner(CallResult<Pid> located) {

@@ -1,4 +1,5 @@
 import { NODE_STATES, WORKER_STATES, ask, byId, cluster, count, element, fill, isUp, number } from './shared.js';
+import { hideStored, showStored } from './stored.js';
 
 const dialog = byId('details');
 
@@ -10,6 +11,8 @@ function open(kind, name, load, describe) {
   byId('kind').textContent = kind;
   byId('subject').textContent = name;
   byId('outcome').textContent = '';
+  if (kind === 'Worker') showStored(name);
+  else hideStored();
   if (!dialog.open) dialog.showModal();
   drawDetails();
 }

@@ -4,6 +4,7 @@ import { openWorker } from './details.js';
 const ROWS_MAX = 100, NAMES_MAX = 10_000;
 /** The node finds its rows by the start of their names. */
 const STORED = 'Stored workers';
+const DEAD = 'Dead letters';
 
 /** The path and the columns of each list. A column is `key` or `key:title`. */
 const LISTS = {
@@ -15,6 +16,7 @@ const LISTS = {
   Moves: ['moves', 'name:worker', 'from', 'to', 'phase', 'tookMs:took ms'],
   Conflicts: ['conflicts', 'name', 'winner', 'losers', 'resolver', 'epoch', 'atMs:at'],
   'Kept states': ['kept-states', 'worker', 'id:kept state', 'node:written on', 'sinceMs:writer started', 'bytes'],
+  [DEAD]: ['dead-letters', 'worker', 'id:dead letter', 'from', 'to', 'attempts', 'reason'],
   Links: ['nodes', 'node', 'route', 'protocol'],
   Groups: ['groups', 'scope', 'group', 'members', 'local'],
   Topics: ['topics', 'topic', 'subscribers:subscribers on this node'],
@@ -30,6 +32,7 @@ let list = { title: 'Workers' };
 /** Lists that grow with the ids are limited. */
 function query(title) {
   if (title === 'Names') return `?limit=${NAMES_MAX}`;
+  if (title === DEAD) return `?limit=${ROWS_MAX + 1}`;
   if (title !== STORED) return '';
   // The list starts after a name, so ask for the last possible one before the filter.
   const start = [...byId('filter').value.toWellFormed()], last = start.pop()?.codePointAt(0);
@@ -39,6 +42,7 @@ function query(title) {
 
 function describeCount(rows) {
   if (list.title === STORED && rows > ROWS_MAX) return `first ${ROWS_MAX}; type the start of a name for others`;
+  if (list.title === DEAD && list.rows.length > ROWS_MAX) return `${Math.min(rows, ROWS_MAX)} shown; roster dead-letters lists all`;
   const total = rows > ROWS_MAX ? `first ${ROWS_MAX} of ${number(rows)}` : `${rows || 'none'}`;
   if (list.title === 'Workers' && cluster.store.stride > 1) return `${total} · a sample of 1 in ${number(cluster.store.stride)}`;
   return list.title === 'Names' && list.rows.length === NAMES_MAX ? `${total} · only the first ${number(NAMES_MAX)} names are loaded` : total;
@@ -58,7 +62,8 @@ async function open(title) {
 }
 
 function cell(key, value) {
-  if (list.title === 'Workers' && key === 'name') return element('td', {}, element('button', { className: 'link', onclick: () => openWorker(value) }, value));
+  const isWorker = list.title === DEAD ? key === 'worker' : ['Workers', STORED].includes(list.title) && key === 'name';
+  if (isWorker) return element('td', {}, element('button', { className: 'link', onclick: () => openWorker(value) }, value));
   if (list.title === 'Workers' && key === 'state') return element('td', { className: WORKER_STATES[value][1] }, WORKER_STATES[value][0]);
   if (typeof value === 'boolean') return element('td', { className: value ? 'good' : 'bad' }, value ? 'yes' : 'no');
   return element('td', {}, key === 'atMs' || key === 'sinceMs' ? time(value) : [value].flat().join(', ') || '–');

@@ -41,14 +41,14 @@ export function nodeColour(name) {
 }
 
 /** Sends a request to the admin port. The error of a refusal has its `status`. */
-export async function ask(path, method = 'GET') {
+export async function ask(path, method = 'GET', reviver = undefined) {
   const token = sessionStorage.getItem('token');
   const response = await fetch(path, {
     method,
     headers: token ? { Authorization: 'Bearer ' + token } : {},
     signal: method === 'GET' ? AbortSignal.timeout(10_000) : undefined,
   });
-  const body = await response.json();
+  const body = JSON.parse(await response.text(), reviver);
   if (!response.ok) throw Object.assign(new Error(body.error), { status: response.status });
   return body;
 }

@@ -3,6 +3,7 @@ package io.roster.node.admin.picture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.NodeStatus.State;
+import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import java.util.List;
@@ -16,7 +17,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FindingsTest {
 
   private static final Findings.Workers RUNNING =
-      new Findings.Workers(Map.of("a", 600, "c", 600), 0, 0, 0, 0, 0, StoredStates.NONE, false);
+      new Findings.Workers(
+          Map.of("a", 600, "c", 600),
+          0,
+          0,
+          0,
+          0,
+          0,
+          StoredStates.NONE,
+          false,
+          DeadLetterCount.NONE);
 
   @ParameterizedTest
   @CsvSource(
@@ -51,7 +61,9 @@ class FindingsTest {
             up("a"),
             new NodeStatus("b", State.DEAD, 0, 0, ""),
             new NodeStatus("c", State.DRAINING, 3, 0, "d"));
-    var workers = new Findings.Workers(Map.of("c", 2), 7, 1, 4, 2, 0, StoredStates.NONE, false);
+    var workers =
+        new Findings.Workers(
+            Map.of("c", 2), 7, 1, 4, 2, 0, StoredStates.NONE, false, DeadLetterCount.NONE);
 
     assertThat(Findings.verdict("a", "linked: no link to e", nodes, workers).line())
         .isEqualTo(
@@ -109,12 +121,28 @@ class FindingsTest {
             0,
             Integer.parseInt(text(row, 1)),
             Long.parseLong(text(row, 2)));
-    var workers = new Findings.Workers(Map.of(), 0, 0, 0, 0, 0, states, false);
+    var workers =
+        new Findings.Workers(Map.of(), 0, 0, 0, 0, 0, states, false, DeadLetterCount.NONE);
 
     var verdict = Findings.verdict("a", "", List.of(up("a")), workers);
 
     assertThat(verdict.level()).isEqualTo(text(row, 4));
     assertThat(verdict.headline()).startsWith(text(row, 5));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"1 | 1 worker has", "2 | 2 workers have", "1000 | 1,000 or more workers have"})
+  void dead_letters_are_a_warning(int count, String subject) {
+    var workers =
+        new Findings.Workers(
+            Map.of(), 0, 0, 0, 0, 0, StoredStates.NONE, false, new DeadLetterCount(count));
+
+    var verdict = Findings.verdict("a", "", List.of(up("a")), workers);
+
+    assertThat(verdict.level()).isEqualTo("warn");
+    assertThat(verdict.headline()).startsWith(subject + " dead letters");
   }
 
   private static String text(ArgumentsAccessor row, int column) {

@@ -50,6 +50,7 @@ import io.roster.proto.memory.wire.MemoryOutcome;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -300,7 +301,8 @@ final class FleetCluster implements AutoCloseable {
               processes, transport, membership, new SharedStore(this), NamesOptions.DEFAULT);
       fleet =
           ShardFleet.start(
-              new FleetPorts(processes, transport, membership, names, codec, Map.of()),
+              new FleetPorts(
+                  processes, transport, membership, names, codec, Map.of(), InstantSource.system()),
               new ShardSetup(
                   Optional.empty(),
                   new SharedPartitions(this),

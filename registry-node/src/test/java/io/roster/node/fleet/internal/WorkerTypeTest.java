@@ -65,7 +65,7 @@ class WorkerTypeTest {
     var type = WorkerType.of("prices", Prices.class, String.class, (_, _) -> new Prices());
 
     var prices = Map.of("tea", new Price(250));
-    assertThat(codec.decodeState(type, codec.encodeState(type, prices))).isEqualTo(prices);
+    assertThat(reload(codec, type, prices)).isEqualTo(prices);
   }
 
   @Test
@@ -105,8 +105,7 @@ class WorkerTypeTest {
         WorkerType.of("site", Site.class, String.class, (_, _) -> new Site())
             .withStoredForm(String.class, Path::toString, Path::of);
 
-    assertThat(codec.decodeState(type, codec.encodeState(type, Path.of("/tea"))))
-        .isEqualTo(Path.of("/tea"));
+    assertThat(reload(codec, type, Path.of("/tea"))).isEqualTo(Path.of("/tea"));
   }
 
   @Test
@@ -118,5 +117,10 @@ class WorkerTypeTest {
                     "holder", (Class) Holder.class, String.class, (_, _) -> new Holder<>("")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("definite state and message type");
+  }
+
+  private static <S> S reload(MessageCodec codec, WorkerType<S, ?, ?> type, S state)
+      throws Exception {
+    return codec.decodeState(type, codec.snapshot(type, state, null, Integer.MAX_VALUE));
   }
 }

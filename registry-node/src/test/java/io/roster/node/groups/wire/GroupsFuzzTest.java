@@ -33,7 +33,9 @@ class GroupsFuzzTest {
   void publications() {
     Fuzz.codec(
         List.of(
-            new Publication("t", "string", ByteString.copyFromUtf8("news")).encode().toByteArray()),
+            new Publication("t", "string", ByteString.copyFromUtf8("news"), 7)
+                .encode()
+                .toByteArray()),
         bytes -> Publication.decode(ByteString.copyFrom(bytes)),
         published -> published.encode().toByteArray(),
         WireException.class);

@@ -1,8 +1,6 @@
 package io.roster.testkit.drill.workers;
 
 import io.roster.testkit.agent.AgentLine;
-import io.roster.testkit.cluster.JvmCluster;
-import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.journal.JournalClientMain;
@@ -28,20 +26,9 @@ final class JournalClient {
   private final List<WriterEntries> handled = new ArrayList<>();
   private final JvmNode program;
 
-  private JournalClient(JvmCluster programs, JvmLaunch launch) {
-    this.program = programs.start(launch, line -> AgentLine.parse(line).ifPresent(this::on));
-  }
-
   /** Returns when the client is connected. */
-  static JournalClient start(JvmCluster programs, JvmLaunch launch, Duration within)
-      throws InterruptedException {
-    var client = new JournalClient(programs, launch);
-    client.program.awaitReady(within);
-    return client;
-  }
-
-  static boolean isReadyLine(String line) {
-    return line.equals(AgentLine.of(JournalClientMain.READY).toString());
+  JournalClient(WorkerCluster cluster, String name, int host) throws InterruptedException {
+    this.program = cluster.startClient(name, host, JournalClientMain.class, this::on);
   }
 
   private void on(AgentLine line) {

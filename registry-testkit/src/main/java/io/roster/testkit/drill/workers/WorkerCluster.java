@@ -1,6 +1,8 @@
 package io.roster.testkit.drill.workers;
 
 import io.roster.testkit.agent.AgentLine;
+import io.roster.testkit.agent.ClientAgent;
+import io.roster.testkit.bank.BankModule;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
@@ -11,7 +13,6 @@ import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.drill.workers.WorkerHistory.Kept;
 import io.roster.testkit.journal.Filler;
 import io.roster.testkit.journal.Journal;
-import io.roster.testkit.journal.JournalClientMain;
 import io.roster.testkit.journal.JournalModule;
 import io.roster.testkit.journal.WriterEntries;
 import io.roster.testkit.network.NetnsNetwork;
@@ -28,6 +29,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The node JVMs of a drill, on loopback or in network namespaces. Not thread-safe. */
@@ -61,6 +63,7 @@ final class WorkerCluster implements AutoCloseable {
   private final JvmCluster jvms;
   private final JvmCluster clients;
   private final List<String> journals;
+  private final boolean hasBank;
   private final Optional<NetnsNetwork> network;
   private final Optional<String> store;
   private final SecretFile secret;
@@ -78,15 +81,23 @@ final class WorkerCluster implements AutoCloseable {
   private final AtomicInteger passivations = new AtomicInteger();
 
   /**
+   * The workers of the nodes.
+   *
    * @param journals the declared ones
+   * @param hasBank whether the nodes also run accounts
+   */
+  record Contents(List<String> journals, boolean hasBank) {}
+
+  /**
    * @param store a JDBC URL; empty for the memory store
    */
   WorkerCluster(
-      Path folder, List<String> journals, Optional<NetnsNetwork> network, Optional<String> store) {
+      Path folder, Contents contents, Optional<NetnsNetwork> network, Optional<String> store) {
     this.store = store;
-    this.journals = journals;
+    this.journals = contents.journals();
+    this.hasBank = contents.hasBank();
     this.jvms = JvmCluster.open(folder, ReadyLine::is);
-    this.clients = JvmCluster.open(folder, JournalClient::isReadyLine);
+    this.clients = JvmCluster.open(folder, ClientAgent::isReadyLine);
     this.network = network;
     this.secret = SecretFile.create(folder, "secret");
     this.clientSecret = SecretFile.create(folder, "client-secret");
@@ -128,6 +139,7 @@ final class WorkerCluster implements AutoCloseable {
     var launch =
         JvmLaunch.of("n" + number, "io.roster.node.cli.Main", arguments)
             .withJvmOptions(JVM_OPTIONS)
+            .withJvmOptions(hasBank ? List.of("-D" + BankModule.PROPERTY + "=on") : List.of())
             .withJvmOptions(classCache())
             .withPlace(place(number));
     running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
@@ -370,20 +382,26 @@ final class WorkerCluster implements AutoCloseable {
   }
 
   /** Starts a client on a host without a node, and waits until it is connected. */
-  JournalClient client(String name, int host) throws InterruptedException {
+  JvmNode startClient(String name, int host, Class<?> main, Consumer<AgentLine> output)
+      throws InterruptedException {
+    String links =
+        addresses.values().stream()
+            .map(ready -> ready.link().toString())
+            .collect(Collectors.joining(","));
     var arguments =
-        new ArrayList<>(
-            List.of(
-                name,
-                clusterName,
-                clientSecret.path().toString(),
-                String.valueOf(journals.size())));
-    addresses.values().forEach(ready -> arguments.add(ready.link().toString()));
+        List.of(
+            name,
+            clusterName,
+            clientSecret.path().toString(),
+            links,
+            String.valueOf(journals.size()));
     var launch =
-        JvmLaunch.of(name, JournalClientMain.class.getName(), arguments)
+        JvmLaunch.of(name, main.getName(), arguments)
             .withJvmOptions(CLIENT_OPTIONS)
             .withPlace(place(host));
-    return JournalClient.start(clients, launch, READY_TIMEOUT);
+    var client = clients.start(launch, line -> AgentLine.parse(line).ifPresent(output));
+    var _ = client.awaitReady(READY_TIMEOUT);
+    return client;
   }
 
   NetnsNetwork network() {

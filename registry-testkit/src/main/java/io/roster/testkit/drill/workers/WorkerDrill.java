@@ -4,15 +4,11 @@ import io.roster.testkit.drill.workers.WorkerHistory.Attempts;
 import io.roster.testkit.drill.workers.WorkerHistory.Kept;
 import io.roster.testkit.journal.JournalModule;
 import io.roster.testkit.journal.WriteResult;
-import io.roster.testkit.network.NetnsNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -21,30 +17,21 @@ import java.util.function.Predicate;
 public final class WorkerDrill {
 
   private static final int JOURNALS = 40;
-  private static final Duration WARM_UP = Duration.ofSeconds(5);
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(50);
-  private static final int STEAL_PERCENT_MIN = 3;
 
   private final WorkerDrillOptions options;
   private final WorkerCluster cluster;
-  private final DrillDatabase database;
+  private final DrillStage stage;
   private final Consumer<String> progress;
-  private final Random random;
   private final List<JournalClient> clients = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
-  private int faults;
 
-  private WorkerDrill(
-      WorkerDrillOptions options,
-      WorkerCluster cluster,
-      DrillDatabase database,
-      Consumer<String> progress) {
-    this.database = database;
+  private WorkerDrill(WorkerDrillOptions options, DrillStage stage, Consumer<String> progress) {
     this.options = options;
-    this.cluster = cluster;
+    this.stage = stage;
+    this.cluster = stage.cluster();
     this.progress = progress;
-    this.random = new Random(options.seed());
   }
 
   /**
@@ -53,70 +40,39 @@ public final class WorkerDrill {
    */
   public static WorkerVerdict run(WorkerDrillOptions options, Path logs, Consumer<String> progress)
       throws InterruptedException {
-    Optional<NetnsNetwork> network =
-        options.needsNetwork()
-            ? Optional.of(NetnsNetwork.open(options.clientHosts().getLast()))
-            : Optional.empty();
-    try (var database = DrillDatabase.open(options, network, logs);
-        var cluster =
-            new WorkerCluster(logs, JournalModule.names(JOURNALS), network, database.url())) {
-      return WorkerChecker.check(new WorkerDrill(options, cluster, database, progress).run());
-    } finally {
-      network.ifPresent(NetnsNetwork::close);
-    }
+    var contents = new WorkerCluster.Contents(JournalModule.names(JOURNALS), false);
+    return WorkerChecker.check(
+        DrillStage.run(
+            options,
+            logs,
+            contents,
+            progress,
+            stage -> new WorkerDrill(options, stage, progress).run()));
   }
 
   private WorkerHistory run() throws InterruptedException {
     start();
-    var nemesis = new Nemesis(cluster, database, options, random, progress);
-    nemesis.warmUp();
-    clients.forEach(JournalClient::write);
-    Thread.sleep(WARM_UP);
+    stage.warmUp(() -> clients.forEach(JournalClient::write));
     try {
-      injectFaults(nemesis);
+      stage.injectFaults(
+          faultNanos -> {
+            awaitAnswers();
+            return summarySince(faultNanos);
+          });
       // A journal has two processes while it moves, and the final count expects one.
       cluster.awaitPlacement();
     } catch (IllegalStateException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    return finish(nemesis.steps());
+    return finish(stage.steps());
   }
 
   private void start() throws InterruptedException {
-    progress.accept(
-        "starting %d nodes of the cluster %s".formatted(options.nodes(), cluster.name()));
-    cluster.start(1);
-    cluster.awaitReady(1);
-    for (int node = 2; node <= options.nodes(); node++) {
-      cluster.start(node);
-    }
-    for (int node = 2; node <= options.nodes(); node++) {
-      cluster.awaitReady(node);
-    }
     progress.accept("starting %d workers".formatted(JOURNALS));
     cluster.startJournals();
     cluster.awaitRecovery();
     for (int host : options.clientHosts()) {
-      clients.add(cluster.client("client" + (clients.size() + 1), host));
-    }
-  }
-
-  /** Injects all faults in random order, in rounds, until the time is up. */
-  private void injectFaults(Nemesis nemesis) throws InterruptedException {
-    long began = System.nanoTime();
-    var order = new ArrayList<WorkerFault>();
-    while (faults < options.faults().size()
-        || System.nanoTime() - began < options.time().toNanos()) {
-      if (order.isEmpty()) {
-        order.addAll(options.faults());
-        Collections.shuffle(order, random);
-      }
-      long beginNanos = System.nanoTime();
-      var cpu = CpuTimes.read();
-      faults++;
-      nemesis.inject(order.removeFirst());
-      awaitAnswers();
-      progress.accept(summarySince(beginNanos) + stealSince(cpu));
+      clients.add(new JournalClient(cluster, "client" + (clients.size() + 1), host));
     }
   }
 
@@ -150,17 +106,11 @@ public final class WorkerDrill {
             .map(WriteResult::journal)
             .distinct()
             .count();
-    return "  recovered: %d writes, the longest took %d ms%s"
+    return "%d writes, the longest took %d ms%s"
         .formatted(
             writes.size(),
             Duration.ofNanos(longest).toMillis(),
             incomplete == 0 ? "" : ", %d workers lack earlier writes".formatted(incomplete));
-  }
-
-  /** Explains late answers on a virtual machine. They still fail the drill. */
-  private static String stealSince(CpuTimes before) {
-    long percent = CpuTimes.read().percentStolenSince(before);
-    return percent < STEAL_PERCENT_MIN ? "" : " (CPU steal: %d %%)".formatted(percent);
   }
 
   private WorkerHistory finish(List<Step> steps) throws InterruptedException {
@@ -178,7 +128,7 @@ public final class WorkerDrill {
       problems.add(String.valueOf(e.getMessage()));
     }
     return new WorkerHistory(
-        faults,
+        stage.faults(),
         steps,
         ofAllClients(JournalClient::writes),
         held,

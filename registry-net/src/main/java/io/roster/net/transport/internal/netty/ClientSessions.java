@@ -38,6 +38,11 @@ final class ClientSessions {
     }
 
     @Override
+    public Sent sendLeavingRoom(ByteString payload) {
+      return lane.sendLeavingRoom(Feature.CLIENT, payload);
+    }
+
+    @Override
     public void close(String reason) {
       lane.close(reason);
     }

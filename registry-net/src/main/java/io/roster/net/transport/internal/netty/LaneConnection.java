@@ -208,6 +208,11 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     return buffer.offer(feature.number(), payload, limits.bufferBytesMax() + reserveBytes);
   }
 
+  /** Queues a frame only if a quarter of the buffer stays free. */
+  Sent sendLeavingRoom(Feature feature, ByteString payload) {
+    return send(feature, payload, -limits.bufferBytesMax() / 4);
+  }
+
   void execute(Runnable task) {
     if (!channel.eventLoop().isShutdown()) {
       channel.eventLoop().execute(task);

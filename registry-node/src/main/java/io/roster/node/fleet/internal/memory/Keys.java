@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.memory;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.store.RowIndex;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.proto.shards.wire.ShardHeader;
 import java.util.Comparator;
@@ -13,16 +14,7 @@ public final class Keys {
   /** No id begins with it, because the alias of a type is never empty. */
   private static final String DECLARED = "/";
 
-  /** The order of UTF-8 bytes. {@link String#compareTo} differs from it for surrogates. */
-  static final Comparator<String> ORDER =
-      (one, other) -> {
-        for (int i = 0, end = Math.min(one.length(), other.length()); i < end; i++) {
-          if (one.charAt(i) != other.charAt(i)) {
-            return Integer.compare(one.codePointAt(i), other.codePointAt(i));
-          }
-        }
-        return Integer.compare(one.length(), other.length());
-      };
+  static final Comparator<String> ORDER = RowIndex.NAME_ORDER;
 
   private Keys() {}
 
@@ -45,6 +37,10 @@ public final class Keys {
   /** The type of an id; empty for a declared worker. */
   static String type(String key) {
     return key.substring(0, Math.max(0, key.indexOf('/')));
+  }
+
+  static RowIndex.Key inIndex(String key) {
+    return new RowIndex.Key(type(key), isDeclared(key) ? key.substring(1) : key, !isDeclared(key));
   }
 
   static ShardId shard(String key) {

@@ -18,6 +18,7 @@ import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.proto.memory.wire.MemoryDeclaration;
 import io.roster.proto.memory.wire.MemoryFact;
+import io.roster.proto.memory.wire.MemoryListed;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcome.Result;
 import io.roster.proto.memory.wire.MemoryValue;
@@ -47,6 +48,10 @@ public final class MemoryStore implements WorkerStore {
 
   /** A smaller state is sent whole. */
   private static final int RANGES_BYTES_MIN = 512;
+
+  private static final Comparator<MemoryListed> LIST_ORDER =
+      Comparator.comparingLong(MemoryListed::getDueMillis)
+          .thenComparing(MemoryListed::getName, Keys.ORDER);
 
   public final Census census;
 
@@ -276,32 +281,61 @@ public final class MemoryStore implements WorkerStore {
         .toList();
   }
 
-  /** Asks each partition for twice its share of a page, and for more only if that is needed. */
   @Override
   public List<Listed> scan(String type, String after, int limit) throws StoreException {
+    var command = command(Kind.SCAN).setText(type);
+    command.getAfterBuilder().setName(after);
+    return list(command, limit).stream()
+        .map(it -> new Listed(new ProcessName(it.getName()), it.getGeneration(), it.getDeleted()))
+        .toList();
+  }
+
+  @Override
+  public List<Due> due(Set<String> types, Due after, long untilMillis, int limit)
+      throws StoreException {
+    var command = command(Kind.DUE).addAllTypes(types).setUntilMillis(untilMillis);
+    command.getAfterBuilder().setDueMillis(after.millis()).setName(after.name());
+    return list(command, limit).stream()
+        .map(it -> new Due(it.getDueMillis(), it.getName()))
+        .toList();
+  }
+
+  @Override
+  public List<ProcessName> labelled(String label, String after, int limit) throws StoreException {
+    var command = command(Kind.LABELLED).setText(label);
+    command.getAfterBuilder().setName(after);
+    return list(command, limit).stream().map(it -> new ProcessName(it.getName())).toList();
+  }
+
+  /**
+   * Asks each partition for twice its share of a page, and for more only if that is needed. A lost
+   * partition lists only what was written since the loss.
+   */
+  private List<MemoryListed> list(MemoryCommand.Builder command, int limit) throws StoreException {
     for (long share = Math.min(limit, 16 + 2L * limit / MemoryPartitions.COUNT); ; share *= 4) {
-      var command = command(Kind.SCAN).setText(type).setNumber(share);
-      command.getValueBuilder().setKey(after);
-      var outcomes = census.call(Census.toAll(command));
-      List<MemoryValue> page =
-          valuesOf(outcomes)
-              .sorted(Comparator.comparing(MemoryValue::getKey, Keys.ORDER))
-              .limit(limit)
-              .toList();
+      var outcomes = census.call(Census.toAll(command.setNumber(share)));
+      List<MemoryListed> page = merge(outcomes, command.getUntilMillis(), limit);
       long asked = share;
+      boolean hasEnded =
+          page.size() == limit
+              || page.stream().anyMatch(it -> it.getDueMillis() > command.getUntilMillis());
       boolean isComplete =
           outcomes.stream()
-              .filter(it -> it.getFactsCount() == asked && asked < limit)
-              .map(it -> it.getFactsList().getLast().getPut().getKey())
-              .allMatch(
-                  last ->
-                      Keys.ORDER.compare(last, page.getLast().getKey()) >= 0
-                          && page.size() == limit);
+              .filter(it -> it.getListedCount() == asked && asked < limit)
+              .map(it -> it.getListedList().getLast())
+              .allMatch(last -> hasEnded && LIST_ORDER.compare(last, page.getLast()) >= 0);
       if (isComplete) {
-        return Lists.transform(
-            page, it -> new Listed(Keys.worker(it.getKey()), it.getGeneration()));
+        return page;
       }
     }
+  }
+
+  private static List<MemoryListed> merge(
+      List<MemoryOutcome> outcomes, long untilMillis, int limit) {
+    List<MemoryListed> sorted =
+        outcomes.stream().flatMap(it -> it.getListedList().stream()).sorted(LIST_ORDER).toList();
+    long due = sorted.stream().takeWhile(it -> it.getDueMillis() <= untilMillis).count();
+    return sorted.stream().limit(Math.min(limit, due + 1)).toList();
   }
 
   private static Stream<MemoryValue> valuesOf(List<MemoryOutcome> outcomes) {

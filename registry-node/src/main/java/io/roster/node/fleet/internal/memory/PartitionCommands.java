@@ -3,13 +3,17 @@ package io.roster.node.fleet.internal.memory;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Comparators;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.memory.PartitionCopy.Entry;
 import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryDeclaration;
 import io.roster.proto.memory.wire.MemoryFact;
+import io.roster.proto.memory.wire.MemoryListed;
 import io.roster.proto.memory.wire.MemoryMark;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcome.Result;
@@ -20,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +93,8 @@ final class PartitionCommands {
       case CONFIRM, PUT, DELETE, ERASE -> out.setResult(writes.write(command));
       case INSERT -> out.setResult(insert(command));
       case SCAN -> scan(command, out);
+      case DUE -> due(command, out);
+      case LABELLED -> labelled(command, out);
       case EXISTS -> out.setResult(exists(keyOf(value.getKey(), command.getText())));
       case KEEP -> keep(keyOf(value.getKey(), value.getKept().getType()), value);
       case LIST_KEPT ->
@@ -283,22 +290,48 @@ final class PartitionCommands {
 
   private void scan(MemoryCommand command, MemoryOutcome.Builder out) {
     String prefix = command.getText() + "/";
-    String after = Comparators.max(prefix, command.getValue().getKey(), Keys.ORDER);
+    String after = Comparators.max(prefix, command.getAfter().getName(), Keys.ORDER);
     for (var row : copy.rows.tailMap(after, false).entrySet()) {
-      if (!row.getKey().startsWith(prefix) || out.getFactsCount() >= command.getNumber()) {
+      if (!row.getKey().startsWith(prefix) || out.getListedCount() >= command.getNumber()) {
         break;
       }
-      if (row.getValue().state() != null) {
-        var listed = MemoryValue.newBuilder().setKey(row.getKey());
-        out.addFacts(Facts.put(listed.setGeneration(row.getValue().generation())));
+      ByteString state = row.getValue().state();
+      if (state != null) {
+        out.addListed(
+            MemoryListed.newBuilder()
+                .setName(row.getKey())
+                .setGeneration(row.getValue().generation())
+                .setDeleted(RowBytes.isDeleted(state)));
       }
     }
+  }
+
+  private void due(MemoryCommand command, MemoryOutcome.Builder out) {
+    var after = new Due(command.getAfter().getDueMillis(), command.getAfter().getName());
+    var types = Set.copyOf(command.getTypesList());
+    for (Due id : copy.index.due(types, after, command.getUntilMillis(), limitOf(command))) {
+      out.addListed(MemoryListed.newBuilder().setName(id.name()).setDueMillis(id.millis()));
+    }
+  }
+
+  private void labelled(MemoryCommand command, MemoryOutcome.Builder out) {
+    copy.index
+        .labelled(command.getText(), command.getAfter().getName(), limitOf(command))
+        .forEach(name -> out.addListed(MemoryListed.newBuilder().setName(name)));
+  }
+
+  private static int limitOf(MemoryCommand command) {
+    return Ints.saturatedCast(command.getNumber());
   }
 
   /** An id that may be lost counts as existing. */
   private Result exists(String key) {
     Entry row = copy.rows.get(key);
-    return (row == null ? !copy.mark.getWhole() : row.state() != null) ? Result.DONE : Result.NO;
+    boolean exists =
+        row == null
+            ? !copy.mark.getWhole()
+            : row.state() != null && !RowBytes.isDeleted(row.state());
+    return exists ? Result.DONE : Result.NO;
   }
 
   private String keyOf(String name, String type) {

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.memory;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.RowIndex;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryDeclaration;
@@ -76,6 +77,9 @@ public final class PartitionCopy {
   final Map<String, MemoryDeclaration> declared = new LinkedHashMap<>();
   final SequencedMap<String, MemoryDeclaration> stopped = new LinkedHashMap<>();
   final NavigableMap<String, Entry> rows = new TreeMap<>(Keys.ORDER);
+
+  /** Derived from the rows, so no fact carries it. */
+  final RowIndex index = new RowIndex();
 
   /** The keys of the rows without a state, oldest first. The generation is such a row's time. */
   final SequencedSet<String> erased = new LinkedHashSet<>();
@@ -288,11 +292,14 @@ public final class PartitionCopy {
   }
 
   private void account(String key, @Nullable Entry before, @Nullable Entry after) {
+    ByteString old = before == null ? null : before.state;
+    ByteString next = after == null ? null : after.state;
     bytes.addAndGet(
-        (after == null ? 0 : weigh(key, after.state))
-            - (before == null ? 0 : weigh(key, before.state)));
-    boolean had = before != null && before.state != null;
-    boolean has = after != null && after.state != null;
+        (after == null ? 0 : weigh(key, next))
+            - (before == null ? 0 : weigh(key, old))
+            + index.update(Keys.inIndex(key), old, next));
+    boolean had = old != null;
+    boolean has = next != null;
     if (had != has) {
       counts.merge(Keys.type(key), has ? 1L : -1L, (sum, one) -> sum + one == 0 ? null : sum + one);
     }

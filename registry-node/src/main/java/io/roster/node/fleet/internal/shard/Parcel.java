@@ -17,7 +17,13 @@ public interface Parcel {
     /** The worker's pid, as soon as it runs. */
     WAKE,
     /** The end of a worker with an id, and of its state. */
-    STOP
+    STOP,
+    /** Like {@code STOP}, but its messages and remembered calls go too, so that no row is left. */
+    PURGE;
+
+    public boolean isStop() {
+      return this == STOP || this == PURGE;
+    }
   }
 
   ProcessName worker();

@@ -117,8 +117,7 @@ public final class Shard {
     ProcessName worker = parcel.worker();
     Slot slot = slots.get(worker);
     if (slot == null) {
-      Optional<String> refusal =
-          parcel.kind() == Parcel.Kind.STOP ? Optional.empty() : host.refusal(worker);
+      Optional<String> refusal = parcel.kind().isStop() ? Optional.empty() : host.refusal(worker);
       if (refusal.isPresent()) {
         parcel.fail(cannotStart(worker, refusal.get()));
         return;

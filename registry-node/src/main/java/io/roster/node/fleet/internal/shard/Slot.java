@@ -11,6 +11,7 @@ import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.ArrayList;
@@ -36,6 +37,12 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
   /** How many handled messages can wait for a write, and how many parcels for a process. */
   public static final int WAITING_MAX = 10_000;
+
+  /** The row of a worker that has nothing to store. It is not written, unless there is a row. */
+  public static final Snapshot NOTHING =
+      new Stored(
+          new RowBytes(1, List.of(), 1, ByteString.EMPTY, ByteString.EMPTY, Optional.empty())
+              .encode());
 
   /** The process of a slot. Thread-safe and non-blocking. */
   public interface Body {
@@ -66,6 +73,11 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     /** The process has exited, and the store has all that it will get. */
     void onRemoved(boolean isDeleted);
 
+    /** What stays of a row whose worker is deleted; empty if the row goes. */
+    default Optional<ByteString> remainsOf(Snapshot row) {
+      return Optional.empty();
+    }
+
     /** Describes its unsaved state, for the next owner to merge. */
     Kept unsaved(ByteString state, long baseHash);
   }
@@ -86,6 +98,12 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   /** The state in the store; null if there is none. */
   private @Nullable Snapshot stored;
 
+  /** Whether the store has a state or remains. Otherwise {@code stored} may be {@link #NOTHING}. */
+  private boolean hasRow;
+
+  /** The ids of the kept states at the last load. A burial deletes them, as a deletion does. */
+  private List<String> kept = List.of();
+
   private List<String> merged = List.of();
   private long handled;
   private long released;
@@ -95,6 +113,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private @Nullable Snapshot writing;
   private long covered;
   private boolean isUncertain;
+
+  /** Whether it replaces the state by its remains. */
+  private boolean isBurial;
 
   private boolean isLoaded;
 
@@ -159,6 +180,13 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     return hasMoved;
   }
 
+  /** Whether a sender waits for the worker to run. */
+  public boolean hasWake() {
+    synchronized (shard) {
+      return waiting != null && waiting.stream().anyMatch(Slot::isWake);
+    }
+  }
+
   Pid pid() {
     return body.pid();
   }
@@ -175,7 +203,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
       parcel.fail(Shard.unreachable(name));
     } else if (isOver || (isWake(parcel) && !isUp())) {
       addWaiting(parcel);
-    } else if (parcel.kind() == Parcel.Kind.STOP) {
+    } else if (parcel.kind().isStop()) {
       stop = parcel;
       body.requestStop(STOPPED);
       advance();
@@ -301,10 +329,12 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
         isLoaded = true;
         version = Math.max(0, result.version());
         stored = result.state().map(Stored::new).orElse(null);
+        hasRow = stored != null;
         row = result;
       } else if (row == null && latest != null && !result.kept().isEmpty()) {
         row = result;
       }
+      kept = List.copyOf(result.kept().stream().map(Kept::id).toList());
       isDenied = true;
       advance();
       unwanted = removeIfDone();
@@ -369,11 +399,13 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   }
 
   /** The server runs with this state, after {@code count} continuations of its start. */
+  @SuppressWarnings("ReferenceEquality")
   public void started(long count, Snapshot state) {
     synchronized (shard) {
       isBusy = false;
       handled = count;
       latest = state;
+      stored = stored == null && state == NOTHING ? NOTHING : stored;
       if (stored != null) {
         stored = stored.bytes().equals(state.bytes()) ? state : stored;
         answerWakes();
@@ -473,12 +505,17 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
   /** Ends an idle worker. {@code isIdle} runs while no parcel can arrive. */
   public boolean passivate(BooleanSupplier isIdle) {
+    return passivate(isIdle, false);
+  }
+
+  /** Like {@link #passivate(BooleanSupplier)}. If that is final, the row is deleted. */
+  public boolean passivate(BooleanSupplier isIdle, boolean isFinal) {
     synchronized (shard) {
       boolean isWanted = waiting != null && !waiting.isEmpty();
       if (ending != null || !shard.isRunning() || isWanted || !isIdle.getAsBoolean()) {
         return false;
       }
-      stop(PASSIVATED, false);
+      stop(PASSIVATED, isFinal);
       return true;
     }
   }
@@ -569,6 +606,16 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private void writeIfDue() {
     Snapshot state = latest;
     if (deletes) {
+      Snapshot last = state == null ? stored : state;
+      boolean purges = stop != null && stop.kind() == Parcel.Kind.PURGE;
+      Optional<ByteString> remains =
+          last == null || purges ? Optional.empty() : body.remainsOf(last);
+      isBurial = remains.isPresent();
+      if (isBurial) {
+        merged = kept;
+        begin(Change.Kind.PUT, new Stored(remains.orElseThrow()));
+        return;
+      }
       boolean erases = shard.hasUncertainWrite(name) && !shard.lease().shard().isDeclared();
       begin(erases ? Change.Kind.ERASE : Change.Kind.DELETE, new Stored(ByteString.EMPTY));
       return;
@@ -598,7 +645,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private void begin(Change.Kind kind, Snapshot state) {
     boolean isPut = kind == Change.Kind.PUT;
     ByteString bytes = isPut ? state.bytes() : ByteString.EMPTY;
-    var before = Optional.ofNullable(stored).map(Snapshot::bytes);
+    var before = Optional.ofNullable(hasRow ? stored : null).map(Snapshot::bytes);
     List<String> ids = isPut ? merged : List.of();
     write = new Change(shard.lease(), name, kind, version, bytes, ids, before, false);
     writing = state;
@@ -638,8 +685,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
       }
       isUncertain = false;
       count = covered;
-      if (write.kind() == Change.Kind.PUT) {
-        boolean isNew = stored == null;
+      if (write.kind() == Change.Kind.PUT && !isBurial) {
+        boolean isNew = !hasRow;
+        hasRow = true;
         version++;
         stored = writing;
         if (isNew) {
@@ -661,7 +709,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
       endWrite(
           () -> {
             released = count;
-            if (isDeleted && shard.lease().shard().isDeclared()) {
+            if (isDeleted && !isBurial && shard.lease().shard().isDeclared()) {
               shard.lose(STOPPED);
             }
           });

@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.server.CallFailure;
+import io.roster.net.internal.call.OnceCalls;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.time.Duration;
@@ -102,8 +103,7 @@ public final class WorkingSide {
   /** The reason for refusals, while another side of a split works. */
   public Optional<String> cutOff() {
     return standing == Standing.OUTSIDE
-        ? Optional.of(
-            "node %s is cut off from the nodes that run the workers".formatted(node.self.name()))
+        ? Optional.of("node %s %s".formatted(node.self.name(), OnceCalls.CUT_OFF))
         : Optional.empty();
   }
 

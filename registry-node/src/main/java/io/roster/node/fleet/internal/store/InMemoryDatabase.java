@@ -1,13 +1,10 @@
 package io.roster.node.fleet.internal.store;
 
-import com.google.common.primitives.UnsignedBytes;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,22 +13,26 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** A database in one JVM, for test clusters and the simulator. It outlasts {@link #close}. */
 public final class InMemoryDatabase implements Database, NodeTable {
 
-  private static final Comparator<String> BY_BYTES =
-      Comparator.comparing(
-          name -> name.getBytes(StandardCharsets.UTF_8), UnsignedBytes.lexicographicalComparator());
+  private record Stored(long version, long generation, Optional<ByteString> state) {
 
-  private record Stored(long version, long generation, Optional<ByteString> state) {}
+    boolean isDeleted() {
+      return state.filter(RowBytes::isDeleted).isPresent();
+    }
+  }
 
   private final String id;
   private final int shardsPerType;
   private final Map<ShardId, Header> headers = new LinkedHashMap<>();
   private final Map<ShardId, ByteString> args = new HashMap<>();
   private final Map<String, NavigableMap<String, Stored>> rows = new HashMap<>();
+  private final RowIndex index = new RowIndex();
   private final Map<String, Long> counts = new HashMap<>();
   private final List<Kept> kept = new ArrayList<>();
   private final SequencedMap<NodeId, Presence> nodes = new LinkedHashMap<>();
@@ -167,8 +168,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
     }
     long generation = before.state.isPresent() ? before.generation : ++generations;
     var state = Optional.of(change.state()).filter(_ -> isPut);
-    table.put(change.name().value(), new Stored(change.base() + 1, generation, state));
-    count(change.lease(), (isPut ? 1 : 0) - (before.state.isPresent() ? 1 : 0));
+    replace(change.lease(), change.name(), new Stored(change.base() + 1, generation, state));
     kept.removeIf(
         it ->
             isOf(it, change.lease(), change.name())
@@ -193,16 +193,14 @@ public final class InMemoryDatabase implements Database, NodeTable {
     worker.args().ifPresent(given -> declare(List.of(new Declaration(header, given))));
     if (worker.state().isPresent()) {
       var stored = new Stored(row.version() + Imported.VERSION_STEP, ++generations, worker.state());
-      rowsOf(worker.type()).put(worker.name().value(), stored);
-      count(header, 1);
+      replace(header, worker.name(), stored);
     }
     worker.kept().forEach(this::keep);
     return Imported.Result.CREATED;
   }
 
   private void delete(Header header, ProcessName name) {
-    Stored before = rowsOf(header.type()).remove(name.value());
-    count(header, before != null && before.state.isPresent() ? -1 : 0);
+    replace(header, name, null);
     kept.removeIf(it -> isOf(it, header, name));
     if (header.shard().isDeclared()) {
       headers.remove(header.shard());
@@ -214,6 +212,17 @@ public final class InMemoryDatabase implements Database, NodeTable {
     return state.name().equals(name) && state.type().equals(header.type());
   }
 
+  /** Null deletes the row. */
+  private void replace(Header header, ProcessName name, @Nullable Stored row) {
+    var table = rowsOf(header.type());
+    Stored old = row == null ? table.remove(name.value()) : table.put(name.value(), row);
+    ByteString before = old == null ? null : old.state.orElse(null);
+    ByteString after = row == null ? null : row.state.orElse(null);
+    count(header, (after == null ? 0 : 1) - (before == null ? 0 : 1));
+    var key = new RowIndex.Key(header.type(), name.value(), !header.shard().isDeclared());
+    var _ = index.update(key, before, after);
+  }
+
   private void count(Header header, long change) {
     if (change != 0 && !header.shard().isDeclared()) {
       counts.merge(header.type(), change, Long::sum);
@@ -222,7 +231,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
   }
 
   private NavigableMap<String, Stored> rowsOf(String type) {
-    return rows.computeIfAbsent(type, _ -> new TreeMap<>(BY_BYTES));
+    return rows.computeIfAbsent(type, _ -> new TreeMap<>(RowIndex.NAME_ORDER));
   }
 
   @Override
@@ -230,14 +239,29 @@ public final class InMemoryDatabase implements Database, NodeTable {
     return rowsOf(type).tailMap(after, false).entrySet().stream()
         .filter(row -> row.getValue().state.isPresent())
         .limit(limit)
-        .map(row -> new Listed(new ProcessName(row.getKey()), row.getValue().generation))
+        .map(
+            row ->
+                new Listed(
+                    new ProcessName(row.getKey()),
+                    row.getValue().generation,
+                    row.getValue().isDeleted()))
         .toList();
+  }
+
+  @Override
+  public synchronized List<Due> due(Set<String> types, Due after, long untilMillis, int limit) {
+    return index.due(types, after, untilMillis, limit);
+  }
+
+  @Override
+  public synchronized List<ProcessName> labelled(String label, String after, int limit) {
+    return index.labelled(label, after, limit).stream().map(ProcessName::new).toList();
   }
 
   @Override
   public synchronized boolean exists(String type, ProcessName name) {
     Stored row = rowsOf(type).get(name.value());
-    return row != null && row.state.isPresent();
+    return row != null && row.state.isPresent() && !row.isDeleted();
   }
 
   @Override

@@ -2,9 +2,12 @@ package io.roster.node.fleet.internal.store;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The shards and states of one cluster. Thread-safe. Every method blocks for a bounded time, and a
@@ -27,8 +30,34 @@ public interface WorkerStore {
   /** The row of a worker in the shard of {@code lease}. */
   record Load(Header lease, ProcessName name, boolean withKept) {}
 
-  /** A stored worker. {@code generation} is higher each time that its row is created. */
-  record Listed(ProcessName name, long generation) {}
+  /**
+   * A stored worker. {@code generation} is higher each time that its row is created.
+   *
+   * @param isDeleted see {@link RowBytes#isDeleted}
+   */
+  record Listed(ProcessName name, long generation, boolean isDeleted) {}
+
+  /** An id with the {@linkplain RowBytes#dueMillis time} at which it has to run. */
+  record Due(long millis, String name) {
+
+    /** Precedes all others. */
+    public static final Due START = new Due(0, "");
+
+    public static final Comparator<Due> ORDER =
+        Comparator.comparingLong(Due::millis).thenComparing(Due::name, RowIndex.NAME_ORDER);
+
+    /** The start of {@code sorted}, as far as {@link WorkerStore#due} returns it. */
+    public static List<Due> page(Iterable<Due> sorted, long untilMillis, int limit) {
+      var page = new ArrayList<Due>();
+      for (Due next : sorted) {
+        if (page.size() >= limit || (!page.isEmpty() && page.getLast().millis > untilMillis)) {
+          break;
+        }
+        page.add(next);
+      }
+      return page;
+    }
+  }
 
   /** The number of shards of each type with ids. It never changes. */
   int shardsPerType();
@@ -82,7 +111,20 @@ public interface WorkerStore {
    */
   List<Listed> scan(String type, String after, int limit) throws StoreException;
 
-  /** Whether the worker has a state. It does not read the state. */
+  /**
+   * The ids of these types that follow {@code after}, in the order of their times and then of their
+   * names' UTF-8 bytes. The list ends at {@code limit}, or with the first id that is due later than
+   * {@code untilMillis}, which it includes. The time does not depend on the number of workers.
+   */
+  List<Due> due(Set<String> types, Due after, long untilMillis, int limit) throws StoreException;
+
+  /**
+   * Like {@link #scan}, for the workers of any type and kind whose rows have a {@linkplain
+   * RowBytes#labels label}.
+   */
+  List<ProcessName> labelled(String label, String after, int limit) throws StoreException;
+
+  /** Whether the worker has a state and is not {@linkplain RowBytes#isDeleted deleted}. */
   boolean exists(String type, ProcessName name) throws StoreException;
 
   /**

@@ -154,7 +154,7 @@ final class Forwarder {
       }
       case Requesting(FleetRequest.Start start) -> change(() -> declare(start));
       case Requesting(FleetRequest.Stop _) -> change(() -> list.stop(name));
-      case Sending(ShardId _, Parcel stop) when stop.kind() == Parcel.Kind.STOP ->
+      case Sending(ShardId _, Parcel stop) when stop.kind().isStop() ->
           change(
               () -> {
                 list.stop(name);
@@ -229,7 +229,7 @@ final class Forwarder {
 
   void refuse(ProcessName name, String reason) {
     CallFailure refusal = Shard.cannotStart(name, reason);
-    fail(name, parcel -> parcel.kind() != Parcel.Kind.STOP, () -> refusal);
+    fail(name, parcel -> !parcel.kind().isStop(), () -> refusal);
   }
 
   private void fail(ProcessName name, Predicate<Parcel> isFailing, Supplier<CallFailure> failure) {

@@ -147,6 +147,7 @@ public final class ShardWire {
               case MESSAGE -> ShardLetter.Kind.MESSAGE;
               case WAKE -> ShardLetter.Kind.WAKE;
               case STOP -> ShardLetter.Kind.STOP;
+              case PURGE -> ShardLetter.Kind.PURGE;
             })
         .setExpectedType(letter.type())
         .setCall(letter.call())
@@ -169,6 +170,7 @@ public final class ShardWire {
           case MESSAGE -> Parcel.Kind.MESSAGE;
           case WAKE -> Parcel.Kind.WAKE;
           case STOP -> Parcel.Kind.STOP;
+          case PURGE -> Parcel.Kind.PURGE;
           case UNRECOGNIZED ->
               throw new WireException("expected a kind of letter, got: " + letter.getKindValue());
         },

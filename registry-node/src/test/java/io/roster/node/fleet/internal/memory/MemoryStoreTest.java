@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Change.Kind;
@@ -16,8 +17,10 @@ import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryFact;
 import io.roster.proto.memory.wire.MemoryOutcome;
@@ -27,6 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,6 +41,7 @@ class MemoryStoreTest {
 
   private static final ProcessName CART = id(1);
   private static final ProcessName JOB = new ProcessName("job");
+  private static final Set<String> TYPES = Set.of(TYPE);
 
   private final LocalPartitions partitions = new LocalPartitions();
   private final StoreUser a = StoreUser.on("a", partitions);
@@ -91,6 +96,90 @@ class MemoryStoreTest {
             ByteString.unsignedLexicographicalComparator()));
     assertThat(listed).isEqualTo(names);
     assertThat(a.store.counts()).isEqualTo(Map.of(TYPE, (long) names.size()));
+  }
+
+  @Test
+  void pages_of_due_and_labelled_ids_are_complete_although_one_partition_has_most()
+      throws StoreException {
+    var all = new ArrayList<Due>();
+    IntStream.range(0, 20_000)
+        .filter(i -> i < 50 || Keys.partition(id(i)) == 0)
+        .forEach(i -> all.add(new Due(1 + i / 100, id(i).value())));
+    all.forEach(it -> store(a, new ProcessName(it.name()), indexed(it.millis(), "open")));
+    all.sort(Due.ORDER);
+    var names = all.stream().map(Due::name).sorted().map(ProcessName::new).toList();
+    int due = (int) all.stream().filter(it -> it.millis() <= 100).count();
+
+    assertThat(a.store.due(TYPES, Due.START, 100, 1_000)).isEqualTo(all.subList(0, due + 1));
+    assertThat(a.store.due(TYPES, all.get(9), 999, 200)).isEqualTo(all.subList(10, 210));
+    assertThat(a.store.due(Set.of("other"), Due.START, 999, 200)).isEmpty();
+    assertThat(a.store.labelled("open", "", 1_000)).isEqualTo(names);
+    assertThat(a.store.labelled("open", names.get(9).value(), 200))
+        .isEqualTo(names.subList(10, 210));
+  }
+
+  @Test
+  void the_index_follows_the_rows_and_counts_as_heap() throws StoreException {
+    a.declare(JOB, "");
+    store(a, JOB, indexed(1, "old"));
+    store(a, CART, indexed(1, "old"));
+
+    store(a, CART, indexed(2, "new"));
+
+    assertThat(a.store.due(Set.of(TYPE, "job", ""), Due.START, 9, 9))
+        .containsExactly(new Due(2, CART.value()));
+    assertThat(a.store.labelled("old", "", 9)).containsExactly(JOB);
+    assertThat(a.store.labelled("new", "", 9)).containsExactly(CART);
+    long indexed = partitions.bytes();
+    a.write(CART, "x".repeat(indexed(2, "new").size()));
+    assertThat(indexed - partitions.bytes()).isEqualTo(110 + 200 + 3 + 2 * CART.value().length());
+    a.delete(JOB);
+    a.delete(CART);
+    assertThat(a.store.labelled("old", "", 9)).isEmpty();
+    assertThat(partitions.bytes()).isZero();
+  }
+
+  @Test
+  void a_split_and_a_join_carry_the_index() throws StoreException {
+    store(a, CART, indexed(1, "old"));
+    store(a, id(2), indexed(2, "old"));
+    LocalPartitions away = partitions.split();
+    StoreUser c = StoreUser.on("c", away);
+    assertThat(c.store.labelled("old", "", 9)).containsExactly(CART, id(2));
+    store(c, CART, indexed(3, "new"));
+    c.delete(id(2));
+
+    partitions.join(away, new NodeName("c"), nextMicros());
+
+    assertThat(a.store.due(TYPES, Due.START, 9, 9)).containsExactly(new Due(3, CART.value()));
+    assertThat(a.store.labelled("old", "", 9)).isEmpty();
+    assertThat(a.store.labelled("new", "", 9)).containsExactly(CART);
+  }
+
+  @Test
+  void a_lost_partition_does_not_hide_the_index_of_the_others() throws StoreException {
+    store(a, CART, indexed(1, "open"));
+    store(a, id(2), indexed(2, "open"));
+
+    partitions.lose(it -> it == Keys.partition(CART));
+
+    assertThat(a.store.due(TYPES, Due.START, 9, 9)).containsExactly(new Due(2, id(2).value()));
+    assertThat(a.store.labelled("open", "", 9)).containsExactly(id(2));
+  }
+
+  /** Large enough that a write sends only the ranges that differ. */
+  private static ByteString indexed(long dueMillis, String label) {
+    var state = Optional.of(ByteString.copyFromUtf8("x".repeat(1_000)));
+    return new RowBytes(dueMillis, List.of(label), 1, ByteString.EMPTY, ByteString.EMPTY, state)
+        .encode();
+  }
+
+  private static void store(StoreUser user, ProcessName worker, ByteString row) {
+    Change next = user.change(worker, Kind.PUT, "");
+    var put =
+        new Change(
+            next.lease(), worker, Kind.PUT, next.base(), row, List.of(), next.before(), false);
+    assertThat(user.commit(put)).isEqualTo(Result.COMMITTED);
   }
 
   @Test
@@ -272,6 +361,8 @@ class MemoryStoreTest {
     user.write(JOB, "job");
     user.write(id(2), "two");
     user.delete(id(2));
+    store(user, id(3), indexed(1, "old"));
+    store(user, id(3), indexed(2, "new"));
     backup.apply(sent);
     sent.clear();
 
@@ -281,6 +372,7 @@ class MemoryStoreTest {
     assertThat(sent.stream().mapToInt(MemoryFact::getSerializedSize).sum()).isLessThan(200);
     assertThat(backup.snapshot()).isEqualTo(primary.snapshot());
     assertThat(backup.bytes()).isEqualTo(primary.bytes());
+    assertThat(backup.index.due(TYPES, Due.START, 9, 9)).containsExactly(new Due(2, id(3).value()));
   }
 
   @Test

@@ -1,4 +1,4 @@
-package orders;
+package auctions;
 
 import io.roster.worker.RosterModule;
 import org.springframework.boot.SpringApplication;
@@ -7,15 +7,15 @@ import org.springframework.context.annotation.Bean;
 
 // @start region=application
 @SpringBootApplication
-public class OrdersApplication {
+public class AuctionsApplication {
 
   public static void main(String[] args) {
-    SpringApplication.run(OrdersApplication.class, args);
+    SpringApplication.run(AuctionsApplication.class, args);
   }
 
   @Bean
-  RosterModule orders() {
-    return Order.TYPE;
+  RosterModule auctionHouse() {
+    return context -> context.worker(Wallet.TYPE).worker(Auction.TYPE);
   }
 }
 // @end

@@ -1,0 +1,80 @@
+package io.roster.bench.store;
+
+import io.roster.bench.load.BenchStore;
+import io.roster.bench.load.LoadCluster;
+import io.roster.bench.load.Rig;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The measurements on one cluster of {@link OnceNode}s. It starts when the first is needed. */
+final class OnceCluster implements AutoCloseable {
+  private static final List<String> KINDS = List.of("plain", "once", "transfers");
+  private static final int ROUNDS = 3;
+
+  /** Per second. */
+  record Rates(double plain, double once, double transfers) {}
+
+  final Once<Rates> rates = new Once<>(this::measureRates);
+
+  private final Rig rig;
+  private final Once<LoadCluster> started = new Once<>(this::start);
+  private BenchStore.@Nullable Space space;
+  private @Nullable LoadCluster opened;
+
+  OnceCluster(Rig rig) {
+    this.rig = rig;
+  }
+
+  private LoadCluster start() throws Exception {
+    space = rig.store().newSpace();
+    opened = new LoadCluster(rig, "once", OnceNode.class, space);
+    opened.start();
+    return opened;
+  }
+
+  /** The kinds take turns, so that a change of the machine's speed affects all of them. */
+  private Rates measureRates() throws Exception {
+    var cluster = started.get();
+    Duration round = rig.plan().round();
+    var step =
+        KINDS.stream()
+            .flatMap(kind -> Stream.of(kind + "-alone " + round.dividedBy(2), kind + " " + round))
+            .toList();
+    cluster.warmUp("transfers/s", step, rig.plan().warmUp());
+    var figures = new double[KINDS.size()][ROUNDS];
+    for (int turn = 0; turn < ROUNDS; turn++) {
+      for (int kind = 0; kind < KINDS.size(); kind++) {
+        figures[kind][turn] = cluster.first().ask(KINDS.get(kind) + " " + round);
+      }
+    }
+    Arrays.stream(figures).forEach(Arrays::sort);
+    return new Rates(figures[0][ROUNDS / 2], figures[1][ROUNDS / 2], figures[2][ROUNDS / 2]);
+  }
+
+  /** The lateness of the last of many timers with the same due time. */
+  double burstSeconds() throws Exception {
+    var cluster = started.get();
+    String request = "burst " + rig.plan().callers() * 10;
+    if (rig.plan().warmUp().isPositive()) {
+      cluster.warmUp("ms for the last timer", request, rig.plan().warmUp().dividedBy(2));
+    }
+    return cluster.first().ask(request) / 1e3;
+  }
+
+  double singleP99Millis() throws Exception {
+    return started.get().first().ask("singles " + rig.plan().callers() / 5);
+  }
+
+  @Override
+  public void close() throws SQLException {
+    try (var _ = space;
+        var _ = opened) {
+      space = null;
+      opened = null;
+    }
+  }
+}

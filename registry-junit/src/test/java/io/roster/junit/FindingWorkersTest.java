@@ -1,0 +1,166 @@
+package io.roster.junit;
+
+import static io.roster.junit.Scripted.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.junit.Scripted.Message;
+import io.roster.node.RosterNode;
+import io.roster.node.groups.Topics;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What the store knows of idle ids: their names, tags, topics and expiry. */
+class FindingWorkersTest {
+
+  private final Scripted words = new Scripted();
+
+  @Test
+  void ids_are_found_by_prefix_in_pages_and_nothing_starts() {
+    var type = words.perId.withExactlyOnce();
+    try (var cluster = TestCluster.start(2, type)) {
+      List.of("a", "b", "b%", "b/1", "b/2", "b/3", "c")
+          .forEach(id -> words.write(cluster.worker(type, id), "x"));
+      cluster.advance(Duration.ofMinutes(3));
+      words.write(cluster.worker(type, "b/2"), "its remains are no id");
+      var _ = cluster.node().fleet().stop(type.nameOf("b/2"));
+      cluster.settle();
+      RosterNode node = cluster.node();
+
+      assertThat(node.ids(type, "", "", 100)).containsExactly("a", "b", "b%", "b/1", "b/3", "c");
+      assertThat(node.ids(type, "b", "", 2)).containsExactly("b", "b%");
+      assertThat(node.ids(type, "b", "b%", 2)).containsExactly("b/1", "b/3");
+      assertThat(node.ids(type, "b", "b/3", 2)).isEmpty();
+      assertThat(node.ids(type, "b%", "", 9)).containsExactly("b%");
+      assertThat(Stream.of("a", "b/2", "d").map(id -> node.exists(type, id)))
+          .containsExactly(true, false, false);
+      assertThat(node.names().names()).isEmpty();
+      assertThatThrownBy(() -> node.ids(type, "", "", 0)).hasMessageContaining("1 to 10000");
+      assertThatThrownBy(() -> node.ids(type, "\0", "", 1))
+          .hasMessageContaining("control characters");
+    }
+  }
+
+  @Test
+  void tags_commit_with_the_state() {
+    var type = words.perId.withTags(state -> state);
+    try (var cluster = TestCluster.start(2, type)) {
+      List.of("1", "2", "3").forEach(id -> words.write(cluster.worker(type, id), "open"));
+      cluster.worker(type, "2").cast(new Scripted.Adopt(List.of("closed")));
+      var tooLong =
+          words.call(cluster.worker(type, "3"), turn -> turn.words().add("x".repeat(256)));
+      cluster.advance(Duration.ofMinutes(3));
+      RosterNode node = cluster.node();
+
+      assertThat(failureOf(tooLong)).asString().contains("expected a tag of 1 to 255 bytes");
+      assertThat(node.idsTagged(type, "open", "", 10)).containsExactly("1", "3");
+      assertThat(node.idsTagged(type, "open", "1", 10)).containsExactly("3");
+      assertThat(node.idsTagged(type, "closed", "", 10)).containsExactly("2");
+      assertThat(node.names().names()).isEmpty();
+      assertThat(words.read(cluster.worker(type, "3"))).containsExactly("open");
+
+      var _ = node.fleet().stop(type.nameOf("1"));
+      cluster.settle();
+      assertThat(node.idsTagged(type, "open", "", 10)).containsExactly("3");
+    }
+  }
+
+  @Test
+  void a_publication_wakes_the_workers_whose_state_has_the_topic() {
+    var type = words.perId.withTopics(state -> state.contains("on") ? List.of("news") : List.of());
+    try (var cluster = TestCluster.start(3, type)) {
+      words.write(cluster.worker(type, "1"), "on");
+      words.write(cluster.worker(type, "2"), "off");
+      cluster.advance(Duration.ofMinutes(3));
+
+      Topics topics = cluster.node().topics();
+      for (Message it : List.of(new Scripted.Adopt(List.of("left")), words.add("late"))) {
+        var _ = topics.publish("news", it);
+      }
+      cluster.settle();
+
+      assertThat(Rows.runs(cluster, type.nameOf("2"))).isFalse();
+      assertThat(words.read(cluster.worker(type, "1"))).containsExactly("left");
+    }
+  }
+
+  @Test
+  void publications_reach_every_page_of_subscribers_in_order() {
+    var type = words.perId.withTopics(_ -> List.of("news"));
+    List<String> ids = IntStream.range(0, 25).mapToObj(String::valueOf).toList();
+    List<String> news = IntStream.range(0, 1_000).mapToObj(String::valueOf).toList();
+    try (var cluster = TestCluster.start(2, type)) {
+      ids.forEach(id -> words.read(cluster.worker(type, id)));
+
+      cluster
+          .worker(type, "0")
+          .cast(
+              words.tell(turn -> news.forEach(it -> turn.worker().publish("news", words.add(it)))));
+
+      for (String id : ids) {
+        await()
+            .atMost(Scripted.TIMEOUT)
+            .until(() -> words.read(cluster.worker(type, id)).size() >= news.size());
+        assertThat(words.read(cluster.worker(type, id))).isEqualTo(news);
+      }
+    }
+  }
+
+  @Test
+  void an_unused_id_expires_unless_it_is_read_or_has_a_timer() throws Exception {
+    var type = words.perId.withExpiry(Duration.ofDays(10));
+    try (var cluster = TestCluster.start(2, type)) {
+      List.of("unused", "read").forEach(id -> words.write(cluster.worker(type, id), "x"));
+      cluster
+          .worker(type, "timer")
+          .cast(
+              words.tell(turn -> turn.worker().schedule("k", Duration.ofDays(15), words.add("x"))));
+      cluster.advance(Duration.ofDays(9));
+      var _ = words.read(cluster.worker(type, "read"));
+      assertThat(cluster.node().ids(type, "", "", 9)).hasSize(3);
+
+      cluster.advance(Duration.ofDays(3));
+      assertThat(cluster.node().ids(type, "", "", 9)).containsExactly("read", "timer");
+      assertThat(Rows.find(cluster, type.nameOf("unused"))).isEmpty();
+
+      cluster.advance(Duration.ofDays(15));
+      assertThat(cluster.node().ids(type, "", "", 9)).isEmpty();
+    }
+  }
+
+  @Test
+  void a_running_id_expires_too_and_then_begins_again() {
+    var type = words.perId.withExpiry(Duration.ofSeconds(10));
+    try (var cluster = TestCluster.start(1, type)) {
+      words.write(cluster.worker(type, "1"), "x");
+
+      cluster.advance(Duration.ofSeconds(12));
+
+      assertThat(cluster.node().exists(type, "1")).isFalse();
+      assertThat(words.read(cluster.worker(type, "1"))).isEmpty();
+    }
+  }
+
+  @Test
+  void an_id_that_was_only_read_is_not_stored() throws Exception {
+    var type = words.perId.withStoreOnChange().withExactlyOnce();
+    try (var cluster = TestCluster.start(2, type)) {
+      var _ = words.read(cluster.worker(type, "read"));
+      cluster.worker(type, "cast").cast(words.tell(_ -> {}));
+      var _ = words.read(cluster.worker(type, "key").withKey("k"));
+      var _ = words.read(cluster.worker(type, "written"));
+      words.write(cluster.worker(type, "written"), "x");
+      var _ = cluster.addNode();
+      cluster.advance(Duration.ofMinutes(3));
+
+      assertThat(cluster.node().ids(type, "", "", 9)).containsExactly("written");
+      assertThat(Rows.find(cluster, type.nameOf("read"))).isEmpty();
+      assertThat(Rows.find(cluster, type.nameOf("cast"))).isEmpty();
+      assertThat(words.read(cluster.worker(type, "written"))).containsExactly("x");
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.roster.junit;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.LoggerFactory;
+
+/** Collects what the workers' engine logs. */
+final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+
+  private final Logger log = (Logger) LoggerFactory.getLogger("io.roster.node.fleet");
+  private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+
+  Warnings() {
+    start();
+    log.addAppender(this);
+  }
+
+  @Override
+  protected void append(ILoggingEvent event) {
+    lines.add(event.getFormattedMessage());
+  }
+
+  List<String> containing(String text) {
+    return lines.stream().filter(line -> line.contains(text)).toList();
+  }
+
+  @Override
+  public void close() {
+    log.detachAppender(this);
+  }
+}

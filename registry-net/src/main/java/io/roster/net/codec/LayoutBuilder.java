@@ -1,0 +1,118 @@
+package io.roster.net.codec;
+
+import static java.util.Comparator.comparingInt;
+
+import io.roster.net.codec.StateLayout.Content;
+import io.roster.net.codec.StateLayout.Definition;
+import io.roster.net.codec.StateLayout.Kind;
+import io.roster.net.codec.StateLayout.Member;
+import io.roster.net.codec.StateLayout.Presence;
+import io.roster.net.codec.StateLayout.Reference;
+import io.roster.net.codec.StateLayout.Target;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Derives a layout from a codec. It visits components by number and variants by name, so the result
+ * does not depend on the compiler or the JVM.
+ */
+final class LayoutBuilder {
+
+  private final Map<Object, Reference> references = new HashMap<>();
+
+  /** The definitions that have a reference but are not built yet, in order of their index. */
+  private final Queue<Supplier<Definition>> pending = new ArrayDeque<>();
+
+  private LayoutBuilder() {}
+
+  static StateLayout layoutOf(MessageBody body) {
+    var builder = new LayoutBuilder();
+    Target root = builder.target(body);
+    var definitions = new ArrayList<Definition>();
+    while (!builder.pending.isEmpty()) {
+      definitions.add(builder.pending.remove().get());
+    }
+    return new StateLayout(root, definitions);
+  }
+
+  private Target target(ValueCodec codec) {
+    BuiltInType builtIn = BuiltInType.of(codec);
+    if (builtIn != null) {
+      return builtIn;
+    }
+    return switch (codec) {
+      case ConvertedCodec converted -> target(converted.form());
+      case RecordCodec record -> define(record, () -> record(record));
+      case SealedCodec sealed -> define(sealed, () -> sealed(sealed));
+      case EnumCodec constants -> define(constants.type(), () -> constants(constants.type()));
+      case WrapperCodec wrapper -> define(wrapper, () -> tuple(wrapper.shape()));
+      case ArrayCodec array -> define(array, () -> tuple(array.shape()));
+      default -> throw new IllegalStateException("expected a codec with a layout, got: " + codec);
+    };
+  }
+
+  private Reference define(Object key, Supplier<Definition> definition) {
+    Reference reference = references.get(key);
+    if (reference == null) {
+      reference = new Reference(references.size());
+      references.put(key, reference);
+      pending.add(definition);
+    }
+    return reference;
+  }
+
+  private Definition record(RecordCodec codec) {
+    List<Member> members =
+        codec.components().stream()
+            .sorted(comparingInt(component -> component.slot().number))
+            .map(it -> Member.named(it.slot().number, it.name(), content(it.slot().shape)))
+            .toList();
+    boolean hasGaps = !members.isEmpty() && members.getLast().number() != members.size();
+    return new Definition(
+        hasGaps ? Kind.NUMBERED_RECORD : Kind.RECORD, codec.type().getSimpleName(), members);
+  }
+
+  private Definition sealed(SealedCodec codec) {
+    var members = new ArrayList<Member>();
+    for (SealedCodec.Variant variant : codec.variantsByName()) {
+      var content = Content.once(target(variant.codec()));
+      members.add(Member.named(members.size() + 1, variant.name(), content));
+    }
+    return new Definition(Kind.SEALED, codec.type().getSimpleName(), members);
+  }
+
+  private static Definition constants(Class<?> type) {
+    var members = new ArrayList<Member>();
+    for (Object constant : type.getEnumConstants()) {
+      members.add(Member.named(members.size() + 1, ((Enum<?>) constant).name(), Content.NONE));
+    }
+    return new Definition(Kind.ENUM, type.getSimpleName(), members);
+  }
+
+  private Definition tuple(Shape... fields) {
+    return Definition.tuple(Stream.of(fields).map(this::content).toList());
+  }
+
+  private Content content(Shape shape) {
+    return switch (shape) {
+      case Shape.Single(ValueCodec codec) when codec.absent().isPresent() ->
+          new Content(Presence.UNLESS_DEFAULT, target(codec));
+      case Shape.Single(ValueCodec codec) -> Content.once(target(codec));
+      case Shape.AtMostOne(ValueCodec codec) -> Content.once(target(codec));
+      case CollectionShape collection -> new Content(Presence.REPEATED, element(collection));
+    };
+  }
+
+  private Target element(CollectionShape collection) {
+    Slots entry = collection.entry();
+    return entry == null
+        ? target(collection.keys())
+        : define(entry, () -> tuple(entry.get(0).shape, entry.get(1).shape));
+  }
+}

@@ -1,0 +1,49 @@
+package io.roster.net.codec;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.ByteString;
+import io.roster.net.codec.CodecException.Kind;
+import java.io.IOException;
+
+/** The layout of one type, and the other layouts that it has accepted. Thread-safe. */
+final class LayoutCheck {
+
+  static final int ACCEPTED_MAX = 64;
+
+  private final String where;
+  private final StateLayout layout;
+  private final ByteString bytes;
+  private final Cache<ByteString, Boolean> accepted =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(ACCEPTED_MAX).build();
+
+  LayoutCheck(String where, MessageBody body) {
+    this.where = where;
+    layout = LayoutBuilder.layoutOf(body);
+    bytes = LayoutFormat.write(layout);
+  }
+
+  ByteString bytes() {
+    return bytes;
+  }
+
+  void requireReadable(ByteString stored) throws CodecException {
+    if (stored.equals(bytes) || remembers(stored)) {
+      return;
+    }
+    try {
+      LayoutComparison.requireReadable(where, LayoutFormat.read(stored), layout);
+    } catch (IOException e) {
+      throw new CodecException(
+          Kind.MALFORMED,
+          where + ": the stored layout is damaged or from a later release: " + e.getMessage(),
+          e);
+    }
+    // A copy, because a substring would keep the whole row in memory.
+    accepted.put(ByteString.copyFrom(stored.asReadOnlyByteBuffer()), true);
+  }
+
+  boolean remembers(ByteString stored) {
+    return accepted.getIfPresent(stored) != null;
+  }
+}

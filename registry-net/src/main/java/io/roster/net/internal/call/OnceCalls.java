@@ -1,0 +1,204 @@
+package io.roster.net.internal.call;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.collect.Comparators;
+import io.roster.core.identity.Alias;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.codec.LocalCodec;
+import io.roster.net.internal.mail.OnceCall;
+import io.roster.worker.WorkerRef;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Numbers the exactly-once calls of one node or client, and decides on repeats. Thread-safe. */
+public final class OnceCalls {
+
+  /** Part of the refusal of a node on the wrong side of a split. A client tries another node. */
+  public static final String CUT_OFF = "is cut off from the nodes that run the workers";
+
+  /** The start of a client's failure if it cannot get the reply. A repeat would not help. */
+  private static final String UNREADABLE = "the call ran, but its reply cannot be";
+
+  private static final long PAUSE_MILLIS = 5;
+  private static final long PAUSE_MILLIS_MAX = 200;
+
+  private final long id = new SecureRandom().nextLong();
+  private final AtomicLong numbers = new AtomicLong();
+
+  /** By worker. A set is guarded by its entry in the map. */
+  private final Map<String, NavigableSet<Long>> pending = new ConcurrentHashMap<>();
+
+  private final ProcessSystem system;
+  private final MessageTypes types;
+  private final LocalCodec<?> local;
+  private final InstantSource clock;
+  private final boolean isClient;
+  private volatile boolean isClosed;
+
+  public OnceCalls(
+      ProcessSystem system, MessageTypes types, InstantSource clock, boolean isClient) {
+    this.system = system;
+    this.types = types;
+    this.clock = clock;
+    this.isClient = isClient;
+    local = types.unwrap(LocalCodec.class);
+  }
+
+  /** A reference whose calls are repeated through {@code plain}, which must take any message. */
+  public <M> WorkerRef<M> wrap(WorkerRef<Object> plain) {
+    return new OnceRef<>(plain, this, "");
+  }
+
+  /** Ends all repeats. */
+  public void close() {
+    isClosed = true;
+  }
+
+  /** One call with all its attempts, of which one at a time runs. */
+  final class Series<R> {
+    private final String worker;
+    private final String key;
+    private final Function<ReplyTo<R>, ?> build;
+    private final Duration timeout;
+    private final long startNanos = System.nanoTime();
+    private final long deadlineMillis;
+
+    private long number;
+    private long floor;
+    private List<Long> open = List.of();
+    private @Nullable OnceCall first;
+    private int repeats;
+    private boolean mayHaveRun;
+
+    Series(String worker, String key, Function<ReplyTo<R>, ?> build, Duration timeout) {
+      this.worker = worker;
+      this.key = key;
+      this.build = build;
+      this.timeout = Comparators.max(Duration.ZERO, timeout);
+      deadlineMillis = clock.millis() + Comparators.min(this.timeout, OnceCall.SPAN_MAX).toMillis();
+      pending.compute(worker, (_, others) -> join(others == null ? new TreeSet<>() : others));
+    }
+
+    /** The number is taken in here, so that no floor passes a call that has yet to join. */
+    private NavigableSet<Long> join(NavigableSet<Long> others) {
+      number = numbers.incrementAndGet();
+      floor = number;
+      if (!others.isEmpty()) {
+        open = List.copyOf(others.stream().limit(OnceCall.OPEN_MAX).toList());
+        floor = requireNonNullElse(others.higher(open.getLast()), number);
+      }
+      others.add(number);
+      return others;
+    }
+
+    /** The worker may forget the call from now on. */
+    void end() {
+      pending.computeIfPresent(
+          worker, (_, all) -> all.remove(number) && all.isEmpty() ? null : all);
+    }
+
+    Duration rest() {
+      return timeout.minusNanos(System.nanoTime() - startNanos);
+    }
+
+    Duration pause() {
+      return Duration.ofMillis(Math.min(PAUSE_MILLIS << Math.min(repeats, 10), PAUSE_MILLIS_MAX));
+    }
+
+    /** The worker sees a reply only if it goes to an alias. */
+    OnceCall attempt(ReplyTo<?> handle) {
+      Alias alias = handle.alias();
+      OnceCall original = first;
+      Object body =
+          original == null
+              ? local.isolate(build.apply(ReplyTo.of(system, alias)))
+              : readdress(original, alias);
+      var call =
+          new OnceCall(
+              id,
+              number,
+              floor,
+              open,
+              deadlineMillis,
+              original != null,
+              key,
+              body,
+              ReplyTo.of(system, alias));
+      first = original == null ? call : original;
+      return call;
+    }
+
+    private Object readdress(OnceCall original, Alias next) {
+      Alias before = original.replyTo().alias();
+      try {
+        Encoded encoded = types.encode(original.body());
+        return types.decode(
+            encoded.type(),
+            encoded.value(),
+            to -> ReplyTo.of(system, to.equals(before) ? next : to));
+      } catch (CodecException _) {
+        return build.apply(ReplyTo.of(system, next)); // it can only reach a worker of this node
+      }
+    }
+
+    /** The result of the call, or empty if it is repeated. */
+    Optional<CallResult<R>> judge(CallResult<R> result) {
+      if (result instanceof CallResult.Replied<?>(OnceCall.Failed(boolean hasRun, String detail))) {
+        return hasRun
+            ? Optional.of(
+                CallResult.failed(new CallFailure.ServerDown(null, new ExitReason.Crashed(detail))))
+            : judge(CallResult.failed(new CallFailure.NotSent(detail)));
+      }
+      if (!(result instanceof CallResult.Failed<R>(CallFailure failure))) {
+        return Optional.of(result);
+      }
+      mayHaveRun |= !failure.certainlyNotRun();
+      repeats++;
+      boolean hasTime =
+          rest().compareTo(pause()) > 0
+              && System.nanoTime() - startNanos < OnceCall.SPAN_MAX.toNanos();
+      return hasTime && !isClosed && isWorthRepeating(failure)
+          ? Optional.empty()
+          : Optional.of(giveUp(failure));
+    }
+
+    private boolean isWorthRepeating(CallFailure failure) {
+      return switch (failure) {
+        case CallFailure.ServerDown(_, ExitReason.StateUnreachable _), CallFailure.Overloaded _ ->
+            mayHaveRun;
+        case CallFailure.ServerDown _, CallFailure.ConnectionLost _ -> true;
+        case CallFailure.Unknown(String why) -> !why.startsWith(UNREADABLE);
+        case CallFailure.NotSent(String why) -> mayHaveRun || (isClient && why.contains(CUT_OFF));
+        default -> false;
+      };
+    }
+
+    CallResult<R> giveUp(CallFailure failure) {
+      return CallResult.failed(
+          switch (failure) {
+            case CallFailure.TimedOut _ -> new CallFailure.TimedOut(timeout);
+            case CallFailure _ when mayHaveRun && failure.certainlyNotRun() ->
+                new CallFailure.Unknown("an earlier attempt may have run; the last got " + failure);
+            default -> failure;
+          });
+    }
+  }
+}

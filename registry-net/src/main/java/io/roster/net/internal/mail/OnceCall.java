@@ -1,0 +1,46 @@
+package io.roster.net.internal.mail;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.roster.core.server.ReplyTo;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * One attempt of a call that a worker applies once.
+ *
+ * @param caller a random id of the node or client
+ * @param floor the caller's earlier calls to this worker are over, except for those in {@code open}
+ * @param deadlineMillis by the caller's clock, since 1970
+ * @param key empty if the caller has given none
+ * @param replyTo comes last, because the last handle in a message counts as its caller's
+ */
+public record OnceCall(
+    long caller,
+    long number,
+    long floor,
+    List<Long> open,
+    long deadlineMillis,
+    boolean isRepeat,
+    String key,
+    Object body,
+    ReplyTo<Object> replyTo) {
+
+  /** A call is not repeated for longer, whatever its timeout. */
+  public static final Duration SPAN_MAX = Duration.ofDays(1);
+
+  public static final int OPEN_MAX = 16;
+  public static final int KEY_CHARS_MAX = 255;
+
+  /** A client can send anything, and most of this is stored. */
+  public OnceCall {
+    checkArgument(
+        open.size() <= OPEN_MAX && key.length() <= KEY_CHARS_MAX,
+        "expected at most %s open calls and a key of at most %s characters",
+        OPEN_MAX,
+        KEY_CHARS_MAX);
+  }
+
+  /** Takes the place of a reply. Unlike an exit of the worker's process, it ends the repeats. */
+  public record Failed(boolean hasRun, String detail) {}
+}

@@ -1,0 +1,139 @@
+package io.roster.node.fleet.internal;
+
+import com.google.common.util.concurrent.RateLimiter;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.Signal;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.MailMessage.Answer;
+import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.worker.WorkerType;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries {@link MailMessage}s to workers, and has what the mail of all workers shares.
+ * Thread-safe.
+ */
+final class PostOffice {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PostOffice.class);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** A worker that is slow to start holds up a scan or a publication for so long. */
+  private static final Duration POKE_TIMEOUT = Duration.ofSeconds(2);
+
+  private final ShardHost host;
+  private final SecureRandom random = new SecureRandom();
+  private final Set<String> advised = ConcurrentHashMap.newKeySet();
+  private final RateLimiter warnings = RateLimiter.create(0.1);
+
+  PostOffice(ShardHost host) {
+    this.host = host;
+  }
+
+  long random() {
+    return random.nextLong();
+  }
+
+  private Parcels.Address addressOf(Addressee to) {
+    var name = new ProcessName(to.worker());
+    return to.declaredType().isEmpty()
+        ? addressOfId(name)
+        : new Parcels.Address(ShardId.declared(name), name, to.declaredType());
+  }
+
+  Parcels.Address addressOfId(ProcessName name) {
+    String type = name.value().substring(0, name.value().indexOf('/'));
+    return new Parcels.Address(host.addresses.shardOf(type, name), name, "");
+  }
+
+  /** {@code done} runs once, and must not block. */
+  void call(
+      Addressee to, Function<ReplyTo<Answer>, ? extends MailMessage> build, Consumer<Answer> done) {
+    call(addressOf(to), build, TIMEOUT, done);
+  }
+
+  private void call(
+      Parcels.Address to,
+      Function<ReplyTo<Answer>, ? extends MailMessage> build,
+      Duration timeout,
+      Consumer<Answer> done) {
+    ProcessSystem system = host.runtime.system;
+    Request request = Request.of(system).expiringAfter(timeout);
+    request.whenDone(
+        outcome ->
+            done.accept(
+                switch (CallResult.of(outcome)) {
+                  case CallResult.Replied<?>(Answer answer) -> answer;
+                  case CallResult.Failed<?>(CallFailure.NoSuchName _) -> Answer.MISSING;
+                  default -> Answer.BUSY;
+                }));
+    host.parcels.call(to, Parcel.Kind.MESSAGE, request, build.apply(ReplyTo.of(system, request)));
+  }
+
+  void cast(Addressee to, MailMessage message) {
+    cast(addressOf(to), message);
+  }
+
+  void cast(Parcels.Address to, MailMessage message) {
+    host.parcels
+        .cast(to, new Signal.Message(message))
+        .ifPresent(it -> host.parcels.warn(to.worker(), it));
+  }
+
+  /** Starts stored ids. {@code done} runs on the part, when each has caught up or has failed to. */
+  void poke(List<Parcels.Address> ids, Runnable done) {
+    var left = new AtomicInteger(ids.size() + 1);
+    Runnable arrive =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            host.execute(done);
+          }
+        };
+    ids.forEach(id -> call(id, MailMessage.Poke::new, POKE_TIMEOUT, _ -> arrive.run()));
+    arrive.run();
+  }
+
+  void onStuck(ProcessName sender, Addressee to) {
+    if (warnings.tryAcquire()) {
+      LOG.warn(
+          "worker {}: {} does not take its reliable sends; they stay stored", sender, to.worker());
+    }
+  }
+
+  /** Warns once for each type. */
+  void onFleetingTimer(WorkerType<?, ?, ?> type) {
+    advise(type, "a timer", "WorkerContext.schedule sets one");
+  }
+
+  /** Warns once for each type. */
+  void onFleetingSubscription(WorkerType<?, ?, ?> type) {
+    advise(type, "a subscription", "WorkerType.withTopics makes one");
+  }
+
+  private void advise(WorkerType<?, ?, ?> type, String what, String durable) {
+    if (advised.add(type.alias() + what)) {
+      LOG.warn(
+          "{}: {} ends when its worker is passivated; {} that wakes the worker",
+          type,
+          what,
+          durable);
+    }
+  }
+}

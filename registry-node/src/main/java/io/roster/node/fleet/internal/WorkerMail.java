@@ -1,0 +1,320 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.Signal;
+import io.roster.core.time.Timers;
+import io.roster.net.codec.CodecException;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.MailMessage.Answer;
+import io.roster.net.internal.mail.MailMessage.Post;
+import io.roster.net.internal.mail.MailMessage.Release;
+import io.roster.net.internal.mail.OnceCall;
+import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.DeadLetter;
+import io.roster.node.fleet.internal.mail.Labels;
+import io.roster.node.fleet.internal.mail.Mail;
+import io.roster.node.fleet.internal.mail.MailDesk;
+import io.roster.worker.internal.Traits;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a worker's {@link MailDesk} to its process, its output and the clock. Confined to the
+ * process.
+ */
+final class WorkerMail implements MailDesk.Host {
+
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerMail.class);
+
+  /** Timers do not follow a change of the wall clock, so an alarm looks at it again. */
+  private static final long ALARM_MILLIS_MAX = Duration.ofHours(1).toMillis();
+
+  private static final long POLL_MILLIS = 500;
+
+  /** A task for the worker's process. */
+  record Chore(Runnable task) {}
+
+  /** Stands for the message of a durable timer, or of a dead letter to retry. */
+  record Due(Packed message) {}
+
+  /** What becomes of a message. */
+  enum Verdict {
+    /** The server handles it. */
+    RUN,
+    /** It has had an effect that waits for the store. */
+    ANSWERED,
+    /** It needs no write. */
+    NOTED
+  }
+
+  final MailDesk desk = new MailDesk(this);
+  private final ServerHost<?, ?, ?> worker;
+
+  private volatile Timers.@Nullable Scheduled alarm;
+
+  /** The time that the alarm is set for; zero if there is none. */
+  private long alarmMillis;
+
+  private boolean hasRung;
+  private boolean needsWrite;
+  private boolean isPolling;
+
+  WorkerMail(ServerHost<?, ?, ?> worker) {
+    this.worker = worker;
+  }
+
+  /** Whether the item is for the desk before it is for the server. */
+  static boolean isMail(Object item) {
+    return item instanceof Signal.Message message
+        && (message.body() instanceof OnceCall || message.body() instanceof MailMessage);
+  }
+
+  // Steps
+
+  /** Whether the worker should take a step although it has no message. */
+  boolean hasWork() {
+    if (!hasRung && !needsWrite && !desk.hasSends()) {
+      return false;
+    }
+    if (worker.isFrozen()) {
+      poll();
+      return false;
+    }
+    return true;
+  }
+
+  /** Makes the process look at its work again soon. */
+  void poll() {
+    if (!isPolling) {
+      isPolling = true;
+      later(POLL_MILLIS, false, () -> isPolling = false);
+    }
+  }
+
+  void storeSoon() {
+    needsWrite = true;
+  }
+
+  /** At most one for each alarm, so that overdue timers take turns with the mailbox. */
+  Signal.@Nullable Message takeDue() {
+    if (!hasRung || worker.isFrozen()) {
+      return null;
+    }
+    hasRung = false;
+    return desk.takeDue().map(it -> new Signal.Message(new Due(it))).orElse(null);
+  }
+
+  /** Whether a step without a message has something to store or to send. */
+  boolean takeChores() {
+    boolean isDue = (needsWrite || desk.hasSends()) && !worker.isFrozen();
+    needsWrite &= !isDue;
+    return isDue;
+  }
+
+  /** Takes a message for which {@link #isMail} holds. */
+  @SuppressWarnings("ReferenceEquality")
+  Verdict admit(Object body) {
+    boolean isFrozen = worker.isFrozen();
+    switch (body) {
+      case OnceCall call -> {
+        Mail before = desk.mail();
+        if (desk.admit(call, worker.row.isDeleted)) {
+          return Verdict.RUN;
+        }
+        if (isFrozen && desk.mail() != before) {
+          desk.restore(before);
+          answer(call.replyTo().alias(), new OnceCall.Failed(true, "the cluster is frozen"));
+        }
+      }
+      case Post post when isFrozen -> answer(post.replyTo().alias(), Answer.BUSY);
+      case Post post -> {
+        return desk.admit(post) ? Verdict.RUN : Verdict.ANSWERED;
+      }
+      case MailMessage.Notice notice -> {
+        return worker.row.hasLabel(Labels.topic(notice.topic())) ? Verdict.RUN : Verdict.NOTED;
+      }
+      case Release release when !isFrozen -> {
+        desk.onRelease(release);
+        return Verdict.NOTED;
+      }
+      case MailMessage.Decision it when isFrozen -> answer(it.replyTo().alias(), Answer.BUSY);
+      case MailMessage.Decision decision -> desk.onDecision(decision);
+      case MailMessage.Poke poke -> {
+        hasRung = true;
+        answer(poke.replyTo().alias(), Answer.DONE);
+      }
+      default -> {
+        return Verdict.NOTED;
+      }
+    }
+    return Verdict.ANSWERED;
+  }
+
+  /** The message as the server gets it. */
+  Object open(Object item) throws CodecException {
+    MessageCodec codec = worker.fleet.ports.messages();
+    return switch (item instanceof Signal.Message message ? message.body() : item) {
+      case OnceCall call -> new Signal.Message(call.body());
+      case Post post -> new Signal.Message(codec.unpack(post.message()));
+      case MailMessage.Notice notice -> new Signal.Message(codec.unpack(notice.message()));
+      case Due due -> new Signal.Message(codec.unpack(due.message()));
+      default -> item;
+    };
+  }
+
+  /** Ends a step that waits for a write. */
+  void send() {
+    if (!worker.isFrozen()) {
+      desk.send();
+    }
+  }
+
+  // Time
+
+  /** Sets the alarm after a step. */
+  void setAlarm() {
+    long due = desk.handlerMillis();
+    long end = due == 0 ? desk.mail().endMillis(worker.row.isDeleted) : 0;
+    if ((due == 0 && end == 0) || hasRung) {
+      return;
+    }
+    long now = nowMillis();
+    long next = due != 0 ? due : end;
+    if ((due == 0 && end <= now) || (alarmMillis != 0 && alarmMillis <= next)) {
+      return;
+    }
+    cancelAlarm();
+    alarmMillis = Math.max(1, Math.min(next, now + ALARM_MILLIS_MAX));
+    var ring = new Chore(this::ring);
+    if (next <= now) {
+      worker.send(ring);
+    } else {
+      alarm =
+          worker
+              .system
+              .timers()
+              .after(Duration.ofMillis(alarmMillis - now), () -> worker.send(ring));
+    }
+  }
+
+  private void ring() {
+    cancelAlarm();
+    alarmMillis = 0;
+    hasRung = true;
+  }
+
+  /** Thread-safe. */
+  void cancelAlarm() {
+    Timers.Scheduled set = alarm;
+    if (set != null) {
+      var _ = set.cancel();
+    }
+  }
+
+  /** Whether the next scan would start the worker again. */
+  boolean isDueSoon() {
+    long due = desk.mail().dueMillis(worker.row.isDeleted);
+    return due != 0 && due <= nowMillis() + Alarms.AHEAD_MILLIS;
+  }
+
+  /** Whether the state has expired, or the row of a deleted worker may go. */
+  boolean hasEnded() {
+    long end = desk.mail().endMillis(worker.row.isDeleted);
+    return end != 0 && end <= nowMillis();
+  }
+
+  // The desk's surroundings
+
+  @Override
+  public String name() {
+    return worker.name.value();
+  }
+
+  @Override
+  public Traits<?> traits() {
+    return worker.type.traits();
+  }
+
+  @Override
+  public long nowMillis() {
+    return worker.fleet.ports.clock().millis();
+  }
+
+  @Override
+  public long random() {
+    return worker.office.random();
+  }
+
+  @Override
+  public Optional<Packed> pack(@Nullable Object reply) {
+    try {
+      return Optional.of(worker.fleet.ports.messages().pack(reply));
+    } catch (CodecException _) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // a local caller takes null
+  public void answer(Alias to, @Nullable Object reply) {
+    Object own = reply == null ? null : worker.fleet.ports.messages().isolate(reply);
+    Pid from = worker.pid();
+    worker.output.execute(
+        () -> SignalGateway.of(worker.system).deliver(from, to, new Signal.Message(own)));
+  }
+
+  @Override
+  public void replay(Alias to, Packed reply) {
+    try {
+      answer(to, worker.fleet.ports.messages().unpack(reply));
+    } catch (CodecException e) {
+      answer(
+          to,
+          new OnceCall.Failed(
+              true, "the call ran, but its reply cannot be read: " + e.getMessage()));
+    }
+  }
+
+  @Override
+  public void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done) {
+    worker.output.execute(
+        () -> worker.office.call(to, build, it -> worker.send(new Chore(() -> done.accept(it)))));
+  }
+
+  @Override
+  public void release(Addressee to, Release release) {
+    worker.output.execute(() -> worker.office.cast(to, release));
+  }
+
+  @Override
+  public void later(long millis, boolean isUsers, Runnable task) {
+    Timers timers = isUsers ? worker.system.timers() : worker.fleet.part.timers();
+    var _ = timers.after(Duration.ofMillis(millis), () -> worker.send(new Chore(task)));
+  }
+
+  @Override
+  public void onDeadLetter(DeadLetter letter) {
+    worker.output.execute(
+        () ->
+            LOG.warn(
+                "worker {}: keeps a message from {} as the dead letter {}: {}",
+                name(),
+                letter.source(),
+                letter.id(),
+                letter.reason()));
+  }
+
+  @Override
+  public void onStuck(Addressee to) {
+    worker.office.onStuck(worker.name, to);
+  }
+}

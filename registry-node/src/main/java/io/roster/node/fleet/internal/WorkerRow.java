@@ -1,0 +1,180 @@
+package io.roster.node.fleet.internal;
+
+import com.google.protobuf.ByteString;
+import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.mail.Labels;
+import io.roster.node.fleet.internal.mail.Mail;
+import io.roster.node.fleet.internal.mail.MailDesk;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.RowBytes;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins a worker's last good state, its labels and its mail into the row that is stored. Confined
+ * to the worker's process.
+ */
+@SuppressWarnings("ReferenceEquality") // what has not changed is the same instance
+final class WorkerRow<S> {
+
+  private static final Snapshot NO_STATE =
+      new StateSnapshot.Loaded(Row.NO_STATE, 1, ByteString.EMPTY);
+
+  private final ServerHost<S, ?, ?> worker;
+
+  /** Null until it is needed, because a node has many workers. */
+  private @Nullable WorkerMail mail;
+
+  private @Nullable RowSnapshot current;
+  private List<String> labels = List.of();
+
+  /** The last state that was found equal to the loaded one. Null once the row has changed. */
+  private @Nullable StateSnapshot asLoaded;
+
+  /** The initial state, for as long as it need not be stored. */
+  private @Nullable StateSnapshot blank;
+
+  /** The state that the labels were derived from. */
+  private @Nullable StateSnapshot labelled;
+
+  /** Whether only its mail is left. Its server does not run. */
+  boolean isDeleted;
+
+  WorkerRow(ServerHost<S, ?, ?> worker) {
+    this.worker = worker;
+  }
+
+  WorkerMail mail() {
+    if (mail == null) {
+      mail = new WorkerMail(worker);
+    }
+    return mail;
+  }
+
+  /** Null if the worker has had no use for it. */
+  @Nullable WorkerMail mailIfAny() {
+    return mail;
+  }
+
+  /** Returns the state. Throws {@link IllegalArgumentException} if the row is damaged. */
+  Optional<StateSnapshot> load(ByteString bytes) {
+    RowBytes row = RowBytes.decode(bytes);
+    if (!row.mail().isEmpty()) {
+      mail().desk.load(Mail.decode(row.mail()));
+    }
+    labels = List.copyOf(row.labels().stream().filter(it -> !it.equals(Labels.DEAD)).toList());
+    Optional<StateSnapshot> state = StateSnapshot.of(row);
+    asLoaded = state.orElse(null);
+    current = compose(asLoaded).storedAs(bytes);
+    return state;
+  }
+
+  boolean hasLabel(String label) {
+    return labels.contains(label);
+  }
+
+  /** The server has started, or has merged a state. */
+  void onStarted(boolean isNew) {
+    if (isNew && worker.type.traits().storesOnChange()) {
+      blank = worker.server.good();
+    }
+    if (mail != null && mail.desk.prepare(() -> true) != MailDesk.Change.NONE) {
+      mail.storeSoon();
+    }
+    commit(labelsNow(), isNew);
+  }
+
+  /**
+   * Completes a handler whose state the server has accepted.
+   *
+   * @param before the last good state before that handler
+   * @throws ChangeGate.Refused if its mail has no room now
+   */
+  void onHandled(@Nullable StateSnapshot before, boolean isStopping, ChangeGate gate) {
+    List<String> next = labelsNow();
+    if (mail != null) {
+      MailDesk desk = mail.desk;
+      MailDesk.Change change =
+          desk.prepare(() -> isStopping || worker.output.hasSeveralSends() || differsFrom(before));
+      Optional<String> refusal =
+          change == MailDesk.Change.NONE || gate == ChangeGate.OPEN
+              ? Optional.empty()
+              : gate.refuseChange(0, change == MailDesk.Change.GROWTH ? 1 : 0)
+                  .or(() -> desk.excess().map(why -> "worker " + worker.name + ": " + why));
+      if (refusal.isPresent()) {
+        throw new ChangeGate.Refused(refusal.get());
+      }
+    }
+    commit(next, true);
+  }
+
+  private boolean differsFrom(@Nullable StateSnapshot other) {
+    StateSnapshot state = worker.server.good();
+    return state == null || other == null || !state.isSame(other, worker.type);
+  }
+
+  /** A read must not change the row while an export has frozen it. */
+  private List<String> labelsNow() {
+    return worker.server.good() == labelled || worker.isFrozen()
+        ? labels
+        : Labels.of(worker.type.alias(), worker.type.traits(), worker.server.state().orElseThrow());
+  }
+
+  private void commit(List<String> next, boolean isUsed) {
+    if (next != labels) {
+      labelled = worker.server.good();
+      labels = next.equals(labels) ? labels : next;
+    }
+    if (mail != null) {
+      mail.desk.commit();
+    }
+    if (blank != null && (differsFrom(blank) || !mailNow().timers().isEmpty())) {
+      blank = null;
+    }
+    boolean mayExpire = worker.type.traits().expiry().isPresent() || mail != null;
+    if (mayExpire && blank == null && !worker.isFrozen()) {
+      mail().desk.touch(isUsed);
+    }
+  }
+
+  private Mail mailNow() {
+    return mail == null ? Mail.NONE : mail.desk.mail();
+  }
+
+  /** An unchanged row is the same instance. */
+  Snapshot snapshot() {
+    if (!worker.type.isMovable()) {
+      return NO_STATE;
+    }
+    StateSnapshot state = isDeleted || blank != null ? null : worker.server.good();
+    if (state == null && mailNow() == Mail.NONE) {
+      return Slot.NOTHING;
+    }
+    RowSnapshot known = current;
+    if (known == null
+        || known.mail != mailNow()
+        || known.labels != labels
+        || !hasState(known, state)) {
+      asLoaded = null;
+      known = compose(state);
+      current = known;
+    }
+    return known;
+  }
+
+  /** A row of an earlier format stays as it is until its worker changes. */
+  private boolean hasState(RowSnapshot row, @Nullable StateSnapshot state) {
+    if (state != null && asLoaded != null && state.isSame(asLoaded, worker.type)) {
+      asLoaded = state;
+      return true;
+    }
+    return row.state == state;
+  }
+
+  private RowSnapshot compose(@Nullable StateSnapshot state) {
+    ByteString layout = worker.fleet.ports.messages().layoutOf(worker.type);
+    return new RowSnapshot(worker.type, layout, state, labels, mailNow());
+  }
+}

@@ -1,0 +1,37 @@
+package io.roster.node.fleet.internal.mail;
+
+import io.roster.net.internal.mail.Packed;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A stored message that waits for an operator. Its receiver keeps it if the handler has thrown, and
+ * its sender if it has reached no receiver.
+ *
+ * @param id that of the message
+ * @param source the name of the sender, or "timer" and a key
+ * @param to present if the sender keeps it
+ * @param millis the time of the last attempt
+ * @param isRetried whether an operator has asked for another attempt, which has yet to run
+ */
+public record DeadLetter(
+    UUID id,
+    String source,
+    Optional<Addressee> to,
+    Packed message,
+    String reason,
+    int attempts,
+    long millis,
+    boolean isRetried) {
+
+  /** With so many, a message that fails is repeated instead. */
+  static final int COUNT_MAX = 1_000;
+
+  DeadLetter retried() {
+    return new DeadLetter(id, source, to, message, reason, attempts, millis, true);
+  }
+
+  DeadLetter failed(String why, long nowMillis) {
+    return new DeadLetter(id, source, to, message, why, attempts + 1, nowMillis, false);
+  }
+}

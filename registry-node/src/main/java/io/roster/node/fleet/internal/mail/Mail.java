@@ -1,0 +1,198 @@
+package io.roster.node.fleet.internal.mail;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
+import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.codec.TypeCodec;
+import io.roster.net.internal.codec.LocalCodec;
+import io.roster.net.internal.mail.Packed;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * All that a worker stores beside its state. It is encoded like a message, so this record and its
+ * parts are a stored format: append only.
+ *
+ * @param usedMillis no message has come later; zero unless its type has an expiry
+ * @param expiresMillis zero for never
+ */
+public record Mail(
+    RememberedCalls calls,
+    Receipts receipts,
+    StoredOutbox outbox,
+    List<StoredTimer> timers,
+    List<DeadLetter> dead,
+    long usedMillis,
+    long expiresMillis) {
+
+  public static final Mail NONE =
+      new Mail(RememberedCalls.NONE, Receipts.NONE, StoredOutbox.NONE, List.of(), List.of(), 0, 0);
+
+  /** How far the clocks of nodes and clients may differ. */
+  public static final long SKEW_MILLIS = 60_000;
+
+  /** The due time of a row whose worker has to run at once. */
+  public static final long AT_ONCE = 1;
+
+  private static final MessageTypes TYPES = MessageTypes.standard();
+  private static final TypeCodec CODEC = TYPES.codecOf(Mail.class);
+  private static final LocalCodec<?> LOCAL = TYPES.unwrap(LocalCodec.class);
+
+  /** What an entry takes besides its message. */
+  private static final int ENTRY_BYTES = 50;
+
+  /** Throws {@link IllegalArgumentException} if the bytes are damaged. */
+  public static Mail decode(ByteString bytes) {
+    try {
+      return bytes.isEmpty() ? NONE : (Mail) LOCAL.loadValue(Mail.class, bytes, Mail::noHandle);
+    } catch (Exception e) {
+      throw new IllegalArgumentException("its stored messages are damaged: " + e.getMessage(), e);
+    }
+  }
+
+  private static ReplyTo<?> noHandle(Alias alias) {
+    throw new IllegalStateException("invariant: mail has no reply handle, got: " + alias);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // most workers have this instance
+  public ByteString encode() {
+    try {
+      return this == NONE ? ByteString.EMPTY : CODEC.encode(this);
+    } catch (CodecException e) {
+      throw new IllegalStateException("invariant: all parts of mail were checked", e);
+    }
+  }
+
+  Mail with(RememberedCalls next) {
+    return new Mail(next, receipts, outbox, timers, dead, usedMillis, expiresMillis);
+  }
+
+  Mail with(Receipts next) {
+    return new Mail(calls, next, outbox, timers, dead, usedMillis, expiresMillis);
+  }
+
+  Mail with(StoredOutbox next) {
+    return new Mail(calls, receipts, next, timers, dead, usedMillis, expiresMillis);
+  }
+
+  Mail withTimers(List<StoredTimer> next) {
+    return new Mail(calls, receipts, outbox, next, dead, usedMillis, expiresMillis);
+  }
+
+  Mail withDead(List<DeadLetter> next) {
+    return new Mail(calls, receipts, outbox, timers, next, usedMillis, expiresMillis);
+  }
+
+  Mail withUse(long used, long expires) {
+    return new Mail(calls, receipts, outbox, timers, dead, used, expires);
+  }
+
+  static <T> List<T> append(List<T> items, List<T> more) {
+    var all = new ArrayList<T>(items.size() + more.size());
+    all.addAll(items);
+    all.addAll(more);
+    return List.copyOf(all);
+  }
+
+  /** Replaces or removes this very instance. */
+  @SuppressWarnings("ReferenceEquality")
+  static <T> List<T> replace(List<T> items, T known, Optional<T> next) {
+    var all = new ArrayList<T>(items.size());
+    for (T item : items) {
+      if (item != known) {
+        all.add(item);
+      } else {
+        next.ifPresent(all::add);
+      }
+    }
+    return List.copyOf(all);
+  }
+
+  /** An estimate of its encoded size. */
+  public long bytes() {
+    long bytes = (long) ENTRY_BYTES * (calls.marks().size() + receipts.origins().size());
+    for (var call : calls.calls()) {
+      bytes += ENTRY_BYTES + call.key().length() + call.reply().map(Packed::bytes).orElse(0);
+    }
+    for (var entry : outbox.entries()) {
+      bytes += ENTRY_BYTES + entry.to().worker().length() + entry.message().bytes();
+    }
+    for (StoredTimer timer : timers) {
+      bytes += ENTRY_BYTES + timer.key().length() + timer.message().bytes();
+    }
+    for (DeadLetter letter : dead) {
+      bytes += ENTRY_BYTES + letter.reason().length() + letter.message().bytes();
+    }
+    return bytes;
+  }
+
+  /** Whether a message would be lost with the row. */
+  public boolean hasMessages() {
+    return !outbox.entries().isEmpty() || !timers.isEmpty() || !dead.isEmpty();
+  }
+
+  /** The timer that fires next. */
+  Optional<StoredTimer> firstTimer() {
+    StoredTimer first = null;
+    for (StoredTimer timer : timers) {
+      first = first == null || timer.nextMillis() < first.nextMillis() ? timer : first;
+    }
+    return Optional.ofNullable(first);
+  }
+
+  Optional<DeadLetter> retriedLetter() {
+    return dead.isEmpty()
+        ? Optional.empty()
+        : dead.stream().filter(DeadLetter::isRetried).findFirst();
+  }
+
+  /** When a handler has to run next; zero for never. */
+  long handlerMillis() {
+    return retriedLetter().isPresent()
+        ? AT_ONCE
+        : firstTimer().map(StoredTimer::nextMillis).orElse(0L);
+  }
+
+  /** When the state expires, or the row of a deleted worker may go; zero for never. */
+  public long endMillis(boolean isDeleted) {
+    if (hasMessages()) {
+      return 0;
+    }
+    return isDeleted
+        ? Math.max(AT_ONCE, Math.max(calls.untilMillis(), receipts.untilMillis()))
+        : expiresMillis;
+  }
+
+  /** When an idle worker has to run; zero for never. */
+  public long dueMillis(boolean isDeleted) {
+    return outbox.entries().isEmpty() ? Math.max(handlerMillis(), endMillis(isDeleted)) : AT_ONCE;
+  }
+
+  /** What outlasts the deletion of the state. Empty if the row may go. */
+  public Optional<Mail> remains(long nowMillis) {
+    Mail rest = new Mail(calls.withoutWaiting(), receipts, outbox, List.of(), dead, 0, 0);
+    return Optional.of(rest).filter(it -> it.hasMessages() || nowMillis < it.endMillis(true));
+  }
+
+  /**
+   * Adds the messages from the other side of a split. Nobody knows whether its sends have arrived,
+   * so they become dead letters.
+   */
+  Mail merge(Mail other, String self, long nowMillis) {
+    var allTimers = new LinkedHashMap<String, StoredTimer>();
+    append(timers, other.timers).forEach(timer -> allTimers.putIfAbsent(timer.key(), timer));
+    var letters = new LinkedHashMap<UUID, DeadLetter>();
+    append(dead, other.dead).forEach(letter -> letters.putIfAbsent(letter.id(), letter));
+    String reason = "sent on the other side of a split; it may have been handled";
+    for (var entry : other.outbox.entries()) {
+      letters.putIfAbsent(
+          other.outbox.idOf(entry), other.outbox.toLetter(entry, self, reason, 1, nowMillis));
+    }
+    return withTimers(List.copyOf(allTimers.values())).withDead(List.copyOf(letters.values()));
+  }
+}

@@ -1,0 +1,166 @@
+package io.roster.node.fleet.internal.store;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The bytes that a store keeps as a worker's state. A store reads only what it indexes.
+ *
+ * <p>Format: the mark {@code \0row}, or {@code \0del} without a state; the length of a header as a
+ * varint; the header as a protobuf message, with the fields 1 to 5 in the order of this record's
+ * components; the state. Any other bytes are a bare state of version 1, as in format 1. No encoded
+ * state begins with a zero.
+ *
+ * @param dueMillis when the worker has to run by itself, since 1970; zero for never
+ * @param labels distinct, each of at most 1,000 bytes and without control characters
+ * @param version that of the state
+ * @param layout describes the state's type; empty if that is unknown
+ * @param mail remembered calls, stored messages and timers; empty if there are none
+ * @param state absent if the worker is deleted, and only its mail is left
+ */
+public record RowBytes(
+    long dueMillis,
+    List<String> labels,
+    int version,
+    ByteString layout,
+    ByteString mail,
+    Optional<ByteString> state) {
+
+  private static final ByteString LIVING = ByteString.copyFromUtf8("\0row");
+  private static final ByteString DELETED = ByteString.copyFromUtf8("\0del");
+  private static final int MARK_BYTES = 4;
+  private static final int LENGTH_BYTES_MAX = 5;
+
+  private static final int DUE = 1;
+  private static final int LABEL = 2;
+  private static final int VERSION = 3;
+  private static final int LAYOUT = 4;
+  private static final int MAIL = 5;
+
+  /** What a store indexes of a row. */
+  public record Index(long dueMillis, List<String> labels) {
+
+    public static final Index NONE = new Index(0, List.of());
+  }
+
+  /** Whether the worker is deleted. Its row lasts until its mail is done. */
+  public static boolean isDeleted(ByteString row) {
+    return row.startsWith(DELETED);
+  }
+
+  private static boolean isBare(ByteString row) {
+    return !row.startsWith(LIVING) && !isDeleted(row);
+  }
+
+  /** Reads neither the mail nor the state. A damaged row has no index, and fails when it loads. */
+  public static Index indexOf(ByteString row) {
+    try {
+      if (isBare(row)) {
+        return Index.NONE;
+      }
+      RowBytes start = read(row, LABEL);
+      return new Index(start.dueMillis, start.labels);
+    } catch (IOException _) {
+      return Index.NONE;
+    }
+  }
+
+  /** Throws {@link IllegalArgumentException} if the row is damaged. */
+  public static RowBytes decode(ByteString row) {
+    try {
+      return isBare(row)
+          ? new RowBytes(0, List.of(), 1, ByteString.EMPTY, ByteString.EMPTY, Optional.of(row))
+          : read(row, Integer.MAX_VALUE);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("its row is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  private static RowBytes read(ByteString row, int lastField) throws IOException {
+    int end = endOfHeader(row);
+    // A new row is a concatenation. Reading all of it as a stream would allocate a buffer of 4 kB.
+    CodedInputStream in = row.substring(MARK_BYTES, end).newCodedInput();
+    var _ = in.readRawVarint32();
+    long dueMillis = 0;
+    var labels = new ArrayList<String>(0);
+    int version = 1;
+    ByteString layout = ByteString.EMPTY;
+    ByteString mail = ByteString.EMPTY;
+    for (int tag = in.readTag();
+        tag != 0 && WireFormat.getTagFieldNumber(tag) <= lastField;
+        tag = in.readTag()) {
+      switch (WireFormat.getTagFieldNumber(tag)) {
+        case DUE -> dueMillis = in.readUInt64();
+        case LABEL -> labels.add(in.readStringRequireUtf8());
+        case VERSION -> version = in.readUInt32();
+        case LAYOUT -> layout = in.readBytes();
+        case MAIL -> mail = in.readBytes();
+        default -> in.skipField(tag);
+      }
+    }
+    var state = Optional.of(row.substring(end)).filter(_ -> !isDeleted(row));
+    return new RowBytes(dueMillis, List.copyOf(labels), version, layout, mail, state);
+  }
+
+  private static int endOfHeader(ByteString row) throws IOException {
+    long length = 0;
+    for (int i = 0; i < LENGTH_BYTES_MAX && MARK_BYTES + i < row.size(); i++) {
+      byte next = row.byteAt(MARK_BYTES + i);
+      length |= (next & 0x7FL) << (7 * i);
+      if (next >= 0) {
+        long end = MARK_BYTES + i + 1 + length;
+        if (end > row.size()) {
+          break;
+        }
+        return (int) end;
+      }
+    }
+    throw new IOException("its header exceeds it");
+  }
+
+  public ByteString encode() {
+    int length = dueMillis == 0 ? 0 : CodedOutputStream.computeUInt64Size(DUE, dueMillis);
+    for (String label : labels) {
+      length += CodedOutputStream.computeStringSize(LABEL, label);
+    }
+    length += version == 1 ? 0 : CodedOutputStream.computeUInt32Size(VERSION, version);
+    length += layout.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(LAYOUT, layout);
+    length += mail.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(MAIL, mail);
+    var bytes = new byte[MARK_BYTES + CodedOutputStream.computeUInt32SizeNoTag(length) + length];
+    try {
+      CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+      out.writeRawBytes(state.isPresent() ? LIVING : DELETED);
+      out.writeUInt32NoTag(length);
+      writeHeader(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException("invariant: the array has the computed size", e);
+    }
+    return UnsafeByteOperations.unsafeWrap(bytes).concat(state.orElse(ByteString.EMPTY));
+  }
+
+  private void writeHeader(CodedOutputStream out) throws IOException {
+    if (dueMillis != 0) {
+      out.writeUInt64(DUE, dueMillis);
+    }
+    for (String label : labels) {
+      out.writeString(LABEL, label);
+    }
+    if (version != 1) {
+      out.writeUInt32(VERSION, version);
+    }
+    if (!layout.isEmpty()) {
+      out.writeBytes(LAYOUT, layout);
+    }
+    if (!mail.isEmpty()) {
+      out.writeBytes(MAIL, mail);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.roster.testkit.command;
+
+import io.roster.node.cli.RosterCommand;
+import io.roster.testkit.drill.workers.BankDrill;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code roster drill bank}. */
+@Command(
+    name = "bank",
+    description = {
+      "Injects faults into nodes while clients and standing orders move money between 1,000"
+          + " accounts, then counts it.",
+      "Exit code 0 only if every call, reliable send and tick of a durable timer was applied"
+          + " exactly once, no refused call was applied, and the cluster recovered from every"
+          + " fault. Reply times do not count.",
+      "split, link and drain-kill need a SQL store in this drill. split, link and store-cut need"
+          + " Linux network namespaces: root, or a user who may create namespaces."
+    })
+public final class BankDrillCommand implements RosterCommand {
+  @Mixin private final DrillRunner runner = new DrillRunner();
+  @Mixin private final FaultArguments arguments = new FaultArguments();
+
+  @Override
+  public Integer call() throws InterruptedException, IOException {
+    var options = arguments.options(BankDrill::possibleFaults);
+    BankDrill.requirePossible(options);
+    if (options.needsNetwork()) {
+      runner.requireNamespaces();
+    }
+    return runner.run(
+        (logs, out) -> {
+          runner.progress("seed " + options.seed());
+          var verdict = BankDrill.run(options, logs, runner::progress);
+          out.println(verdict.summary());
+          verdict.complaints().forEach(complaint -> out.println("complaint: " + complaint));
+          return new DrillRunner.Result(verdict.isPass(), verdict.toJson().toString());
+        });
+  }
+}

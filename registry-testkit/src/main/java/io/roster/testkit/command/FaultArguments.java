@@ -1,0 +1,83 @@
+package io.roster.testkit.command;
+
+import com.google.common.collect.Range;
+import io.roster.testkit.drill.workers.StoreChoice;
+import io.roster.testkit.drill.workers.WorkerDrillOptions;
+import io.roster.testkit.drill.workers.WorkerFault;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that the drills of workers share. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class FaultArguments {
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      defaultValue = "4",
+      description = "Number of nodes. Default: ${DEFAULT-VALUE}.")
+  private int nodes;
+
+  @Option(
+      names = "--faults",
+      paramLabel = "FAULT",
+      split = ",",
+      description =
+          "pause: SIGSTOP of a node; kill: kill -9; sigterm: a node leaves;"
+              + " drain-kill: a node leaves, and another is killed meanwhile; join: a node joins;"
+              + " rolling: every node restarts in turn;"
+              + " split: a cut between two sides; link: a cut between two nodes;"
+              + " kill-all: kill -9 of all nodes; store-kill: kill -9 of PostgreSQL;"
+              + " store-cut: a cut between one node and PostgreSQL;"
+              + " fill: new ids until the memory store refuses, then kill -9."
+              + " Default: all that are possible with the store.")
+  private @Nullable List<WorkerFault> faults;
+
+  @Option(
+      names = "--store",
+      paramLabel = "URL",
+      defaultValue = "memory",
+      description =
+          "memory; postgres, for a temporary server; jdbc:postgresql://HOST/DATABASE; or"
+              + " jdbc:sqlite:FILE. Default: ${DEFAULT-VALUE}.")
+  private String store;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      defaultValue = "120",
+      description =
+          "How long to inject faults; each occurs at least once. Default: ${DEFAULT-VALUE}.")
+  private int seconds;
+
+  @Option(
+      names = "--hold",
+      paramLabel = "TIME",
+      split = ",",
+      converter = DurationConverter.class,
+      defaultValue = "500ms,12s",
+      description =
+          "How long a pause, a cut or an outage of the database lasts: one time, or two for a random time between them."
+              + " Default: ${DEFAULT-VALUE}.")
+  private List<Duration> hold;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Determines the order and targets of the faults. Default: random.")
+  private long seed = new Random().nextInt(1_000_000);
+
+  WorkerDrillOptions options(Function<StoreChoice, List<WorkerFault>> defaultFaults) {
+    var choice = new StoreChoice(store);
+    return new WorkerDrillOptions(
+        nodes,
+        faults == null ? defaultFaults.apply(choice) : faults,
+        Duration.ofSeconds(seconds),
+        Range.encloseAll(hold),
+        seed,
+        choice);
+  }
+}

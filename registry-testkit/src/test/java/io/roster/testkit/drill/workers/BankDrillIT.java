@@ -1,0 +1,44 @@
+package io.roster.testkit.drill.workers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Range;
+import io.roster.testkit.requirement.Requirement;
+import io.roster.testkit.requirement.Requires;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the drill on real nodes. */
+@Timeout(600)
+@Tag("slow")
+class BankDrillIT {
+  @TempDir Path logs;
+
+  @Test
+  void in_memory_every_payment_is_applied_once_though_a_node_is_killed() throws Exception {
+    assertPassesAKill(StoreChoice.MEMORY);
+  }
+
+  @Test
+  @Requires(Requirement.POSTGRES)
+  void in_postgresql_every_payment_is_applied_once_though_a_node_is_killed() throws Exception {
+    assertPassesAKill(StoreChoice.POSTGRES);
+  }
+
+  private void assertPassesAKill(StoreChoice store) throws InterruptedException {
+    var options =
+        new WorkerDrillOptions(
+            3, List.of(WorkerFault.KILL), Duration.ZERO, Range.singleton(Duration.ZERO), 1, store);
+
+    var verdict = BankDrill.run(options, logs, System.err::println);
+
+    assertThat(verdict.isPass()).as("%s", verdict.toJson()).isTrue();
+    assertThat(verdict.faults()).isEqualTo(1);
+    assertThat(verdict.ticks()).isPositive();
+  }
+}
