@@ -6,12 +6,14 @@ import com.google.common.io.Resources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The scripts that create the tables, and the version of their layout. */
 final class Schemas {
 
-  /** A change to a table or function needs a new version, and a step to it in both scripts. */
-  static final int VERSION = 1;
+  /** A change to a table or function needs a new version, and a step to it in each dialect. */
+  static final int VERSION = 2;
 
   private static final String FUNCTION_SETTINGS =
       """
@@ -26,8 +28,11 @@ final class Schemas {
     return script("postgresql.sql").replace(" {settings}", FUNCTION_SETTINGS);
   }
 
-  static String sqlite() {
-    return script("sqlite.sql");
+  /** The steps that follow {@code version}, which is 0 for a database without tables. */
+  static String sqliteAfter(int version) {
+    return IntStream.rangeClosed(version + 1, VERSION)
+        .mapToObj(step -> script("sqlite-" + step + ".sql"))
+        .collect(Collectors.joining("\n"));
   }
 
   private static String script(String name) {

@@ -110,14 +110,24 @@ final class SqliteBackend implements Backend {
         throw new SQLException("expected a local file system that supports SQLite's WAL mode");
       }
       statement.execute("BEGIN IMMEDIATE");
-      if (text(statement, "SELECT count(*) FROM sqlite_schema WHERE name = 'roster_schema'")
-          .equals("0")) {
-        statement.executeUpdate(Schemas.sqlite());
+      int version = version(statement);
+      Schemas.refuseNewer(version);
+      if (version < Schemas.VERSION) {
+        statement.executeUpdate(Schemas.sqliteAfter(version));
       }
-      Schemas.refuseNewer(
-          Integer.parseInt(text(statement, "SELECT ifnull(max(version), 0) FROM roster_schema")));
       statement.execute("COMMIT");
     }
+  }
+
+  private static int version(Statement statement) throws SQLException {
+    if (text(statement, "SELECT 1 FROM sqlite_schema WHERE name = 'roster_schema'").isEmpty()) {
+      return 0;
+    }
+    // A database can be marked as version 1 and have the layout of version 2 already.
+    statement.executeUpdate(
+        "INSERT OR IGNORE INTO roster_schema SELECT 2 FROM sqlite_schema"
+            + " WHERE name = 'roster_labels'");
+    return Integer.parseInt(text(statement, "SELECT ifnull(max(version), 0) FROM roster_schema"));
   }
 
   private static String text(Statement statement, String query) throws SQLException {

@@ -74,7 +74,7 @@ public final class StoreCommand implements RosterCommand {
           switch (chosen) {
             case "postgresql", "postgres" ->
                 Schemas.postgres() + "\n" + PostgresSetup.grants(grantee(store));
-            case "sqlite" -> Schemas.sqlite();
+            case "sqlite" -> Schemas.sqliteAfter(0);
             default ->
                 throw CommandFailure.usage(
                     "expected the dialect postgresql or sqlite, got: " + StoreUrl.hideIn(chosen));

@@ -40,29 +40,15 @@ CREATE TABLE roster_shards (
 ) WITH (fillfactor = 80);
 
 -- The type key is a hash of the cluster's id and the type. A row without a state is a worker that was erased.
--- The node derives two columns from the state: when an id is due, in milliseconds since 1970, and the labels as an array
--- literal. An update that leaves the due time as it is writes to no index.
 CREATE TABLE roster_workers (
   type_key   int8,
   version    int8 NOT NULL,
   generation int8 NOT NULL,
-  due        int8,
   name       text COLLATE "C",
-  labels     text,
   state      bytea,
   PRIMARY KEY (type_key, name)
-) WITH (fillfactor = 80, toast_tuple_target = 4080, autovacuum_vacuum_scale_factor = 0.02);
+) WITH (fillfactor = 80, toast_tuple_target = 4080);
 ALTER TABLE roster_workers ALTER state SET STORAGE EXTERNAL;
--- Until a vacuum, each search passes the entries of timers that have fired. Hence the low scale factor.
-CREATE INDEX roster_workers_due ON roster_workers (type_key, due, name) WHERE due IS NOT NULL;
-
-CREATE TABLE roster_labels (
-  cluster  int8,
-  type_key int8,
-  label    text COLLATE "C",
-  name     text COLLATE "C",
-  PRIMARY KEY (label, cluster, name, type_key)
-);
 
 -- The sum of a type's stripes is the number of its ids. With one row, all inserts would wait for each other's commits.
 CREATE TABLE roster_counts (
@@ -89,24 +75,47 @@ CREATE TABLE roster_kept (
 
 CREATE SEQUENCE roster_serials;
 
+INSERT INTO roster_schema VALUES (1);
+ELSIF NOT EXISTS (SELECT FROM roster_schema WHERE version >= 2) THEN
+-- Their parameters or results differ in version 2. Without them, a node of version 1 cannot overwrite what it cannot read.
+DROP FUNCTION roster_commit, roster_scan;
+END IF;
+
+-- A database can be marked as version 1 and have these columns and tables already.
+IF NOT EXISTS (SELECT FROM roster_schema WHERE version >= 2) THEN
+
+-- The node derives two columns from the state: when an id is due, in milliseconds since 1970, and the labels as an array
+-- literal. An update that leaves the due time as it is writes to no index.
+ALTER TABLE roster_workers ADD IF NOT EXISTS due int8, ADD IF NOT EXISTS labels text, SET (autovacuum_vacuum_scale_factor = 0.02);
+-- Until a vacuum, each search passes the entries of timers that have fired. Hence the low scale factor.
+CREATE INDEX IF NOT EXISTS roster_workers_due ON roster_workers (type_key, due, name) WHERE due IS NOT NULL;
+
+CREATE TABLE IF NOT EXISTS roster_labels (
+  cluster  int8,
+  type_key int8,
+  label    text COLLATE "C",
+  name     text COLLATE "C",
+  PRIMARY KEY (label, cluster, name, type_key)
+);
+
 -- Each request is one call of a function, in autocommit mode, so a paused node holds no lock. The functions' settings
 -- bound lock waits and keep the plans on the primary keys, whatever the statistics say, without any session state.
 -- Lock order: the cluster, shards in the order of the arrays (which nodes sort), counts by type.
 -- The lock of a shard protects its workers.
 
-CREATE FUNCTION roster_join(text, int8, int4) RETURNS TABLE (id int8, shards int4)
+CREATE OR REPLACE FUNCTION roster_join(text, int8, int4) RETURNS TABLE (id int8, shards int4)
 LANGUAGE sql {settings} AS $$
   INSERT INTO roster_clusters (name, id, shards) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING;
   SELECT id, shards FROM roster_clusters WHERE name = $1
 $$;
 
-CREATE FUNCTION roster_all_headers(int8)
+CREATE OR REPLACE FUNCTION roster_all_headers(int8)
 RETURNS TABLE (name text, part int4, type text, generation int8, epoch int8, owner text)
 LANGUAGE sql {settings} AS $$
   SELECT name, part, type, generation, epoch, owner FROM roster_shards WHERE cluster = $1
 $$;
 
-CREATE FUNCTION roster_headers(_cluster int8, _name text[], _part int4[])
+CREATE OR REPLACE FUNCTION roster_headers(_cluster int8, _name text[], _part int4[])
 RETURNS TABLE (name text, part int4, type text, generation int8, epoch int8, owner text)
 LANGUAGE plpgsql {settings} AS $$ BEGIN
   RETURN QUERY SELECT h.* FROM (SELECT unnest(_name) AS name, unnest(_part) AS part) k, LATERAL (
@@ -114,14 +123,14 @@ LANGUAGE plpgsql {settings} AS $$ BEGIN
     WHERE s.cluster = _cluster AND s.part = k.part AND s.name = k.name LIMIT 1) h;
 END $$;
 
-CREATE FUNCTION roster_declare(
+CREATE OR REPLACE FUNCTION roster_declare(
   _cluster int8, _name text[], _part int4[], _type text[], _type_key int8[], _generation int8[], _epoch int8[], _args bytea[])
 RETURNS void LANGUAGE sql {settings} AS $$
   INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, args)
   SELECT _cluster, * FROM unnest(_name, _part, _type, _type_key, _generation, _epoch, _args) ON CONFLICT DO NOTHING
 $$;
 
-CREATE FUNCTION roster_remove(_cluster int8, _name text[], _generation int8[])
+CREATE OR REPLACE FUNCTION roster_remove(_cluster int8, _name text[], _generation int8[])
 RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; _key int8; _labels text[]; BEGIN
   FOR k IN SELECT unnest(_name) AS name, unnest(_generation) AS generation LOOP
     DELETE FROM roster_shards WHERE cluster = _cluster AND part = -1 AND name = k.name AND generation = k.generation
@@ -134,7 +143,7 @@ RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; _key int8; _lab
 END $$;
 
 -- The update waits for commits in flight, because they have locked the shard.
-CREATE FUNCTION roster_open(
+CREATE OR REPLACE FUNCTION roster_open(
   _cluster int8, _name text[], _part int4[], _type text[], _type_key int8[], _generation int8[], _epoch int8[],
   _owner text[], _over int8[])
 RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; _side text[]; BEGIN
@@ -150,7 +159,7 @@ RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; _side text[]; B
   END LOOP;
 END $$;
 
-CREATE FUNCTION roster_release(_cluster int8, _name text[], _part int4[], _generation int8[], _epoch int8[], _owner text[])
+CREATE OR REPLACE FUNCTION roster_release(_cluster int8, _name text[], _part int4[], _generation int8[], _epoch int8[], _owner text[])
 RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; BEGIN
   FOR k IN SELECT * FROM unnest(_name, _part, _generation, _epoch, _owner) AS u (name, part, generation, epoch, owner) LOOP
     UPDATE roster_shards SET owner = NULL WHERE cluster = _cluster AND part = k.part AND name = k.name
@@ -159,7 +168,7 @@ RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; BEGIN
 END $$;
 
 -- One row for each request, in their order. It leaves out a state and arguments above the limit.
-CREATE FUNCTION roster_load(_cluster int8, _type_key int8[], _name text[], _part int4[], _with_kept int4[], _bytes_max int4[])
+CREATE OR REPLACE FUNCTION roster_load(_cluster int8, _type_key int8[], _name text[], _part int4[], _with_kept int4[], _bytes_max int4[])
 RETURNS TABLE (version int8, bytes int4, state bytea, args bytea, has_kept bool)
 LANGUAGE plpgsql {settings} AS $$ BEGIN
   RETURN QUERY SELECT w.version, b.bytes,
@@ -180,7 +189,7 @@ END $$;
 -- Only the loop writes labels. It also takes an update whose labels differ from the stored ones.
 -- The arrays of due times and labels end after their last value.
 -- Returns -n if lease n no longer holds, and n if change n conflicts.
-CREATE FUNCTION roster_commit(
+CREATE OR REPLACE FUNCTION roster_commit(
   _cluster int8, _shard text[], _part int4[], _type_key int8[], _generation int8[], _epoch int8[], _owner text[], _inserts int4[],
   _lease int4[], _kind int4[], _name text[], _base int8[], _state bytea[], _due int8[], _labels text[],
   _merged_by int4[], _merged text[])
@@ -289,19 +298,19 @@ BEGIN
 END $$;
 
 -- The state of a deleted worker begins with a zero and "del".
-CREATE FUNCTION roster_scan(int8, text, int4) RETURNS TABLE (name text, generation int8, deleted bool)
+CREATE OR REPLACE FUNCTION roster_scan(int8, text, int4) RETURNS TABLE (name text, generation int8, deleted bool)
 LANGUAGE sql {settings} SET enable_sort = off AS $$
   SELECT name, generation, substr(state, 1, 4) = decode('0064656c', 'hex') FROM roster_workers
   WHERE type_key = $1 AND name > $2 AND state IS NOT NULL ORDER BY name LIMIT $3
 $$;
 
-CREATE FUNCTION roster_exists(int8, text) RETURNS bool
+CREATE OR REPLACE FUNCTION roster_exists(int8, text) RETURNS bool
 LANGUAGE plpgsql {settings} AS $$ BEGIN
   RETURN EXISTS (SELECT FROM roster_workers WHERE type_key = $1 AND name = $2 AND substr(state, 1, 4) <> decode('0064656c', 'hex'));
 END $$;
 
 -- For each request, the first ids of a type that follow (millis, name) and are not due after "until".
-CREATE FUNCTION roster_due(_cluster int8, _type_key int8[], _millis int8[], _name text[], _until int8[], _limit int4[])
+CREATE OR REPLACE FUNCTION roster_due(_cluster int8, _type_key int8[], _millis int8[], _name text[], _until int8[], _limit int4[])
 RETURNS TABLE (due int8, name text) LANGUAGE plpgsql {settings} SET enable_sort = off AS $$ BEGIN
   RETURN QUERY SELECT d.* FROM unnest(_type_key, _millis, _name, _until, _limit) AS k (type_key, millis, name, until, ids), LATERAL (
     SELECT w.due, w.name FROM roster_workers w
@@ -309,43 +318,43 @@ RETURNS TABLE (due int8, name text) LANGUAGE plpgsql {settings} SET enable_sort 
     ORDER BY w.due, w.name LIMIT k.ids) d;
 END $$;
 
-CREATE FUNCTION roster_labelled(int8, text, text, int4) RETURNS SETOF text
+CREATE OR REPLACE FUNCTION roster_labelled(int8, text, text, int4) RETURNS SETOF text
 LANGUAGE sql {settings} SET enable_sort = off SET enable_hashagg = off AS $$
   SELECT DISTINCT name FROM roster_labels WHERE label = $2 AND cluster = $1 AND name > $3 ORDER BY name LIMIT $4
 $$;
 
-CREATE FUNCTION roster_count(int8) RETURNS TABLE (type text, ids int8)
+CREATE OR REPLACE FUNCTION roster_count(int8) RETURNS TABLE (type text, ids int8)
 LANGUAGE sql {settings} AS $$
   SELECT type, sum(ids)::int8 FROM roster_counts WHERE cluster = $1 GROUP BY type HAVING sum(ids) <> 0
 $$;
 
-CREATE FUNCTION roster_keep(int8, text, text, text, text, int8, int8, bytea, int8) RETURNS void
+CREATE OR REPLACE FUNCTION roster_keep(int8, text, text, text, text, int8, int8, bytea, int8) RETURNS void
 LANGUAGE sql {settings} AS $$
   INSERT INTO roster_kept (cluster, type, name, id, node, since_millis, base_hash, state, type_key, serial)
   VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, nextval('roster_serials')) ON CONFLICT DO NOTHING
 $$;
 
-CREATE FUNCTION roster_oldest_kept(int8, int4) RETURNS TABLE (type text, name text, id text, node text, since_millis int8, bytes int4)
+CREATE OR REPLACE FUNCTION roster_oldest_kept(int8, int4) RETURNS TABLE (type text, name text, id text, node text, since_millis int8, bytes int4)
 LANGUAGE sql {settings} AS $$
   SELECT type, name, id, node, since_millis, octet_length(state) FROM roster_kept WHERE cluster = $1 ORDER BY serial LIMIT $2
 $$;
 
-CREATE FUNCTION roster_kept_of(int8, text) RETURNS TABLE (type text, name text, id text, node text, since_millis int8, bytes int4)
+CREATE OR REPLACE FUNCTION roster_kept_of(int8, text) RETURNS TABLE (type text, name text, id text, node text, since_millis int8, bytes int4)
 LANGUAGE sql {settings} AS $$
   SELECT type, name, id, node, since_millis, octet_length(state) FROM roster_kept WHERE cluster = $1 AND name = $2 ORDER BY serial
 $$;
 
-CREATE FUNCTION roster_kept_state(int8, text, text) RETURNS TABLE (base_hash int8, state bytea)
+CREATE OR REPLACE FUNCTION roster_kept_state(int8, text, text) RETURNS TABLE (base_hash int8, state bytea)
 LANGUAGE sql {settings} AS $$
   SELECT base_hash, state FROM roster_kept WHERE cluster = $1 AND name = $2 AND id = $3
 $$;
 
-CREATE FUNCTION roster_discard(int8, text, text) RETURNS SETOF text
+CREATE OR REPLACE FUNCTION roster_discard(int8, text, text) RETURNS SETOF text
 LANGUAGE sql {settings} AS $$
   DELETE FROM roster_kept WHERE cluster = $1 AND name = $2 AND id = $3 RETURNING id
 $$;
 
-CREATE FUNCTION roster_beat(int8, text, text, int4, text, int8)
+CREATE OR REPLACE FUNCTION roster_beat(int8, text, text, int4, text, int8)
 RETURNS TABLE (node text, host text, port int4, reaches text, beats int8, side_version int8, side text)
 LANGUAGE plpgsql {settings} AS $$
 #variable_conflict use_column
@@ -360,22 +369,22 @@ BEGIN
   FROM roster_nodes n, roster_clusters c WHERE n.cluster = $1 AND c.id = $1 ORDER BY n.seen;
 END $$;
 
-CREATE FUNCTION roster_choose(int8, int8, text) RETURNS TABLE (side_version int8, side text)
+CREATE OR REPLACE FUNCTION roster_choose(int8, int8, text) RETURNS TABLE (side_version int8, side text)
 LANGUAGE sql {settings} AS $$
   UPDATE roster_clusters SET side_version = $2, side = $3 WHERE id = $1 AND side_version = $2 - 1;
   SELECT side_version, side FROM roster_clusters WHERE id = $1
 $$;
 
-CREATE FUNCTION roster_leave(int8, text) RETURNS void
+CREATE OR REPLACE FUNCTION roster_leave(int8, text) RETURNS void
 LANGUAGE sql {settings} AS $$
   DELETE FROM roster_nodes WHERE cluster = $1 AND node = $2
 $$;
 
-CREATE FUNCTION roster_seeds(int8) RETURNS TABLE (host text, port int4)
+CREATE OR REPLACE FUNCTION roster_seeds(int8) RETURNS TABLE (host text, port int4)
 LANGUAGE sql {settings} AS $$
   SELECT host, port FROM roster_nodes WHERE cluster = $1 ORDER BY seen DESC LIMIT 16
 $$;
 
-INSERT INTO roster_schema VALUES (1);
+INSERT INTO roster_schema VALUES (2);
 END IF;
 END $roster$;

@@ -2,10 +2,14 @@ package io.roster.testkit.store;
 
 import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
 import static io.roster.node.fleet.internal.store.Change.Result.REFUSED;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
+import com.google.common.io.Resources;
 import com.google.protobuf.ByteString;
 import io.roster.node.cli.Main;
 import io.roster.node.config.NodeOptions;
@@ -72,6 +76,39 @@ abstract class SqlStoreContract extends StoreContract {
     }
 
     assertThat(ids).hasSize(1);
+  }
+
+  @Test
+  void a_database_with_schema_1_opens_with_all_its_data() throws Exception {
+    String url = emptyDatabase();
+    String dump = "schema-1-" + Splitter.on(':').splitToList(url).get(1) + ".sql";
+    execute(url, Resources.toString(Resources.getResource(SqlStoreContract.class, dump), UTF_8));
+
+    store = closeLater(Databases.open(options().withCluster("shop").withStore(url)).orElseThrow());
+    lease = Iterables.getOnlyElement(store.headers());
+
+    assertThat(load("x").state()).contains(ByteString.copyFromUtf8("one"));
+    assertThat(load("y")).isEqualTo(row(2, "two"));
+    assertThat(store.findKept(name("x"), "k").map(it -> it.state().toStringUtf8()))
+        .contains("kept");
+    assertThat(store.counts()).isEqualTo(Map.of("cart", 2L));
+    assertThat(store.scan("cart", "", 9)).hasSize(2).noneMatch(WorkerStore.Listed::isDeleted);
+    assertThat(commit(put(lease, "y", 2, indexed(5, "open")))).containsExactly(COMMITTED);
+    assertThat(store.labelled("open", "", 9)).containsExactly(name("y"));
+    assertThat(store.due(CARTS, WorkerStore.Due.START, 9, 9))
+        .containsExactly(new WorkerStore.Due(5, "y"));
+  }
+
+  @Test
+  void a_database_that_is_marked_as_schema_1_and_has_the_later_layout_opens() throws Exception {
+    String url = emptyDatabase();
+    NodeOptions options = options().withStore(url);
+    Databases.open(options).orElseThrow().close();
+    execute(url, "DELETE FROM roster_schema WHERE version = 2");
+
+    store = closeLater(Databases.open(options).orElseThrow());
+
+    assertThat(store.labelled("open", "", 9)).isEmpty();
   }
 
   @Test

@@ -39,24 +39,9 @@ CREATE TABLE roster_workers (
   version    INTEGER NOT NULL,
   generation INTEGER NOT NULL,
   name       TEXT NOT NULL,
-  due        INTEGER,
-  labels     TEXT,
-  deleted    INTEGER NOT NULL DEFAULT 0,
   state      BLOB,
   PRIMARY KEY (type_key, name)
 );
-
-CREATE INDEX roster_workers_due ON roster_workers (type_key, due, name) WHERE due IS NOT NULL;
-
-CREATE TABLE roster_labels (
-  type_key INTEGER NOT NULL,
-  name     TEXT NOT NULL,
-  label    TEXT NOT NULL,
-  cluster  INTEGER NOT NULL,
-  PRIMARY KEY (type_key, name, label)
-) WITHOUT ROWID;
-
-CREATE INDEX roster_labels_names ON roster_labels (cluster, label, name);
 
 CREATE TABLE roster_counts (
   cluster INTEGER NOT NULL,

@@ -1,0 +1,367 @@
+-- A database as nodes with schema 1 left it.
+DO $roster$ BEGIN
+PERFORM set_config('lock_timeout', '10s', true);
+PERFORM pg_advisory_xact_lock(x'726f73746572'::int8);
+CREATE TABLE IF NOT EXISTS roster_schema (version int4 PRIMARY KEY);
+IF NOT EXISTS (SELECT FROM roster_schema WHERE version >= 1) THEN
+
+CREATE TABLE roster_clusters (
+  id           int8 PRIMARY KEY,
+  name         text NOT NULL UNIQUE,
+  shards       int4 NOT NULL,
+  side_version int8 NOT NULL DEFAULT 0,
+  side         text NOT NULL DEFAULT ''
+);
+
+CREATE TABLE roster_nodes (
+  cluster int8,
+  node    text COLLATE "C",
+  host    text NOT NULL,
+  port    int4 NOT NULL,
+  reaches text NOT NULL,
+  beats   int8 NOT NULL,
+  seen    timestamptz NOT NULL,
+  PRIMARY KEY (cluster, node)
+) WITH (fillfactor = 50);
+
+CREATE TABLE roster_shards (
+  cluster    int8,
+  part       int4,
+  name       text COLLATE "C",
+  type       text NOT NULL,
+  type_key   int8 NOT NULL,
+  generation int8 NOT NULL,
+  epoch      int8 NOT NULL,
+  owner      text,
+  args       bytea,
+  PRIMARY KEY (cluster, part, name)
+) WITH (fillfactor = 80);
+
+CREATE TABLE roster_workers (
+  type_key   int8,
+  version    int8 NOT NULL,
+  generation int8 NOT NULL,
+  name       text COLLATE "C",
+  state      bytea,
+  PRIMARY KEY (type_key, name)
+) WITH (fillfactor = 80, toast_tuple_target = 4080);
+ALTER TABLE roster_workers ALTER state SET STORAGE EXTERNAL;
+
+CREATE TABLE roster_counts (
+  cluster int8,
+  type    text COLLATE "C",
+  stripe  int4,
+  ids     int8 NOT NULL,
+  PRIMARY KEY (cluster, type, stripe)
+) WITH (fillfactor = 50);
+
+CREATE TABLE roster_kept (
+  cluster      int8,
+  name         text COLLATE "C",
+  id           text COLLATE "C",
+  type         text NOT NULL,
+  type_key     int8 NOT NULL,
+  node         text NOT NULL,
+  since_millis int8 NOT NULL,
+  base_hash    int8 NOT NULL,
+  serial       int8 NOT NULL,
+  state        bytea NOT NULL,
+  PRIMARY KEY (cluster, name, id)
+);
+
+CREATE SEQUENCE roster_serials;
+
+
+CREATE FUNCTION roster_join(text, int8, int4) RETURNS TABLE (id int8, shards int4)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  INSERT INTO roster_clusters (name, id, shards) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING;
+  SELECT id, shards FROM roster_clusters WHERE name = $1
+$$;
+
+CREATE FUNCTION roster_all_headers(int8)
+RETURNS TABLE (name text, part int4, type text, generation int8, epoch int8, owner text)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  SELECT name, part, type, generation, epoch, owner FROM roster_shards WHERE cluster = $1
+$$;
+
+CREATE FUNCTION roster_headers(_cluster int8, _name text[], _part int4[])
+RETURNS TABLE (name text, part int4, type text, generation int8, epoch int8, owner text)
+LANGUAGE plpgsql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$ BEGIN
+  RETURN QUERY SELECT h.* FROM (SELECT unnest(_name) AS name, unnest(_part) AS part) k, LATERAL (
+    SELECT s.name, s.part, s.type, s.generation, s.epoch, s.owner FROM roster_shards s
+    WHERE s.cluster = _cluster AND s.part = k.part AND s.name = k.name LIMIT 1) h;
+END $$;
+
+CREATE FUNCTION roster_declare(
+  _cluster int8, _name text[], _part int4[], _type text[], _type_key int8[], _generation int8[], _epoch int8[], _args bytea[])
+RETURNS void LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, args)
+  SELECT _cluster, * FROM unnest(_name, _part, _type, _type_key, _generation, _epoch, _args) ON CONFLICT DO NOTHING
+$$;
+
+CREATE FUNCTION roster_remove(_cluster int8, _name text[], _generation int8[])
+RETURNS void LANGUAGE plpgsql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$ DECLARE k record; _key int8; BEGIN
+  FOR k IN SELECT unnest(_name) AS name, unnest(_generation) AS generation LOOP
+    DELETE FROM roster_shards WHERE cluster = _cluster AND part = -1 AND name = k.name AND generation = k.generation
+    RETURNING type_key INTO _key;
+    CONTINUE WHEN NOT FOUND;
+    DELETE FROM roster_workers WHERE type_key = _key AND name = k.name;
+    DELETE FROM roster_kept WHERE cluster = _cluster AND name = k.name AND type_key = _key;
+  END LOOP;
+END $$;
+
+CREATE FUNCTION roster_open(
+  _cluster int8, _name text[], _part int4[], _type text[], _type_key int8[], _generation int8[], _epoch int8[],
+  _owner text[], _over int8[])
+RETURNS void LANGUAGE plpgsql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$ DECLARE k record; _side text[]; BEGIN
+  SELECT string_to_array(side, ',') INTO _side FROM roster_clusters WHERE id = _cluster FOR SHARE;
+  FOR k IN SELECT * FROM unnest(_name, _part, _type, _type_key, _generation, _epoch, _owner, _over)
+      AS u (name, part, type, type_key, generation, epoch, owner, expected) WHERE u.owner = ANY (_side) LOOP
+    UPDATE roster_shards SET type = k.type, type_key = k.type_key, generation = k.generation, epoch = k.epoch, owner = k.owner
+    WHERE cluster = _cluster AND part = k.part AND name = k.name AND epoch = k.expected;
+    IF NOT FOUND AND k.expected = 0 AND k.part >= 0 THEN
+      INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, owner)
+      VALUES (_cluster, k.name, k.part, k.type, k.type_key, k.generation, k.epoch, k.owner) ON CONFLICT DO NOTHING;
+    END IF;
+  END LOOP;
+END $$;
+
+CREATE FUNCTION roster_release(_cluster int8, _name text[], _part int4[], _generation int8[], _epoch int8[], _owner text[])
+RETURNS void LANGUAGE plpgsql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$ DECLARE k record; BEGIN
+  FOR k IN SELECT * FROM unnest(_name, _part, _generation, _epoch, _owner) AS u (name, part, generation, epoch, owner) LOOP
+    UPDATE roster_shards SET owner = NULL WHERE cluster = _cluster AND part = k.part AND name = k.name
+      AND generation = k.generation AND epoch = k.epoch AND owner = k.owner;
+  END LOOP;
+END $$;
+
+CREATE FUNCTION roster_load(_cluster int8, _type_key int8[], _name text[], _part int4[], _with_kept int4[], _bytes_max int4[])
+RETURNS TABLE (version int8, bytes int4, state bytea, args bytea, has_kept bool)
+LANGUAGE plpgsql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$ BEGIN
+  RETURN QUERY SELECT w.version, b.bytes,
+    CASE WHEN b.bytes <= k.bytes_max THEN w.state END,
+    CASE WHEN b.bytes <= k.bytes_max THEN s.args END,
+    k.with_kept = 1 AND (SELECT true FROM roster_kept t WHERE t.cluster = _cluster AND t.name = k.name LIMIT 1)
+  FROM (SELECT unnest(_type_key) AS type_key, unnest(_name) AS name, unnest(_part) AS part,
+          unnest(_with_kept) AS with_kept, unnest(_bytes_max) AS bytes_max) k
+  LEFT JOIN LATERAL (
+    SELECT r.version, r.state FROM roster_workers r WHERE r.type_key = k.type_key AND r.name = k.name OFFSET 0) w ON true
+  LEFT JOIN LATERAL (
+    SELECT h.args FROM roster_shards h WHERE k.part < 0 AND h.cluster = _cluster AND h.part = -1 AND h.name = k.name OFFSET 0) s ON true,
+  LATERAL (SELECT coalesce(octet_length(w.state), 0) + coalesce(octet_length(s.args), 0) AS bytes) b;
+END $$;
+
+CREATE FUNCTION roster_commit(
+  _cluster int8, _shard text[], _part int4[], _type_key int8[], _generation int8[], _epoch int8[], _owner text[], _inserts int4[],
+  _lease int4[], _kind int4[], _name text[], _base int8[], _state bytea[], _merged_by int4[], _merged text[])
+RETURNS int4[] LANGUAGE plpgsql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+DECLARE
+  _held bool[];
+  _added int4[];
+  _done int4 := 0;
+  _rows int4;
+  _serial int8;
+  _version int8;
+  _had_state bool;
+  _problems int4[] := '{}';
+  c record;
+BEGIN
+  SELECT array_agg((
+    SELECT true FROM roster_shards s WHERE s.cluster = _cluster AND s.part = k.part AND s.name = k.name
+      AND s.generation = k.generation AND s.epoch = k.epoch AND s.owner = k.owner FOR NO KEY UPDATE) IS NOT NULL)
+  INTO _held
+  FROM (SELECT unnest(_shard) AS name, unnest(_part) AS part, unnest(_generation) AS generation,
+          unnest(_epoch) AS epoch, unnest(_owner) AS owner) k;
+
+  IF 1 = ANY (_kind) THEN
+    UPDATE roster_workers w SET version = k.base + 1, state = k.state
+    FROM (SELECT unnest(_lease) AS lease, unnest(_kind) AS kind, unnest(_name) AS name,
+            unnest(_base) AS base, unnest(_state) AS state) k,
+    LATERAL (SELECT r.ctid FROM roster_workers r WHERE r.type_key = _type_key[k.lease] AND r.name = k.name
+               AND r.version = k.base AND r.state IS NOT NULL OFFSET 0) f
+    WHERE k.kind = 1 AND _held[k.lease] AND w.ctid = f.ctid;
+    GET DIAGNOSTICS _done = ROW_COUNT;
+  END IF;
+
+  IF 2 = ANY (_kind) THEN
+    _serial := nextval('roster_serials');
+    BEGIN
+      INSERT INTO roster_workers (type_key, name, version, generation, state)
+      SELECT _type_key[k.lease], k.name, 1, _serial, k.state
+      FROM (SELECT unnest(_lease) AS lease, unnest(_kind) AS kind, unnest(_name) AS name, unnest(_state) AS state) k
+      WHERE k.kind = 2 AND _held[k.lease];
+      GET DIAGNOSTICS _rows = ROW_COUNT;
+      _done := _done + _rows;
+      _added := _inserts;
+    EXCEPTION WHEN unique_violation THEN
+    END;
+  END IF;
+
+  IF _done < cardinality(_kind) THEN
+    _added := coalesce(_added, array_fill(0, ARRAY[cardinality(_held)]));
+    _rows := (SELECT count(*) FROM unnest(_lease, _kind) AS k (lease, kind) WHERE k.kind <= 2 AND _held[k.lease]);
+    FOR c IN SELECT k.*, _type_key[k.lease] AS type_key
+        FROM unnest(_lease, _kind, _name, _base, _state) WITH ORDINALITY AS k (lease, kind, name, base, state, n)
+        WHERE _held[k.lease] AND (k.kind > 2 OR _done < _rows) LOOP
+      SELECT version, state IS NOT NULL INTO _version, _had_state FROM roster_workers WHERE type_key = c.type_key AND name = c.name;
+      IF c.kind = 5 AND (_version IS NULL OR _version = c.base OR _part[c.lease] < 0) THEN
+        DELETE FROM roster_workers WHERE type_key = c.type_key AND name = c.name;
+        IF _part[c.lease] < 0 THEN
+          DELETE FROM roster_shards WHERE cluster = _cluster AND part = -1 AND name = _shard[c.lease];
+        END IF;
+      ELSIF coalesce(_version, 0) = c.base OR (c.kind = 4 AND _version IS NULL) THEN
+        INSERT INTO roster_workers AS w (type_key, name, version, generation, state)
+        VALUES (c.type_key, c.name, c.base + 1, nextval('roster_serials'), CASE WHEN c.kind < 4 THEN c.state END)
+        ON CONFLICT (type_key, name) DO UPDATE SET version = excluded.version, state = excluded.state,
+          generation = CASE WHEN w.state IS NULL THEN excluded.generation ELSE w.generation END;
+      ELSE
+        IF c.kind = 5 OR coalesce(_version, 0) <> c.base + 1 THEN
+          _problems := _problems || c.n::int4;
+        END IF;
+        CONTINUE;
+      END IF;
+      _added[c.lease] := _added[c.lease] + (c.kind < 4)::int4 - (_had_state IS TRUE)::int4;
+      IF c.kind > 2 THEN
+        DELETE FROM roster_kept t WHERE t.cluster = _cluster AND t.name = c.name AND t.type_key = c.type_key
+          AND (c.kind > 3 OR t.id = ANY (ARRAY(SELECT m.id FROM unnest(_merged_by, _merged) AS m (n, id) WHERE m.n = c.n)));
+      END IF;
+    END LOOP;
+  END IF;
+
+  IF 0 <> ANY (_added) THEN
+    INSERT INTO roster_counts AS t (cluster, type, stripe, ids)
+    SELECT _cluster, k.type, pg_backend_pid() % 64, sum(k.added)
+    FROM (SELECT unnest(_shard) COLLATE "C" AS type, unnest(_part) AS part, unnest(_added) AS added, unnest(_held) AS held) k
+    WHERE k.held AND k.part >= 0 AND k.added <> 0 GROUP BY k.type ORDER BY k.type
+    ON CONFLICT (cluster, type, stripe) DO UPDATE SET ids = t.ids + excluded.ids;
+  END IF;
+
+  IF false = ANY (_held) THEN
+    _problems := _problems || ARRAY(SELECT -n FROM unnest(array_positions(_held, false)) AS n);
+  END IF;
+  RETURN _problems;
+END $$;
+
+CREATE FUNCTION roster_scan(int8, text, int4) RETURNS TABLE (name text, generation int8)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off SET enable_sort = off AS $$
+  SELECT name, generation FROM roster_workers WHERE type_key = $1 AND name > $2 AND state IS NOT NULL ORDER BY name LIMIT $3
+$$;
+
+CREATE FUNCTION roster_exists(int8, text) RETURNS bool
+LANGUAGE plpgsql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$ BEGIN
+  RETURN EXISTS (SELECT FROM roster_workers WHERE type_key = $1 AND name = $2 AND state IS NOT NULL);
+END $$;
+
+CREATE FUNCTION roster_count(int8) RETURNS TABLE (type text, ids int8)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  SELECT type, sum(ids)::int8 FROM roster_counts WHERE cluster = $1 GROUP BY type HAVING sum(ids) <> 0
+$$;
+
+CREATE FUNCTION roster_keep(int8, text, text, text, text, int8, int8, bytea, int8) RETURNS void
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  INSERT INTO roster_kept (cluster, type, name, id, node, since_millis, base_hash, state, type_key, serial)
+  VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, nextval('roster_serials')) ON CONFLICT DO NOTHING
+$$;
+
+CREATE FUNCTION roster_oldest_kept(int8, int4) RETURNS TABLE (type text, name text, id text, node text, since_millis int8, bytes int4)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  SELECT type, name, id, node, since_millis, octet_length(state) FROM roster_kept WHERE cluster = $1 ORDER BY serial LIMIT $2
+$$;
+
+CREATE FUNCTION roster_kept_of(int8, text) RETURNS TABLE (type text, name text, id text, node text, since_millis int8, bytes int4)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  SELECT type, name, id, node, since_millis, octet_length(state) FROM roster_kept WHERE cluster = $1 AND name = $2 ORDER BY serial
+$$;
+
+CREATE FUNCTION roster_kept_state(int8, text, text) RETURNS TABLE (base_hash int8, state bytea)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  SELECT base_hash, state FROM roster_kept WHERE cluster = $1 AND name = $2 AND id = $3
+$$;
+
+CREATE FUNCTION roster_discard(int8, text, text) RETURNS SETOF text
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  DELETE FROM roster_kept WHERE cluster = $1 AND name = $2 AND id = $3 RETURNING id
+$$;
+
+CREATE FUNCTION roster_beat(int8, text, text, int4, text, int8)
+RETURNS TABLE (node text, host text, port int4, reaches text, beats int8, side_version int8, side text)
+LANGUAGE plpgsql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+#variable_conflict use_column
+BEGIN
+  SET LOCAL synchronous_commit = off;
+  INSERT INTO roster_nodes (cluster, node, host, port, reaches, beats, seen) VALUES ($1, $2, $3, $4, $5, $6, now())
+  ON CONFLICT (cluster, node) DO UPDATE SET host = $3, port = $4, reaches = $5, beats = $6, seen = now();
+  DELETE FROM roster_nodes WHERE cluster = $1 AND node = ANY (ARRAY(
+    SELECT node FROM roster_nodes WHERE cluster = $1 AND seen < now() - interval '1 hour' FOR UPDATE SKIP LOCKED));
+  RETURN QUERY SELECT n.node, n.host, n.port, n.reaches, n.beats, c.side_version, c.side
+  FROM roster_nodes n, roster_clusters c WHERE n.cluster = $1 AND c.id = $1 ORDER BY n.seen;
+END $$;
+
+CREATE FUNCTION roster_choose(int8, int8, text) RETURNS TABLE (side_version int8, side text)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  UPDATE roster_clusters SET side_version = $2, side = $3 WHERE id = $1 AND side_version = $2 - 1;
+  SELECT side_version, side FROM roster_clusters WHERE id = $1
+$$;
+
+CREATE FUNCTION roster_leave(int8, text) RETURNS void
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  DELETE FROM roster_nodes WHERE cluster = $1 AND node = $2
+$$;
+
+CREATE FUNCTION roster_seeds(int8) RETURNS TABLE (host text, port int4)
+LANGUAGE sql
+SET lock_timeout = '2s' SET plan_cache_mode = force_generic_plan SET jit = off
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+  SELECT host, port FROM roster_nodes WHERE cluster = $1 ORDER BY seen DESC LIMIT 16
+$$;
+
+INSERT INTO roster_schema VALUES (1);
+END IF;
+END $roster$;
+
+INSERT INTO roster_clusters (id, name, shards, side_version, side) VALUES (6330685081714065008, 'shop', 256, 1, 'a#1');
+INSERT INTO roster_counts (cluster, type, stripe, ids) VALUES (6330685081714065008, 'cart', 53, 2);
+INSERT INTO roster_kept (cluster, name, id, type, type_key, node, since_millis, base_hash, serial, state) VALUES (6330685081714065008, 'x', 'k', 'cart', -7796440539149327274, 'a', 5, -6, 2, '\x6b657074');
+INSERT INTO roster_shards (cluster, part, name, type, type_key, generation, epoch, owner, args) VALUES (6330685081714065008, 7, 'cart', 'cart', -7796440539149327274, 0, 1, 'a#1', NULL);
+INSERT INTO roster_workers (type_key, version, generation, name, state) VALUES (-7796440539149327274, 1, 1, 'x', '\x6f6e65');
+INSERT INTO roster_workers (type_key, version, generation, name, state) VALUES (-7796440539149327274, 2, 1, 'y', '\x74776f');
+ALTER SEQUENCE roster_serials RESTART 3;
