@@ -14,7 +14,7 @@ public final class BankPlan {
   static final int PAYEES = 4;
 
   private static final int ACTIVE_WITH_ORDER = 50;
-  private static final long PERIOD_MILLIS = 1_000;
+  private static final long PERIOD_MILLIS = 1_500;
 
   /** Long enough for an account to be passivated between two ticks. */
   private static final long DORMANT_PERIOD_MILLIS = 6_000;

@@ -1,7 +1,9 @@
 package io.roster.testkit.bank;
 
+import static com.google.common.collect.Comparators.min;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.base.Stopwatch;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.worker.Workers;
@@ -22,6 +24,11 @@ final class Tellers {
 
   private static final int COUNT = 12;
   private static final Duration PAUSE = Duration.ofMillis(70);
+
+  /** Slow replies lengthen the pause, so that a starting node gets processor time. */
+  private static final int PAUSE_PER_WAIT = 8;
+
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
   private static final int CENTS_MAX = 1_000;
 
   private final Workers workers;
@@ -49,10 +56,11 @@ final class Tellers {
   private void work(int teller, SplittableRandom random) {
     try {
       while (!isFinishing) {
+        var wait = Stopwatch.createStarted();
         if (transfer(random) instanceof CallResult.Replied) {
           repliesOfTeller.incrementAndGet(teller);
         }
-        Thread.sleep(PAUSE);
+        Thread.sleep(min(PAUSE_MAX, PAUSE.plus(wait.elapsed().multipliedBy(PAUSE_PER_WAIT))));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
