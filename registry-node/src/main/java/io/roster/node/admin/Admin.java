@@ -58,6 +58,7 @@ public final class Admin implements AutoCloseable {
 
   /** Opens the port. Operators can send the {@code messageTypes}, which are keyed by alias. */
   public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
+    routes.endModules();
     var messages = new JsonMessages(messageTypes, parts.services().types());
     var failures = WorkerFailures.of(parts.system());
     var adapted = new StoreRoutes(routes, parts.fleet());

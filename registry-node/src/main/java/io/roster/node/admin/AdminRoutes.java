@@ -2,7 +2,10 @@ package io.roster.node.admin;
 
 import java.util.Map;
 
-/** Registers HTTP routes on the admin port. Use it only while the module is being installed. */
+/**
+ * Registers HTTP routes on the admin port. Use it only while the module is being installed. If a
+ * later version of Roster adds the same route, the module's route keeps working.
+ */
 public interface AdminRoutes {
 
   /**

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.javalin.router.Endpoint;
@@ -40,6 +41,9 @@ public final class AdminServer implements AutoCloseable {
 
   /** A page of a list that has more rows. The header {@code Link} gives the {@code next} path. */
   record Partial(List<?> rows, String next) {}
+
+  /** With this header, a request reaches Roster's route even if a module's route matches too. */
+  private static final String OWN_ROUTE = "Roster-Route";
 
   /** A handler for bodies that are not JSON and may be large. It sets its own limits. */
   interface Streaming extends AdminRoutes.Handler {
@@ -168,16 +172,72 @@ public final class AdminServer implements AutoCloseable {
     config.routes.exception(
         EndpointNotFound.class,
         (_, context) -> respond(context, 404, Map.of("error", "no such path: " + context.path())));
-    PageFiles.PATHS.forEach(path -> config.routes.get(path, it -> PageFiles.serve(path, it)));
-    for (var route : routes.entries()) {
-      var method = HandlerType.findOrCreate(route.method());
-      config.routes.addEndpoint(
-          new Endpoint(method, route.path(), context -> answer(context, route.handler())));
+    addRoutes(config, guard, routes);
+  }
+
+  /** Javalin takes the first route that matches, and refuses a second one with the same path. */
+  private static void addRoutes(JavalinConfig config, RequestGuard guard, RouteTable routes) {
+    PageFiles.PATHS.stream()
+        .filter(path -> !routes.isOfModule("GET", path))
+        .forEach(path -> config.routes.get(path, it -> PageFiles.serve(path, it)));
+    List<RouteTable.Entry> own = routes.entries();
+    for (var route : routes.ofModules()) {
+      add(
+          config,
+          route,
+          context -> {
+            if (PageFiles.PATHS.contains(route.path())) {
+              guard.requireToken(context);
+            }
+            answerForModule(context, route, own);
+          });
+    }
+    for (var route : own) {
+      if (routes.isOfModule(route.method(), route.path())) {
+        LOG.info(
+            "admin port: a module has the route {} {}; Roster's own needs the header {}",
+            route.method(),
+            route.path(),
+            OWN_ROUTE);
+      } else {
+        add(config, route, context -> answerOwn(context, route, context.pathParamMap()));
+      }
     }
   }
 
-  private static void answer(Context context, AdminRoutes.Handler handler) {
-    var request = request(context, !(handler instanceof Streaming));
+  private static void add(JavalinConfig config, RouteTable.Entry route, Handler handler) {
+    var method = HandlerType.findOrCreate(route.method());
+    config.routes.addEndpoint(new Endpoint(method, route.path(), handler));
+  }
+
+  private static void answerForModule(
+      Context context, RouteTable.Entry route, List<RouteTable.Entry> own) {
+    if (context.header(OWN_ROUTE) != null) {
+      for (var other : own) {
+        var segments = other.match(context.path());
+        if (other.method().equals(route.method()) && segments.isPresent()) {
+          answerOwn(context, other, segments.get());
+          return;
+        }
+      }
+    }
+    String body = hasBody(context) ? context.body() : "";
+    answer(context, route.handler(), request(context, context.pathParamMap(), body));
+  }
+
+  private static void answerOwn(
+      Context context, RouteTable.Entry route, Map<String, String> segments) {
+    String body = hasBody(context) && !(route.handler() instanceof Streaming) ? context.body() : "";
+    answer(context, route.handler(), request(context, segments, body));
+  }
+
+  /** Health checks need no token, so reading GET bodies would let anyone fill the heap. */
+  private static boolean hasBody(Context context) {
+    return !context.method().equals(HandlerType.GET);
+  }
+
+  private static void answer(
+      Context context, AdminRoutes.Handler handler, AdminRoutes.Request request) {
     try {
       var answer =
           handler instanceof Streaming streaming
@@ -202,14 +262,13 @@ public final class AdminServer implements AutoCloseable {
     return Map.of("error", String.valueOf(problem.getMessage()));
   }
 
-  private static AdminRoutes.Request request(Context context, boolean readsBody) {
+  private static AdminRoutes.Request request(
+      Context context, Map<String, String> segments, String body) {
     var query = new LinkedHashMap<String, String>();
     context
         .queryParamMap()
         .forEach((name, values) -> query.put(name, values.isEmpty() ? "" : values.getFirst()));
-    // Health checks need no token, so reading GET bodies would let anyone fill the heap.
-    var body = !readsBody || context.method().equals(HandlerType.GET) ? "" : context.body();
-    return new AdminRoutes.Request(context.pathParamMap(), query, body);
+    return new AdminRoutes.Request(segments, query, body);
   }
 
   private static void respond(Context context, int status, Object body) {

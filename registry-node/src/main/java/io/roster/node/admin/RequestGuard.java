@@ -39,7 +39,13 @@ record RequestGuard(List<String> tokens, boolean tls) {
     if (origin != null && !origin.replaceFirst("^https?://", "").equals(host)) {
       refuse(403, "expected no request from another origin, got: " + origin);
     }
-    if (!tokens.isEmpty() && !isOpen(context.path()) && !carriesToken(context)) {
+    if (!isOpen(context.path())) {
+      requireToken(context);
+    }
+  }
+
+  void requireToken(Context context) {
+    if (!tokens.isEmpty() && !carriesToken(context)) {
       refuse(
           401,
           "expected the node's token as Authorization: Bearer, got: "

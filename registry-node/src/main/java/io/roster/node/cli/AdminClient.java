@@ -117,6 +117,7 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
       connection.setRequestMethod(method);
       connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
       connection.setReadTimeout((int) timeout.toMillis());
+      connection.setRequestProperty("Roster-Route", "own"); // a module may have the same path
       if (!token.isEmpty()) {
         connection.setRequestProperty("Authorization", "Bearer " + token);
       }

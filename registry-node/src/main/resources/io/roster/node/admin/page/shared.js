@@ -45,7 +45,7 @@ export async function ask(path, method = 'GET', reviver = undefined) {
   const token = sessionStorage.getItem('token');
   const response = await fetch(path, {
     method,
-    headers: token ? { Authorization: 'Bearer ' + token } : {},
+    headers: { 'Roster-Route': 'own', ...(token && { Authorization: 'Bearer ' + token }) },
     signal: method === 'GET' ? AbortSignal.timeout(10_000) : undefined,
   });
   const body = JSON.parse(await response.text(), reviver);
