@@ -37,7 +37,8 @@ public final class DemoCommand implements RosterCommand {
   @Option(
       names = "--input",
       paramLabel = "FILE",
-      description = "Lines of room<TAB>user<TAB>text. Default: a sample of about 300 posts.")
+      description =
+          "Lines of room<TAB>user<TAB>text, or CSV. Default: a sample of about 300 posts.")
   private @Nullable Path input;
 
   @Option(names = "--json", description = "Print the result as one line of JSON.")
@@ -68,7 +69,7 @@ public final class DemoCommand implements RosterCommand {
       throw CommandFailure.usage(
           "expected --heap of at least %d, got: %d".formatted(HEAP_MIN, heapMegabytes));
     }
-    var chat = input == null ? ChatInput.sample() : ChatInput.read(input);
+    var chat = input == null ? ChatInput.sample() : ChatInput.read(input, this::note);
     var folder = DrillLogs.open(logs);
     boolean isOk = false;
     try {
@@ -79,6 +80,10 @@ public final class DemoCommand implements RosterCommand {
       folder.close(isOk, spec);
     }
     return isOk ? OK : FAILED;
+  }
+
+  private void note(String text) {
+    spec.commandLine().getErr().format("roster: %s%n", text).flush();
   }
 
   private boolean run(ChatInput chat, Path folder) throws InterruptedException, IOException {
@@ -129,12 +134,12 @@ public final class DemoCommand implements RosterCommand {
   private void offerCluster(PrintWriter steps, String admin, DemoCluster cluster)
       throws IOException, InterruptedException {
     if (!keep) {
-      steps.println("To look at the page afterwards: ./roster demo --keep");
+      steps.println("To look at the page afterwards, run the demo with --keep.");
       return;
     }
     steps.printf(
         "%nThe cluster keeps running. Press Enter or Ctrl-C to stop it.%n  %s%n"
-            + "Commands such as ./roster workers need:%n"
+            + "Commands such as 'roster workers' need:%n"
             + "  export ROSTER_ADMIN=%s%n  export ROSTER_ADMIN_TOKEN=%s%n",
         page(admin, cluster), admin, cluster.token());
     steps.flush();

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChatInputTest {
 
@@ -51,10 +55,89 @@ class ChatInputTest {
         .hasMessage("input test line 2: " + says.strip());
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\uFEFFcafé>ann>hi\ncafé>bob>bye\n",
+        "café>ann>hi\n\uFEFFcafé>bob>bye\n\u001A",
+        "café>ann>hi\r\ncafé>bob>bye\r\n",
+        "café>ann>hi\rcafé>bob>bye\r",
+        "\n \ncafé>ann>hi\n>>\n\"\">\"\">\"\"\ncafé>bob>bye\n\n",
+        "café>ann>hi>\ncafé>bob>bye> >",
+        "\"café\">\"ann\">\"hi\"\n \" café \" >bob>\"bye\"",
+        " café >ann > hi \ncafé\u00A0>bob>bye\n",
+        "cafe\u0301>ann>hi\ncafé>bob>bye\n",
+        "room>user>text\ncafé>ann>hi\ncafé>bob>bye\n",
+        "\uFEFF\" Channel\">AUTHOR>Message>\ncafé>ann>hi\ncafé>bob>bye\n",
+        "# room>user_id>User Name>message-text\ncafé>1>ann>hi\ncafé>2>bob>bye\n",
+        "| room | user | text |\n|---|:-:|---|\n| café | ann | hi |\n| café | bob | bye |\n",
+        "room>user>text\n---->---->----\ncafé>ann>hi\ncafé>bob>bye\n",
+        "text>time>user>room\nhi>9:00>ann>café\nbye>>bob>café\n",
+        ">room>user>text\n0>café>ann>hi\n1>café>bob>bye\n",
+        "Our chat>>\n\nroom>user>text\ncafé>ann>hi\ncafé>bob>bye\n",
+        "café>ann>hi\nroom>user>text\ncafé>bob>bye\n",
+        "café,ann,hi\ncafé,bob,\"bye\"\n",
+        "sep=;\nroom;user;text\ncafé;ann;hi\n;;\ncafé;bob;bye\n",
+        "café | ann | hi\ncafé | bob | bye\n",
+      })
+  void an_ordinary_form_gives_the_clean_posts(String text) throws IOException {
+    assertThat(parse(text.replace('>', '\t'))).isEqualTo(parse("café\tann\thi\ncafé\tbob\tbye"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void other_encodings_of_unicode_are_read(Charset charset, @TempDir Path folder)
+      throws IOException {
+    var file = Files.writeString(folder.resolve("chat.txt"), "\uFEFFcafé\tzoë\t€\r\n", charset);
+
+    assertThat(ChatInput.read(file).rooms().get("café"))
+        .containsExactly(new ChatPost("café", "zoë", "€"));
+  }
+
   @Test
-  void an_empty_line_is_malformed_too() {
-    assertThatThrownBy(() -> parse("a\tann\thi\n\n"))
-        .hasMessage("input test line 2: expected room<TAB>user<TAB>text, got 1 field: \"\"");
+  void a_skipped_row_gets_a_note(@TempDir Path folder) throws IOException {
+    var file = Files.writeString(folder.resolve("a.tsv"), "Chat\n\nroom\tuser\ttext\na\tann\thi\n");
+    var notes = new ArrayList<String>();
+
+    assertThat(ChatInput.read(file, notes::add).posts()).isOne();
+    assertThat(notes)
+        .containsExactly(
+            "input " + file + " line 1: skipped a title: \"Chat\"",
+            "input " + file + " line 3: skipped a header: \"room\\tuser\\ttext\"");
+  }
+
+  @Test
+  void a_quoted_field_can_contain_quotes_separators_and_line_ends() throws IOException {
+    assertThat(texts("a\tann\t\"say \"\"hi\"\"\"\na\tann\t\"x\ty\"\na\tann\t\"one\r\n\r\ntwo\"\n"))
+        .containsExactly("say \"hi\"", "x\ty", "one\n\ntwo");
+    assertThat(texts("a,ann,\"x, y\nz, u, v\"\n")).containsExactly("x, y\nz, u, v");
+    assertThat(texts("a\tann\t\"" + "x\"\"".repeat(20_000) + "\""))
+        .containsExactly("x\"".repeat(20_000));
+  }
+
+  @Test
+  void typed_quotes_and_separators_stay_in_the_text() throws IOException {
+    var typed = List.of("\"Hi,\" she said", "\"unclosed", "a, b; c | d", "a nail of 2\"", "\"");
+
+    assertThat(texts("a\tann\t" + String.join("\na\tann\t", typed))).isEqualTo(typed);
+  }
+
+  @Test
+  void an_error_counts_blank_lines_and_those_in_quotes() {
+    assertThatThrownBy(() -> parse("room;user;text\n\na;ann;\"one\ntwo\"\na;ann;x;y\n"))
+        .hasMessage("input test line 5: expected room;user;text, got 4 fields: \"a;ann;x;y\"");
+  }
+
+  @Test
+  void a_header_without_posts_is_refused() {
+    assertThatThrownBy(() -> parse("room\tuser\ttext\n\n")).hasMessageEndingWith("only a header");
+  }
+
+  @Test
+  void a_workbook_is_refused(@TempDir Path folder) throws IOException {
+    var file = Files.write(folder.resolve("chat.xlsx"), new byte[] {'P', 'K', 3, 4, -1});
+
+    assertThatThrownBy(() -> ChatInput.read(file)).hasMessageContaining("got: a workbook");
   }
 
   @Test
@@ -79,12 +162,12 @@ class ChatInputTest {
   }
 
   @Test
-  void invalid_utf8_is_refused() {
-    var bytes = new byte[] {'a', '\t', 'b', '\t', 'c', '\n', (byte) 0xff, (byte) 0xfe};
+  void the_line_of_a_latin_1_byte_is_named() {
+    var bytes = ("a\tann\thi\n".repeat(9) + "a\tzoë\thi\n").getBytes(StandardCharsets.ISO_8859_1);
 
     assertThatThrownBy(() -> ChatInput.parse("test", new ByteArrayInputStream(bytes)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("input test: expected UTF-8");
+        .hasMessageContainingAll("UTF-8", "Latin-1", "line 10");
   }
 
   @Test
@@ -117,6 +200,10 @@ class ChatInputTest {
 
     assertThat(sample.posts()).isBetween(200, 500);
     assertThat(sample.rooms()).hasSizeBetween(12, 20);
+  }
+
+  private static List<String> texts(String text) throws IOException {
+    return parse(text).rooms().firstEntry().getValue().stream().map(ChatPost::text).toList();
   }
 
   private static ChatInput parse(String text) throws IOException {
