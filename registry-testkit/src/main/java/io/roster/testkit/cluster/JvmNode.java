@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * A child JVM. Its standard error goes to {@code NAME.log}, and its standard output to {@code
@@ -22,6 +23,11 @@ import java.util.function.Predicate;
 public final class JvmNode implements NodeHandle {
 
   private static final int LOG_TAIL_LINES = 25;
+
+  /** Times, limits, and the login for a database that is given with {@code --store}. */
+  private static final Pattern INHERITED =
+      Pattern.compile(
+          "ROSTER_(TRACE|CLUSTER_PRESET|STOP_.+|.+_(MAX|AFTER)|STORE_(SHARDS|USER|PASSWORD.*))");
 
   private final String name;
   private final Path log;
@@ -46,6 +52,7 @@ public final class JvmNode implements NodeHandle {
     // A killed node leaves its admin token behind, so keep it out of the user's home.
     var home = "-Duser.home=" + log.toAbsolutePath().getParent();
     var builder = new ProcessBuilder(launch.withJvmOptions(List.of(home)).command());
+    builder.environment().keySet().removeIf(JvmNode::isSettingOfAnotherNode);
     builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     var node = new JvmNode(launch.name(), log, children.start(builder));
     var outLog = log.resolveSibling(launch.name() + ".out");
@@ -54,6 +61,11 @@ public final class JvmNode implements NodeHandle {
         .name("stdout@" + launch.name())
         .start(() -> node.readOutput(outLog, isReadyLine, listener));
     return node;
+  }
+
+  /** An operator's shell can name the seeds, database and data directory of a real node. */
+  static boolean isSettingOfAnotherNode(String variable) {
+    return variable.startsWith("ROSTER_") && !INHERITED.matcher(variable).matches();
   }
 
   @Override
@@ -161,7 +173,8 @@ public final class JvmNode implements NodeHandle {
 
   private void signal(String signal) throws InterruptedException {
     try {
-      int code = new ProcessBuilder("kill", "-" + signal, String.valueOf(pid())).start().waitFor();
+      // The shell's own kill, because a minimal system has no such program.
+      int code = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid()).start().waitFor();
       if (code != 0) {
         throw new IllegalStateException("node %s: cannot send SIG%s".formatted(name, signal));
       }

@@ -1,8 +1,11 @@
 package io.roster.testkit.command;
 
+import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.testkit.drill.intruder.IntruderDrill;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +30,11 @@ public final class IntruderDrillCommand implements RosterCommand {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
+    var java = Path.of(System.getProperty("java.home"));
+    if (!Files.isExecutable(java.resolve("bin/jcmd"))) {
+      throw CommandFailure.failed(
+          "drill intruder: expected a JDK, whose jcmd measures the heaps, got: a JRE at " + java);
+    }
     return runner.run(
         (logs, out) -> {
           var verdict =

@@ -19,5 +19,8 @@ final class ReportFile {
       throw CommandFailure.usage(
           "expected a file in an existing folder for --report, got: " + file);
     }
+    if (!Files.isWritable(Files.exists(file) ? file : folder)) {
+      throw CommandFailure.usage("expected a writable file for --report, got: " + file);
+    }
   }
 }
