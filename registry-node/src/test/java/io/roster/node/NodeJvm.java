@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs {@code roster} or another program in a separate JVM and writes its output to files. */
@@ -36,6 +37,12 @@ final class NodeJvm implements AutoCloseable {
   }
 
   static NodeJvm start(Path folder, Class<?> main, String... arguments) throws IOException {
+    return start(folder, Map.of(), main, arguments);
+  }
+
+  static NodeJvm start(
+      Path folder, Map<String, String> environment, Class<?> main, String... arguments)
+      throws IOException {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -51,6 +58,7 @@ final class NodeJvm implements AutoCloseable {
     var builder =
         new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ROSTER_"));
+    builder.environment().putAll(environment);
     return new NodeJvm(builder.start(), out, err);
   }
 

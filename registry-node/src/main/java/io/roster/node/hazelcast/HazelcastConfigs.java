@@ -1,7 +1,5 @@
 package io.roster.node.hazelcast;
 
-import static com.hazelcast.internal.cluster.impl.ClusterJoinManager.STALE_JOIN_PREVENTION_DURATION_PROP;
-
 import com.hazelcast.config.AdvancedNetworkConfig;
 import com.hazelcast.config.ClassFilter;
 import com.hazelcast.config.Config;
@@ -15,6 +13,7 @@ import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The configuration of the embedded member. */
 final class HazelcastConfigs {
@@ -45,8 +44,6 @@ final class HazelcastConfigs {
   static final Duration MIGRATION_TIMEOUT =
       Duration.ofSeconds(Math.clamp(Runtime.getRuntime().maxMemory() >> 29, 2, 60));
 
-  private static final String LOGGING = "hazelcast.logging.type";
-
   /**
    * Timeouts are much shorter than the defaults. The merge timer is off because gossip triggers
    * merges, and two searches would merge twice. Its interval still limits how long a cluster may
@@ -58,6 +55,10 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.phone.home.enabled", "false"),
           Map.entry("hazelcast.shutdownhook.enabled", "false"),
           Map.entry("hazelcast.socket.bind.any", "false"),
+          // Hazelcast reads these three early, while system properties still apply.
+          Map.entry("hazelcast.socket.server.bind.any", "false"),
+          Map.entry("hazelcast.logging.details.enabled", "true"),
+          Map.entry("hazelcast.logging.shutdown", "false"),
           Map.entry("hazelcast.wait.seconds.before.join", "0"),
           Map.entry("hazelcast.max.wait.seconds.before.join", "0"),
           Map.entry("hazelcast.connect.all.wait.seconds", "0"),
@@ -104,17 +105,12 @@ final class HazelcastConfigs {
       NodeId self,
       InetSocketAddress address,
       DiscoveryService discovery) {
-    var config = new Config().setClusterName(options.clusterName());
+    var config = new OwnConfig().setClusterName(options.clusterName());
     // Must be unique in the JVM, which may run many nodes.
     config.setInstanceName(
         "roster-" + options.clusterName() + "-" + self + "-" + System.nanoTime());
     config.setClassLoader(HazelcastConfigs.class.getClassLoader());
     PROPERTIES.forEach(config::setProperty);
-    // A member that is removed while it merges could not join for 30 s. Hazelcast reads this
-    // setting from the system properties only.
-    System.getProperties().putIfAbsent(STALE_JOIN_PREVENTION_DURATION_PROP, "1");
-    // Off by default: Hazelcast logs dozens of harmless warnings whenever a node leaves.
-    config.setProperty(LOGGING, System.getProperty(LOGGING, "none"));
     config.setProperty("hazelcast.partition.count", String.valueOf(MemoryPartitions.COUNT));
     config.getMetricsConfig().setEnabled(false);
     config.getJetConfig().setEnabled(false);
@@ -185,5 +181,13 @@ final class HazelcastConfigs {
         .setDefaultsDisabled(true)
         .setWhitelist(allowed)
         .setBlacklist(forbidden);
+  }
+
+  /** Ignores system properties, such as {@code hazelcast.local.*}: they are the application's. */
+  private static final class OwnConfig extends Config {
+    @Override
+    public @Nullable String getProperty(String name) {
+      return getProperties().getProperty(name);
+    }
   }
 }

@@ -4,15 +4,18 @@ import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.cluster.ClusterState;
-import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceImpl;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.instance.impl.OutOfMemoryErrorDispatcher;
 import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import com.hazelcast.spi.impl.operationservice.impl.OperationServiceImpl;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,9 +25,26 @@ final class HazelcastMembers {
 
   private HazelcastMembers() {}
 
+  /** The members that have joined. Only Hazelcast's handler of a full heap has a list of them. */
+  static List<HazelcastInstance> all() {
+    try {
+      var list = OutOfMemoryErrorDispatcher.class.getDeclaredMethod("current");
+      var proxy = HazelcastInstanceProxy.class.getDeclaredConstructor(HazelcastInstanceImpl.class);
+      list.setAccessible(true);
+      proxy.setAccessible(true);
+      var members = new ArrayList<HazelcastInstance>();
+      for (var member : (HazelcastInstance[]) list.invoke(null)) {
+        members.add(proxy.newInstance(member));
+      }
+      return members;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot list the members", e);
+    }
+  }
+
   /** Backups of the entry's partition are not written until {@code released}. */
   static void blockBackups(String key, CountDownLatch released) {
-    for (var instance : Hazelcast.getAllHazelcastInstances()) {
+    for (var instance : all()) {
       var partition = instance.getPartitionService().getPartition(key);
       if (!requireNonNull(partition.getOwner()).localMember()) {
         operations(instance)
@@ -69,7 +89,7 @@ final class HazelcastMembers {
             }
           }
         };
-    for (var instance : Hazelcast.getAllHazelcastInstances()) {
+    for (var instance : all()) {
       var partitions = ((HazelcastInstanceProxy) instance).getOriginal().node.getPartitionService();
       ((InternalPartitionServiceImpl) partitions).setMigrationInterceptor(interceptor);
     }
@@ -86,7 +106,7 @@ final class HazelcastMembers {
   }
 
   static HazelcastInstance memberOf(String node) {
-    return Hazelcast.getAllHazelcastInstances().stream()
+    return all().stream()
         .filter(
             instance ->
                 node.equals(

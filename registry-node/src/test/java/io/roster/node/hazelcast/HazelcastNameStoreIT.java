@@ -3,7 +3,6 @@ package io.roster.node.hazelcast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Ticker;
@@ -89,7 +88,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
         .atMost(Duration.ofSeconds(30))
         .until(
             () ->
-                Hazelcast.getAllHazelcastInstances().stream()
+                HazelcastMembers.all().stream()
                     .flatMap(it -> new HazelcastInternals(it).scheduler().getQueue().stream())
                     .allMatch(it -> ((Delayed) it).getDelay(TimeUnit.MILLISECONDS) > 100));
   }
@@ -97,7 +96,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
   /** Members of an earlier version fail a batch with an operation that they do not know. */
   @Test
   void a_name_is_looked_up_without_a_batch() {
-    var member = Hazelcast.getAllHazelcastInstances().iterator().next();
+    var member = HazelcastMembers.all().getFirst();
     // Batches fail on a proxy, because they use Hazelcast's internals.
     var without =
         HazelcastInstance.class.cast(

@@ -111,7 +111,7 @@ class HostilePeersIT {
   @ValueSource(ints = {150_000_000, Integer.MAX_VALUE})
   void a_packet_header_with_a_huge_length_allocates_nothing(int size) throws IOException {
     long before = usedHeap();
-    var members = Set.copyOf(Hazelcast.getAllHazelcastInstances());
+    var members = Set.copyOf(HazelcastMembers.all());
     var packet =
         ByteBuffer.allocate(70)
             .put("HZC".getBytes(StandardCharsets.US_ASCII))
@@ -123,7 +123,7 @@ class HostilePeersIT {
     assertRefused(packet.array());
 
     assertThat(usedHeap() - before).isLessThan(GROWTH_MAX);
-    assertThat(Hazelcast.getAllHazelcastInstances())
+    assertThat(HazelcastMembers.all())
         .containsExactlyInAnyOrderElementsOf(members)
         .allMatch(member -> member.getLifecycleService().isRunning());
   }

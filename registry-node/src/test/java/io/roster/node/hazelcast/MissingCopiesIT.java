@@ -3,7 +3,6 @@ package io.roster.node.hazelcast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.core.Hazelcast;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
@@ -107,7 +106,7 @@ class MissingCopiesIT {
   }
 
   private static boolean hasMember(RosterNode node) {
-    return Hazelcast.getAllHazelcastInstances().stream()
+    return HazelcastMembers.all().stream()
         .anyMatch(member -> member.getName().contains(node.id().toString()));
   }
 

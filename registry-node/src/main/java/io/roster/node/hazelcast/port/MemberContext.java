@@ -1,11 +1,13 @@
 package io.roster.node.hazelcast.port;
 
 import com.hazelcast.config.EndpointConfig;
+import com.hazelcast.instance.AddressPicker;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.DefaultNodeContext;
 import com.hazelcast.instance.impl.DefaultNodeExtension;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
+import com.hazelcast.internal.cluster.Joiner;
 import com.hazelcast.internal.cluster.impl.JoinMessage;
 import com.hazelcast.internal.cluster.impl.JoinRequest;
 import com.hazelcast.internal.cluster.impl.VersionMismatchException;
@@ -39,6 +41,18 @@ final class MemberContext extends DefaultNodeContext {
   @Override
   public NodeExtension createNodeExtension(Node node) {
     return new Extension(node, members);
+  }
+
+  @Override
+  public AddressPicker createAddressPicker(Node node) {
+    PrivateMember.afterLogging(node);
+    return super.createAddressPicker(node);
+  }
+
+  @Override
+  public Joiner createJoiner(Node node) {
+    PrivateMember.beforeJoin(node);
+    return super.createJoiner(node);
   }
 
   @Override

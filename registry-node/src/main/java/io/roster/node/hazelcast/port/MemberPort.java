@@ -3,7 +3,6 @@ package io.roster.node.hazelcast.port;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.SocketInterceptorConfig;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
 import io.roster.net.transport.RefusalLog;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,9 +45,13 @@ public final class MemberPort {
     this.ticker = ticker;
   }
 
-  /** The methods that the port calls by reflection and that this version of Hazelcast lacks. */
+  /**
+   * The methods and fields that the port uses by reflection and that this version of Hazelcast
+   * lacks.
+   */
   public static List<String> missingInternals() {
-    return HandOver.missingMethods();
+    return Stream.concat(HandOver.missingMethods().stream(), PrivateMember.missingFields().stream())
+        .toList();
   }
 
   /** Blocks until the member has joined. */
@@ -59,8 +63,7 @@ public final class MemberPort {
         .forEach(
             each ->
                 each.setSocketInterceptorConfig(new SocketInterceptorConfig().setEnabled(true)));
-    return HazelcastInstanceFactory.newHazelcastInstance(
-        config, config.getInstanceName(), new MemberContext(this));
+    return PrivateMember.start(config, new MemberContext(this));
   }
 
   /** From now on, a member without this attribute cannot join. */
