@@ -3,6 +3,22 @@
 groups:
   - name: roster
     rules:
+      # The most nodes that a cluster has had for ten minutes during the last day, and at least three.
+      # If you know the number, replace this expression: see docs/OPERATIONS.md.
+      - record: roster:members:expected
+        expr: clamp_min(max_over_time(min_over_time(max by (job) (roster_members_up)[10m:1m])[1d:1m]), 3)
+
+      # A deleted or pending pod is no scrape target, so RosterNodeDown does not report it.
+      - alert: RosterMembersMissing
+        expr: |
+          max by (job) (roster:members:expected)
+            - (max by (job) (roster_members_up) or 0 * max by (job) (roster:members:expected)) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} lacks {{ $value }} of its nodes"
+          description: "Look for pods that are deleted or pending, and for stopped machines. roster members lists the rest."
+
       - alert: RosterNodeDown
         expr: up{job=~"roster.*"} == 0
         for: 2m
@@ -90,6 +106,14 @@ groups:
         annotations:
           summary: "The memory store of {{ $labels.job }} refuses new ids and growth"
           description: "Delete workers, or add heap or nodes."
+
+      - alert: RosterCopiesMissing
+        expr: min by (job) (roster_memory_store_copies) < clamp_max(max by (job) (roster:members:expected), 3)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Some states of {{ $labels.job }} are on only {{ $value }} of its nodes"
+          description: "Further failures can lose them. Start the missing nodes, and stop no other. If all run, check the Hazelcast port."
 
       - alert: RosterStatesWithoutCopy
         expr: max by (job) (roster_memory_store_unreachable_ratio) > 0

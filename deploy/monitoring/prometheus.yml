@@ -19,5 +19,5 @@ scrape_configs:
       server_name: roster
     dns_sd_configs:
       - names: [roster-headless.default.svc.cluster.local]
-        type: A
+        type: A # AAAA if the pods have IPv6 addresses
         port: 7201

@@ -14,12 +14,60 @@ tests:
       - {series: 'roster_members_up{job="roster", node="c"}', values: 3 3 2 3 2 3 3 3}
       - {series: 'roster_workers{job="roster", node="c", state="missing"}', values: 0 0 4 0 2 0 0 0}
       - {series: 'roster_workers{job="roster", node="c", state="idle"}', values: 9x7}
+      - {series: 'roster_memory_store_copies{job="roster", node="c"}', values: 3 3 2 2 2 2 3 3}
       - {series: 'roster_store_up{job="roster", node="a"}', values: 1 1 stale 1 1 1 1 1}
       - {series: 'roster_store_working{job="roster", node="a"}', values: 1 1 stale 0 1 1 1 1}
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertstate="firing"}[10m])
         eval_time: 7m
         exp_samples: []
+
+  - name: a deleted pod, whose series just end, is reported with its copies until it is back
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x70}
+      - {series: 'roster_members_up{job="roster", node="a"}', values: 3x4 2x59 3x5}
+      - {series: 'roster_members_up{job="roster", node="b"}', values: 3x4 2x59 3x5}
+      - {series: 'roster_members_up{job="roster", node="c"}', values: 3x4 stale _x59 3x5}
+      - {series: 'roster_memory_store_copies{job="roster", node="a"}', values: 3x4 2x59 3x5}
+      - {series: 'roster_memory_store_copies{job="roster", node="b"}', values: _x57 NaN NaN NaN NaN stale}
+    alert_rule_test:
+      - alertname: RosterMembersMissing
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {job: roster, severity: warning}
+            exp_annotations:
+              summary: roster lacks 1 of its nodes
+              description: Look for pods that are deleted or pending, and for stopped machines. roster members lists the rest.
+    promql_expr_test:
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="RosterMembersMissing", job="roster"}', value: 1}
+          - {labels: '{alertname="RosterCopiesMissing", job="roster"}', value: 1}
+      - expr: ALERTS
+        eval_time: 66m
+        exp_samples: []
+
+  - name: each cluster is compared with its own size, which a short surge does not raise
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster-surge", node="a"}', values: 1x40}
+      - {series: 'roster_members_up{job="roster-surge", node="a"}', values: 3x14 4x4 3x20}
+      - {series: 'roster_members_up{job="roster-five", node="a"}', values: 3 4 5x17 4x20}
+      - {series: 'roster_memory_store_copies{job="roster-five", node="a"}', values: 3x19 2 3x19}
+      - {series: 'roster_members_up{job="roster-never-complete", node="a"}', values: 2x40}
+      - {series: 'roster_members_up{job="roster-gone", node="a"}', values: 3x19 stale}
+      - {series: 'roster_members_up{job="roster-stuck", node="a"}', values: 3x40}
+      - {series: 'roster_memory_store_copies{job="roster-stuck", node="a"}', values: 2x40}
+    promql_expr_test:
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="RosterMembersMissing", job="roster-five"}', value: 1}
+          - {labels: '{alertname="RosterMembersMissing", job="roster-never-complete"}', value: 1}
+          - {labels: '{alertname="RosterMembersMissing", job="roster-gone"}', value: 1}
+          - {labels: '{alertname="RosterCopiesMissing", job="roster-stuck"}', value: 1}
 
   - name: a split is reported once for its cluster
     interval: 1m

@@ -111,6 +111,10 @@ final class NodeMetrics implements AutoCloseable {
       installStore(parts.fleet());
     } else {
       installMemoryStore(scans);
+      gauge(
+          "roster.memory.store.copies",
+          "Copies of the partition that has the fewest",
+          () -> parts.arbiter().fewestCopies().map(Integer::doubleValue).orElse(Double.NaN));
     }
     gauge(
         "roster.kept.states",

@@ -258,6 +258,15 @@ public final class HazelcastArbiter implements AutoCloseable {
         && current.getPartitionService().isClusterSafe();
   }
 
+  /** The copies of the partition that has the fewest, if this member knows. Does not block. */
+  public Optional<Integer> fewestCopies() {
+    try {
+      return running().flatMap(member -> member.replicaTable().fewestCopies());
+    } catch (HazelcastInstanceNotActiveException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Whether every entry has had its backups at some time since this member joined. */
   public boolean hasReceivedCopies() {
     var current = instance;

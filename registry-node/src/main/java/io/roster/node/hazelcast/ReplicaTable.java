@@ -30,6 +30,23 @@ record ReplicaTable(Node node) {
             .count();
   }
 
+  /** The copies of the partition that has the fewest. Empty until partitions are assigned. */
+  Optional<Integer> fewestCopies() {
+    var service = node.getPartitionService();
+    if (!service.isPartitionAssignmentDone()) {
+      return Optional.empty();
+    }
+    return Stream.of(service.getInternalPartitions())
+        .map(
+            partition ->
+                (int)
+                    replicas(partition, MemoryPartitions.COPIES)
+                        .flatMap(Optional::stream)
+                        .filter(holder -> node.getClusterService().getMember(holder) != null)
+                        .count())
+        .min(Integer::compare);
+  }
+
   private static Stream<Optional<Address>> replicas(IPartition partition, int count) {
     return IntStream.range(0, count)
         .mapToObj(index -> Optional.ofNullable(partition.getReplicaAddress(index)));

@@ -13,12 +13,16 @@ import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
 import io.roster.node.internal.NodeStopper;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Scanner;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -54,13 +58,16 @@ class MissingCopiesIT {
     assertThat(doctor(first)).containsPattern("all copies +WRONG");
     assertThat(failing(second)).isEqualTo(WAITING);
     assertThat(failing(first)).isEmpty();
+    assertThat(copies(first)).isEqualTo(1);
 
     isBlocked.set(false);
 
     assertThat(second.awaitReady(TIMEOUT)).isTrue();
     await().atMost(TIMEOUT).until(() -> doctor(first).matches("(?s).*all copies +ok.*"));
+    await().atMost(TIMEOUT).until(() -> copies(first) == 2 && copies(second) == 2);
     first.leave();
     assertThat(first.leaveFailure()).isEmpty();
+    await().atMost(TIMEOUT).until(() -> copies(second) == 1);
   }
 
   @Test
@@ -108,6 +115,14 @@ class MissingCopiesIT {
   private static boolean hasMember(RosterNode node) {
     return HazelcastMembers.all().stream()
         .anyMatch(member -> member.getName().contains(node.id().toString()));
+  }
+
+  private static double copies(RosterNode node) throws IOException {
+    var metrics = URI.create("http://" + HostPort.of(node.adminAddress()) + "/metrics");
+    try (var text = new Scanner(metrics.toURL().openStream(), StandardCharsets.UTF_8)) {
+      var sample = text.findAll("\nroster_memory_store_copies\\S* (\\S+)").findFirst();
+      return Double.parseDouble(sample.orElseThrow().group(1));
+    }
   }
 
   private static String failing(RosterNode node) {
