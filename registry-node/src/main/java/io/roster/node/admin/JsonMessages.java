@@ -1,18 +1,15 @@
 package io.roster.node.admin;
 
-import com.google.common.base.Throwables;
+import com.google.common.primitives.Primitives;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.codec.LocalCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -42,25 +39,7 @@ record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
    * @throws IllegalArgumentException if the type is unknown or the JSON does not match it
    */
   Object read(String name, String json, Optional<ReplyTo<Object>> replyTo) {
-    var type = find(name);
-    try {
-      var parsed = JsonParser.parseString(json.isBlank() ? "{}" : json);
-      if (type.isRecord()) {
-        requireComponents(name, type, parsed.getAsJsonObject(), replyTo.isPresent());
-      }
-      var message = gson(replyTo).fromJson(parsed, type);
-      if (message == null) {
-        throw new IllegalArgumentException("expected an object for " + name + ", got: " + json);
-      }
-      return message;
-    } catch (IllegalArgumentException e) {
-      throw e;
-    } catch (RuntimeException e) {
-      // Gson wraps the exception of a record's constructor in a plain RuntimeException.
-      String reason = Throwables.getRootCause(e).getMessage();
-      throw new IllegalArgumentException(
-          "expected JSON that fits " + name + ", got: " + json + " (" + reason + ")", e);
-    }
+    return bind(name, find(name), json.isBlank() ? "{}" : json, replyTo);
   }
 
   private Class<?> find(String name) {
@@ -80,47 +59,29 @@ record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
     throw new IllegalArgumentException("expected one of " + names() + ", got: \"" + name + "\"");
   }
 
-  private static void requireComponents(
-      String name, Class<?> type, JsonObject components, boolean isCall) {
-    for (var component : type.getRecordComponents()) {
-      if (component.getType() == ReplyTo.class) {
-        if (!isCall) {
-          throw new IllegalArgumentException(
-              "expected a message without a reply handle, got: " + name + " (use call)");
-        }
-        components.addProperty(component.getName(), "");
-      } else if (!components.has(component.getName())) {
-        throw new IllegalArgumentException(
-            "expected the component %s of %s, got: %s"
-                .formatted(component.getName(), name, components));
-      }
-    }
-  }
-
-  private Gson gson(Optional<ReplyTo<Object>> replyTo) {
-    return new GsonBuilder()
-        .disableHtmlEscaping()
-        .registerTypeAdapterFactory(new JsonValues(codec.unwrap(LocalCodec.class), replyTo))
-        .create();
-  }
-
   /** Parses the argument of the function {@code name}. */
   <T> T argument(String name, Class<T> type, String json) {
+    return Primitives.wrap(type).cast(bind(name, type, json, Optional.empty()));
+  }
+
+  private Object bind(String name, Class<?> type, String json, Optional<ReplyTo<Object>> replyTo) {
     try {
-      var parsed = JsonParser.parseString(json);
-      if (type.isRecord()) {
-        requireComponents(name, type, parsed.getAsJsonObject(), false);
-      }
-      return Objects.requireNonNull(gson(Optional.empty()).fromJson(parsed, type), "null");
-    } catch (RuntimeException e) {
-      var reason =
-          String.valueOf(Throwables.getRootCause(e).getMessage()).lines().findFirst().orElse("");
+      return new JsonBinding(gson(), codec.unwrap(LocalCodec.class), replyTo)
+          .read(type, JsonParsing.parse(json));
+    } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "expected a %s as JSON, got: %s (%s)".formatted(type.getSimpleName(), json, reason), e);
+          "expected JSON that fits " + name + "; " + e.getMessage(), e);
     }
   }
 
   JsonElement write(Object answer) {
-    return gson(Optional.empty()).toJsonTree(answer);
+    return gson().toJsonTree(answer);
+  }
+
+  private Gson gson() {
+    return new GsonBuilder()
+        .disableHtmlEscaping()
+        .registerTypeAdapterFactory(new JsonValues(codec.unwrap(LocalCodec.class)))
+        .create();
   }
 }
