@@ -63,6 +63,7 @@ public final class Admin implements AutoCloseable {
     var failures = WorkerFailures.of(parts.system());
     var adapted = new StoreRoutes(routes, parts.fleet());
     StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)));
+    new ProcessRoutes(view).install(routes);
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);

@@ -9,6 +9,7 @@ import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
+import io.roster.net.internal.input.UserText;
 import io.roster.node.config.NodeOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,9 +39,6 @@ public final class AdminServer implements AutoCloseable {
   private static final int TOKEN_BYTES = 32;
   private static final int THREADS_MAX = 16;
   private static final int THREADS_MIN = 2;
-
-  /** A page of a list that has more rows. The header {@code Link} gives the {@code next} path. */
-  record Partial(List<?> rows, String next) {}
 
   /** With this header, a request reaches Roster's route even if a module's route matches too. */
   private static final String OWN_ROUTE = "Roster-Route";
@@ -227,13 +225,26 @@ public final class AdminServer implements AutoCloseable {
 
   private static void answerOwn(
       Context context, RouteTable.Entry route, Map<String, String> segments) {
-    String body = hasBody(context) && !(route.handler() instanceof Streaming) ? context.body() : "";
+    String body = hasBody(context) && !(route.handler() instanceof Streaming) ? text(context) : "";
     answer(context, route.handler(), request(context, segments, body));
   }
 
   /** Health checks need no token, so reading GET bodies would let anyone fill the heap. */
   private static boolean hasBody(Context context) {
     return !context.method().equals(HandlerType.GET);
+  }
+
+  /** Javalin would replace the bytes that are not UTF-8. */
+  private static String text(Context context) {
+    String charset = context.characterEncoding();
+    if (charset != null && !charset.equalsIgnoreCase("UTF-8")) {
+      return context.body();
+    }
+    try {
+      return UserText.decode(context.bodyAsBytes(), "the request");
+    } catch (IllegalArgumentException e) {
+      throw new HttpResponseException(400, String.valueOf(e.getMessage()), Map.of());
+    }
   }
 
   private static void answer(
@@ -246,8 +257,12 @@ public final class AdminServer implements AutoCloseable {
       switch (answer) {
         case Streams _ -> {}
         case AdminRoutes.Answer(int status, Object body) -> respond(context, status, body);
-        case Partial(List<?> rows, String next) ->
-            respond(context.header("Link", "<" + next + ">; rel=\"next\""), 200, rows);
+        case ListPage<?> page -> {
+          page.next()
+              .map(query -> "<%s?%s>; rel=\"next\"".formatted(context.path(), query))
+              .ifPresent(link -> context.header("Link", link));
+          respond(context.header(ListPage.HEADER, "1"), 200, page.body());
+        }
         default -> respond(context, 200, answer);
       }
     } catch (IllegalArgumentException e) {

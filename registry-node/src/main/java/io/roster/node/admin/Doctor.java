@@ -73,6 +73,29 @@ public final class Doctor {
     return List.copyOf(checks);
   }
 
+  /**
+   * A member that has left is no fault. A dead one fails the check until it starts again, gossip
+   * forgets it, or the operator names it in {@code gone}.
+   */
+  static Check examineMembers(List<MemberRow> members, List<String> gone) {
+    List<String> dead = namesIn("dead", members);
+    List<String> missed = dead.stream().filter(name -> !gone.contains(name)).toList();
+    List<String> accepted = dead.stream().filter(gone::contains).toList();
+    List<String> suspects = namesIn("suspect", members);
+    var check = check("no dead nodes", missed, "nodes that have crashed or are cut off");
+    return new Check(
+        check.name(),
+        check.ok(),
+        check.detail()
+            + (check.ok() ? "" : "; start them, or pass --gone NODE if they will not return")
+            + (accepted.isEmpty() ? "" : "; dead, but accepted as gone: " + examples(accepted))
+            + (suspects.isEmpty() ? "" : "; not responding: " + examples(suspects)));
+  }
+
+  private static List<String> namesIn(String state, List<MemberRow> members) {
+    return members.stream().filter(it -> it.state().equals(state)).map(MemberRow::name).toList();
+  }
+
   static List<Check> examineStore(StoreHealth store) {
     long ids = store.ids().values().stream().mapToLong(count -> count).sum();
     String answers =

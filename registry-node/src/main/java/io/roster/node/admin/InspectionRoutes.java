@@ -1,16 +1,14 @@
 package io.roster.node.admin;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
+import com.google.common.collect.Iterators;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.time.Ticker;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.StoredWorker;
 import io.roster.node.fleet.internal.mail.DeadLetter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -40,29 +38,22 @@ record InspectionRoutes(NodeFleet fleet, WorkerReports reports) {
 
   /** A page has all letters of its workers, so that a name is enough to continue. */
   private Object list(Request request) {
-    long limit = request.number("limit", LETTERS_DEFAULT);
-    checkArgument(
-        limit >= 1 && limit <= LETTERS_MAX,
-        "expected a limit of 1 to %s, got: %s",
-        LETTERS_MAX,
-        limit);
-    String after = request.optional("after", "");
-    String last = after.isEmpty() ? "" : new ProcessName(after).value();
-    var rows = new ArrayList<WorkerReports.LetterRow>();
-    List<ProcessName> names;
-    // A worker may lose its letters between the two reads.
-    do {
-      names = fleet.inspector().withDeadLetters(last, (int) limit + 1);
-      for (ProcessName name : names) {
-        if (rows.size() >= limit) {
-          String from = URLEncoder.encode(rows.getLast().worker(), StandardCharsets.UTF_8);
-          return new AdminServer.Partial(rows, "/dead-letters?after=" + from + "&limit=" + limit);
-        }
-        fleet.inspector().find(name).map(reports::letters).ifPresent(rows::addAll);
-        last = name.value();
-      }
-    } while (names.size() > limit);
-    return rows;
+    var query = ListQuery.of(request, LETTERS_DEFAULT, LETTERS_MAX);
+    if (!query.after().isEmpty()) {
+      var _ = new ProcessName(query.after());
+    }
+    Iterator<ProcessName> workers =
+        new ListBatches<ProcessName>(
+                fleet.inspector()::withDeadLetters, ProcessName::value, LETTERS_MAX + 1)
+            .inRange(query);
+    var rows = Iterators.concat(Iterators.transform(workers, name -> lettersOf(name).iterator()));
+    return new ListPager<>(WorkerReports.LetterRow.class, WorkerReports.LetterRow::worker)
+        .search(query, rows, LETTERS_MAX, Ticker.SYSTEM);
+  }
+
+  /** A worker may have lost its letters since it was listed. */
+  private List<WorkerReports.LetterRow> lettersOf(ProcessName worker) {
+    return fleet.inspector().find(worker).map(reports::letters).orElse(List.of());
   }
 
   private Object decide(Request request, boolean isRetry) {

@@ -21,6 +21,10 @@ public final class Json {
     return COMPACT.toJson(value);
   }
 
+  static JsonElement tree(Object value) {
+    return COMPACT.toJsonTree(value);
+  }
+
   /** Ignores unknown keys. */
   public static <T> T read(JsonElement json, Class<T> type) {
     return COMPACT.fromJson(json, type);

@@ -14,13 +14,20 @@ import java.util.Set;
 record KeyRoutes(KeyRotation rotation) {
 
   void install(AdminRoutes routes) {
-    routes.get("/keys", _ -> listing("", rotation.list()));
+    routes.get("/keys", this::list);
     routes.post("/keys", this::installKey);
     routes.post(
         "/keys/{id}/use", request -> answer(rotation.use(id(request), acceptedRisks(request))));
     routes.post(
         "/keys/{id}/remove",
         request -> answer(rotation.remove(id(request), acceptedRisks(request))));
+  }
+
+  private Object list(Request request) {
+    KeyListing all = listing("", rotation.list());
+    return new ListPager<>(KeyListing.NodeKeys.class, KeyListing.NodeKeys::node)
+        .answer(request, all.nodes().stream())
+        .inside(rows -> new KeyListing(all.key(), all.agreed(), rows, all.away()));
   }
 
   /** If the body is empty, the node generates the key, so it is never sent over HTTP. */

@@ -24,6 +24,7 @@ import io.roster.node.names.Conflict;
 import io.roster.node.names.claim.Claim;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -92,6 +93,10 @@ record LiveView(
         .toList();
   }
 
+  Stream<NameRow> unsortedNames() {
+    return parts.names().streamClaims().map(LiveView::row);
+  }
+
   @Override
   public Optional<NameRow> name(String name) {
     return parts.names().claim(new ProcessName(name)).map(LiveView::row);
@@ -151,13 +156,20 @@ record LiveView(
 
   @Override
   public List<ProcessRow> processes(int limit) {
+    return processes(parts.system().processes().stream().limit(limit).toList());
+  }
+
+  /** Leaves out those that have exited. */
+  List<ProcessRow> processes(List<Pid> pids) {
     var system = parts.system();
+    var wanted = new HashSet<>(pids);
     var global =
-        parts.names().claims().stream()
-            .filter(claim -> claim.owner().node().equals(system.node()))
+        parts
+            .names()
+            .streamClaims()
+            .filter(claim -> wanted.contains(claim.owner()))
             .collect(groupingBy(Claim::owner, mapping(Claim::name, toList())));
-    return system.processes().stream()
-        .limit(limit)
+    return pids.stream()
         .flatMap(pid -> system.info(pid).stream())
         .map(info -> row(info, global.getOrDefault(info.pid(), List.of())))
         .toList();

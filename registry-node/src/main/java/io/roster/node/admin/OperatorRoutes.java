@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import com.google.common.base.Splitter;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
@@ -18,6 +19,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,9 +40,11 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private static final long CALL_TIMEOUT_MS_MAX = 60_000;
 
   void install(AdminRoutes routes, LiveView view, NodeScans scans) {
-    routes.get("/doctor", _ -> examine(view, scans));
+    var checks = new ListPager<>(NodeView.Check.class, NodeView.Check::name);
+    routes.get("/doctor", it -> checks.answerInOrder(it, examine(view, scans, it)));
     routes.post("/finish-upgrade", _ -> finishUpgrade());
-    routes.get("/types", _ -> messages.names());
+    var types = new ListPager<>(String.class, name -> name);
+    routes.get("/types", it -> types.answer(it, messages.names().stream()));
     routes.post("/names/{name}/call", this::call);
     routes.post("/names/{name}/send", this::send);
     routes.post("/names/{name}/kill", this::kill);
@@ -57,8 +61,11 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
         it -> parts.fleet().isFrozen() ? Answer.conflict(FROZEN) : discardState(it));
   }
 
-  private Object examine(LiveView view, NodeScans scans) {
-    var checks = new ArrayList<>(Doctor.examine(view.suspects()));
+  private List<NodeView.Check> examine(LiveView view, NodeScans scans, Request request) {
+    var snapshot = view.suspects();
+    var checks = new ArrayList<>(Doctor.examine(snapshot));
+    var gone = Splitter.on(',').trimResults().splitToList(request.optional("gone", ""));
+    checks.add(Doctor.examineMembers(snapshot.members().members(), gone));
     checks.addAll(new HazelcastChecks(parts).examine());
     scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
     if (parts.fleet().storeStatus().isEmpty()) {

@@ -1,11 +1,14 @@
 package io.roster.node.admin;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
+import com.google.common.collect.Iterators;
+import io.roster.core.time.Ticker;
+import io.roster.node.admin.NodeView.ConflictRow;
+import io.roster.node.admin.NodeView.KeptStateRow;
+import io.roster.node.admin.NodeView.MemberRow;
+import io.roster.node.admin.NodeView.Members;
+import io.roster.node.admin.NodeView.MoveRow;
+import io.roster.node.admin.NodeView.WorkerRow;
 import io.roster.node.fleet.internal.WorkerFailures.Failures;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,8 +16,6 @@ import java.util.function.Function;
 /** Read-only HTTP routes for a {@link NodeView}. */
 final class StandardRoutes {
 
-  private static final int PROCESSES_DEFAULT = 1_000;
-  static final int WORKERS_DEFAULT = 1_000;
   private static final int WORKERS_MAX = 10_000;
 
   /** A request without a limit gets so many workers. More could fill the heap. */
@@ -37,54 +38,53 @@ final class StandardRoutes {
       AdminRoutes routes, NodeView view, Function<String, Optional<Failures>> failures) {
     routes.get("/health/live", _ -> Map.of("live", true));
     routes.get("/health/ready", _ -> ready(view));
-    routes.get("/members", _ -> view.members());
+    routes.get("/members", request -> members(view.members(), request));
     routes.get("/verdict", _ -> view.verdict());
-    routes.get("/names", request -> names(view, request.number("limit", Long.MAX_VALUE)));
     routes.get("/names/{name}", request -> name(view, request.segment("name")));
     routes.get("/names/{name}/process", request -> process(view, request.segment("name")));
     routes.get("/workers", request -> workers(view, request, failures));
-    routes.get("/moves", _ -> view.moves());
-    routes.get("/conflicts", _ -> view.conflicts());
-    routes.get("/kept-states", _ -> view.keptStates());
-    routes.get(
-        "/processes", request -> view.processes((int) request.number("limit", PROCESSES_DEFAULT)));
+    var moves = new ListPager<>(MoveRow.class, MoveRow::name);
+    routes.get("/moves", request -> moves.answerInOrder(request, view.moves()));
+    var conflicts = new ListPager<>(ConflictRow.class, ConflictRow::name);
+    routes.get("/conflicts", request -> conflicts.answerInOrder(request, view.conflicts()));
+    var states =
+        new ListPager<>(
+            KeptStateRow.class, KeptStateRow::worker, it -> it.worker() + " " + it.id());
+    routes.get("/kept-states", request -> states.answer(request, view.keptStates().stream()));
   }
 
-  private static Object names(NodeView view, long limit) {
-    checkArgument(limit >= 1, "expected a limit of at least 1, got: %s", limit);
-    return view.names().stream().limit(limit).toList();
+  /** Hazelcast may still list an earlier incarnation of a member. */
+  private static Object members(Members all, AdminRoutes.Request request) {
+    Function<MemberRow, String> key =
+        it -> it.state().equals(MemberRow.UNKNOWN) ? it.name() + "#" + it.incarnation() : it.name();
+    return new ListPager<>(MemberRow.class, MemberRow::name, key)
+        .answer(request, all.members().stream())
+        .inside(
+            rows ->
+                new Members(
+                    all.node(),
+                    all.incarnation(),
+                    rows,
+                    all.viewsAgree(),
+                    all.viewsDisagreeMs(),
+                    all.arbiterRebuilds(),
+                    all.localHealth()));
   }
 
   private static Object workers(
       NodeView view, AdminRoutes.Request request, Function<String, Optional<Failures>> failures) {
-    if (!request.query().containsKey("after") && !request.query().containsKey("limit")) {
-      return page(view, "", UNPAGED_MAX, failures);
-    }
-    String after = request.optional("after", "");
-    long limit = request.number("limit", WORKERS_DEFAULT);
-    checkArgument(
-        limit >= 1 && limit <= WORKERS_MAX,
-        "expected a limit of 1 to %s, got: %s",
-        WORKERS_MAX,
-        limit);
-    // PostgreSQL refuses it, which would look like an outage.
-    checkArgument(after.indexOf(0) < 0, "expected a name in after, got: a NUL character");
-    return page(view, after, (int) limit, failures);
-  }
-
-  private static Object page(
-      NodeView view, String after, int limit, Function<String, Optional<Failures>> failures) {
-    int step = Math.min(limit, WORKERS_MAX);
-    var rows = new ArrayList<ListedWorker>();
-    for (int asked = 0; asked < limit && rows.size() == asked; asked += step) {
-      view.workers(rows.isEmpty() ? after : rows.getLast().name(), step)
-          .forEach(row -> rows.add(listed(row, failures)));
-    }
-    if (rows.size() < limit || view.workers(rows.getLast().name(), 1).isEmpty()) {
-      return rows;
-    }
-    String last = URLEncoder.encode(rows.getLast().name(), StandardCharsets.UTF_8);
-    return new AdminServer.Partial(rows, "/workers?after=" + last + "&limit=" + step);
+    var query =
+        ListQuery.isIn(request)
+            ? ListQuery.of(request, ListQuery.LIMIT_DEFAULT, WORKERS_MAX)
+            : ListQuery.of(request, UNPAGED_MAX, UNPAGED_MAX);
+    var rows =
+        new ListBatches<WorkerRow>(view::workers, WorkerRow::name, WORKERS_MAX).inRange(query);
+    return new ListPager<>(ListedWorker.class, ListedWorker::name)
+        .search(
+            query,
+            Iterators.transform(rows, it -> listed(it, failures)),
+            WORKERS_MAX,
+            Ticker.SYSTEM);
   }
 
   private static ListedWorker listed(

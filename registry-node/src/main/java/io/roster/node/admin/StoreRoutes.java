@@ -60,7 +60,7 @@ record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
       return request;
     }
     var query = new HashMap<>(request.query());
-    query.putIfAbsent("limit", Integer.toString(StandardRoutes.WORKERS_DEFAULT));
+    query.putIfAbsent("limit", Integer.toString(ListQuery.LIMIT_DEFAULT));
     return new Request(request.segments(), query, request.body());
   }
 

@@ -15,9 +15,12 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.text.Words;
 import io.roster.node.locks.Locks;
 import java.net.InetSocketAddress;
-import java.util.List;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** HTTP routes for nodes, functions, groups, topics and locks. Row components are JSON keys. */
@@ -39,18 +42,37 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
 
   void install(AdminRoutes routes) {
     var tools = parts.toolbox();
-    routes.get("/nodes", _ -> tools.nodes().list().stream().map(this::row).toList());
+    routes.get(
+        "/nodes",
+        list(NodeRow.class, NodeRow::node, () -> tools.nodes().list().stream().map(this::row)));
     routes.post("/nodes/connect", this::connect);
     routes.post("/nodes/{node}/ping", this::ping);
     routes.post("/nodes/{node}/disconnect", this::disconnect);
-    routes.get("/functions", _ -> tools.rpc().functions().stream().map(this::row).toList());
-    routes.get("/process-types", _ -> tools.rpc().processTypes().stream().map(this::row).toList());
+    routes.get(
+        "/functions",
+        list(
+            FunctionRow.class,
+            FunctionRow::function,
+            () -> tools.rpc().functions().stream().map(this::row)));
+    routes.get(
+        "/process-types",
+        list(
+            ProcessTypeRow.class,
+            ProcessTypeRow::type,
+            () -> tools.rpc().processTypes().stream().map(this::row)));
     routes.post("/nodes/{node}/functions/{name}", request -> call(function(request), request));
-    routes.get("/groups", _ -> tools.groups().scopes().stream().flatMap(this::groups).toList());
+    routes.get("/groups", this::allGroups);
     routes.get("/groups/{scope}/{group}", this::members);
-    routes.get("/topics", _ -> topics());
+    routes.get("/topics", list(TopicRow.class, TopicRow::topic, this::topics));
     routes.post("/topics/{topic}", this::publish);
-    routes.get("/locks", _ -> tools.locks().list().stream().map(this::row).toList());
+    routes.get(
+        "/locks",
+        list(LockRow.class, LockRow::lock, () -> tools.locks().list().stream().map(this::row)));
+  }
+
+  private static <R> AdminRoutes.Handler list(
+      Class<R> type, Function<R, String> name, Supplier<Stream<R>> rows) {
+    return request -> new ListPager<>(type, name).answer(request, rows.get());
   }
 
   private NodeRow row(NodeId node) {
@@ -135,6 +157,13 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
         : Answer.conflict(function.name() + ": " + Words.of(result));
   }
 
+  private Object allGroups(Request request) {
+    Function<GroupRow, String> key =
+        it -> URLEncoder.encode(it.scope(), StandardCharsets.UTF_8) + "/" + it.group();
+    return new ListPager<>(GroupRow.class, GroupRow::group, key)
+        .answer(request, parts.toolbox().groups().scopes().stream().flatMap(this::groups));
+  }
+
   private Stream<GroupRow> groups(String scope) {
     var groups = parts.toolbox().groups().scope(scope);
     return groups.groups().stream()
@@ -144,18 +173,18 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
                     scope, group, groups.members(group).size(), groups.localMembers(group).size()));
   }
 
-  private List<MemberRow> members(Request request) {
+  private Object members(Request request) {
     var groups = parts.toolbox().groups().scope(request.segment("scope"));
-    return groups.members(request.segment("group")).stream()
-        .sorted()
-        .map(pid -> new MemberRow(pid.nodeName().value(), pid.toString()))
-        .toList();
+    var rows =
+        groups.members(request.segment("group")).stream()
+            .sorted()
+            .map(pid -> new MemberRow(pid.nodeName().value(), pid.toString()));
+    return new ListPager<>(MemberRow.class, MemberRow::node, MemberRow::pid).answer(request, rows);
   }
 
-  private List<TopicRow> topics() {
+  private Stream<TopicRow> topics() {
     return parts.toolbox().topics().subscriptions().entrySet().stream()
-        .map(topic -> new TopicRow(topic.getKey(), topic.getValue()))
-        .toList();
+        .map(topic -> new TopicRow(topic.getKey(), topic.getValue()));
   }
 
   private Object publish(Request request) {

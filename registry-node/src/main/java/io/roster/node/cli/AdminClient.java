@@ -15,6 +15,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
@@ -33,8 +34,13 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
   private static final String TOKEN_HINT =
       " (run the command as the node's user on its machine, or see --token-file)";
 
-  /** {@code hasMore} if the body is a page of a list, and not its last one. */
-  record Response(JsonElement body, boolean hasMore) {}
+  /**
+   * A response.
+   *
+   * @param link the header with the next page of a list, or empty
+   * @param hasFilters whether the route knows the filters of lists
+   */
+  record Response(JsonElement body, String link, boolean hasFilters) {}
 
   JsonElement get(String path) {
     return getPage(path).body();
@@ -100,7 +106,10 @@ record AdminClient(AdminAddress address, String token, Optional<Certificates> ce
             connection.setRequestProperty("Content-Type", "application/json");
             connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
           }
-          return new Response(read(connection), connection.getHeaderField("Link") != null);
+          return new Response(
+              read(connection),
+              Objects.requireNonNullElse(connection.getHeaderField("Link"), ""),
+              connection.getHeaderField("Roster-List") != null);
         });
   }
 

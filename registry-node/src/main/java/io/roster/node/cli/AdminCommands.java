@@ -16,13 +16,12 @@ import picocli.CommandLine.Parameters;
 /** Commands that send one request to an admin port. Each method is the command of that name. */
 final class AdminCommands {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final String FIELDS = "The fields of the message, without the reply handle.";
 
   private AdminCommands() {}
 
   @Command(description = "Shows the global names and their owners.")
-  static int names(@Mixin AdminConsole admin) {
-    return admin.list("/names", "name", "node", "pid", "epoch");
+  static int names(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list("names", "/names", options, "name", "node", "pid", "epoch");
   }
 
   @Command(description = "Shows the owner of a global name. Exits with 1 if there is none.")
@@ -39,8 +38,8 @@ final class AdminCommands {
   }
 
   @Command(description = "Shows recent moves of workers between nodes.")
-  static int moves(@Mixin AdminConsole admin) {
-    return admin.list("/moves", "name", "from", "to", "phase", "tookMs:took ms");
+  static int moves(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list("moves", "/moves", options, "name", "from", "to", "phase", "tookMs:took ms");
   }
 
   @Command(
@@ -49,18 +48,20 @@ final class AdminCommands {
         "The supervisor 'roster' runs the parts roster.gossip, roster.links,",
         "roster.names, roster.groups, roster.workers, roster.clients and roster.admin."
       })
-  static int ps(@Mixin AdminConsole admin) {
-    return admin.list("/processes", "pid", "name", "kind", "status", "mailbox", "handled");
+  static int ps(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list(
+        "processes", "/processes", options, "pid", "name", "kind", "status", "mailbox", "handled");
   }
 
   @Command(description = "Shows the locks that are held, with their fencing tokens.")
-  static int locks(@Mixin AdminConsole admin) {
-    return admin.list("/locks", "lock", "node", "owner", "token");
+  static int locks(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list("locks", "/locks", options, "lock", "node", "owner", "token");
   }
 
   @Command(description = "Shows the process groups, or the members of one.")
   static int groups(
       @Mixin AdminConsole admin,
+      @Mixin ListOptions options,
       @Parameters(paramLabel = "GROUP", arity = "0..1", description = "Show its members.")
           @Nullable String group,
       @Option(
@@ -70,17 +71,20 @@ final class AdminCommands {
               description = "The scope of GROUP. Default: ${DEFAULT-VALUE}.")
           String scope) {
     return group == null
-        ? admin.list("/groups", "scope", "group", "members", "local")
-        : admin.list("/groups/" + segment(scope) + "/" + segment(group), "node", "pid");
+        ? admin.list("groups", "/groups", options, "scope", "group", "members", "local")
+        : admin.list(
+            "members", "/groups/" + segment(scope) + "/" + segment(group), options, "node", "pid");
   }
 
   @Command(description = "Shows the message types that 'call' and 'send' accept.")
-  static int types(@Mixin AdminConsole admin) {
-    var types = admin.client().rows("/types", String.class);
+  static int types(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    var types = options.select(admin.client(), "/types");
     if (admin.isJson()) {
-      return admin.print(Json.line(types));
+      admin.print(types.rows().toString());
+    } else {
+      types.rows().forEach(type -> admin.print(type.getAsString()));
     }
-    types.forEach(admin::print);
+    types.hint("types").ifPresent(admin::hint);
     return RosterCommand.OK;
   }
 
@@ -89,8 +93,7 @@ final class AdminCommands {
       @Mixin AdminConsole admin,
       @Parameters(paramLabel = "NAME", description = "The global name.") String name,
       @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
-      @Parameters(paramLabel = "JSON", arity = "0..1", defaultValue = "{}", description = FIELDS)
-          String json,
+      @Mixin JsonArgument json,
       @Option(
               names = "--timeout",
               paramLabel = "MS",
@@ -100,7 +103,9 @@ final class AdminCommands {
     var path =
         "/names/%s/call?type=%s&timeout=%s".formatted(segment(name), segment(type), timeoutMs);
     var response =
-        admin.client().request("POST", path, json, Duration.ofMillis(timeoutMs).plusSeconds(5));
+        admin
+            .client()
+            .request("POST", path, json.orElse("{}"), Duration.ofMillis(timeoutMs).plusSeconds(5));
     return admin.print(response, result -> result.get("reply").toString());
   }
 
@@ -109,10 +114,10 @@ final class AdminCommands {
       @Mixin AdminConsole admin,
       @Parameters(paramLabel = "NAME", description = "The global name.") String name,
       @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
-      @Parameters(paramLabel = "JSON", arity = "0..1", defaultValue = "{}", description = FIELDS)
-          String json) {
+      @Mixin JsonArgument json) {
     var path = "/names/" + segment(name) + "/send?type=" + segment(type);
-    return admin.print(admin.client().request("POST", path, json, TIMEOUT), _ -> "sent to " + name);
+    return admin.print(
+        admin.client().request("POST", path, json.orElse("{}"), TIMEOUT), _ -> "sent to " + name);
   }
 
   @Command(description = "Kills the process with a global name. A worker is then restarted.")

@@ -95,12 +95,15 @@ final class AdminConsole {
     return json.isOn();
   }
 
-  /** Gets a JSON array and prints it. A column is a JSON key, or {@code key:heading}. */
-  int list(String path, String... columns) {
-    return list(client().get(path), columns);
+  /** Gets a page of a list and prints it. A column is a JSON key, or {@code key:heading}. */
+  int list(String what, String path, ListOptions options, String... columns) {
+    var selection = options.select(client(), path);
+    list(selection.rows(), columns);
+    selection.hint(what).ifPresent(this::hint);
+    return RosterCommand.OK;
   }
 
-  int list(JsonElement rows, String... columns) {
+  private int list(JsonElement rows, String... columns) {
     if (isJson()) {
       return print(rows.toString());
     }

@@ -5,10 +5,8 @@ import static io.roster.node.cli.AdminClient.segment;
 import com.google.gson.JsonElement;
 import io.roster.core.identity.ProcessName;
 import java.time.Duration;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code roster dead-letters}. */
@@ -21,34 +19,22 @@ final class DeadLettersCommand implements RosterCommand {
   private static final int LIMIT_MAX = 1_000;
 
   @Mixin private AdminConsole admin;
-  @Mixin private PageOptions page;
+  @Mixin private ListOptions options;
 
   @Override
   public Integer call() {
-    return list(admin, page);
+    return list(admin, options);
   }
 
   @Command(description = "Lists the dead letters of the cluster. This is the default.")
-  int list(@Mixin AdminConsole admin, @Mixin PageOptions page) {
-    if (page.limit < 1 || page.limit > LIMIT_MAX) {
-      throw CommandFailure.usage(
-          "option --limit: expected 1 to " + LIMIT_MAX + ", got: " + page.limit);
-    }
-    var response =
-        admin
-            .client()
-            .getPage("/dead-letters?after=" + segment(page.after) + "&limit=" + page.limit);
-    List<JsonElement> letters = response.body().getAsJsonArray().asList();
+  int list(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    var letters = options.select(admin.client(), "/dead-letters", LIMIT_MAX, "");
     if (admin.isJson()) {
-      admin.print(response.body().toString());
+      admin.print(letters.rows().toString());
     } else {
-      new WorkerText(admin.out()).printLetters(letters);
+      new WorkerText(admin.out()).printLetters(letters.rows().asList());
     }
-    if (response.hasMore()) {
-      String last = letters.getLast().getAsJsonObject().get("worker").getAsString();
-      admin.hint(
-          "There are more dead letters. Continue with --after " + WorkersCommand.quoted(last));
-    }
+    letters.hint("dead letters").ifPresent(admin::hint);
     return OK;
   }
 
@@ -72,21 +58,6 @@ final class DeadLettersCommand implements RosterCommand {
   int discard(@Mixin AdminConsole admin, @Mixin LetterName letter) {
     var response = admin.client().request("DELETE", letter.path(), "", Duration.ofSeconds(30));
     return admin.print(response, _ -> "discarded");
-  }
-
-  static final class PageOptions {
-
-    @Option(
-        names = "--after",
-        paramLabel = "WORKER",
-        description = "List the letters of the workers after this name.")
-    String after = "";
-
-    @Option(
-        names = "--limit",
-        paramLabel = "N",
-        description = "Stop after the worker that has the Nth letter, 1 to 1000. Default: 100.")
-    int limit = 100;
   }
 
   static final class LetterName {

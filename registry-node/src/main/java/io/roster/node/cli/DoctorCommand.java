@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
     name = "doctor",
     description = {
       "Checks names, workers, membership, versions, copies, certificate and store.",
-      "Exits with 1 if a check fails. --with also compares the names of several nodes."
+      "Exits with 1 if a check fails or a node is dead.",
+      "--with also compares the names of several nodes."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class DoctorCommand implements RosterCommand {
@@ -32,6 +33,13 @@ final class DoctorCommand implements RosterCommand {
       description = "Admin ports of further nodes, separated by commas.")
   private List<String> others = new ArrayList<>();
 
+  @Option(
+      names = "--gone",
+      paramLabel = "NODE",
+      split = ",",
+      description = "Dead nodes that will not return, separated by commas. They fail no check.")
+  private List<String> gone = new ArrayList<>();
+
   private record Finding(String node, String check, boolean ok, String detail) {}
 
   @Override
@@ -42,10 +50,20 @@ final class DoctorCommand implements RosterCommand {
     var findings = new ArrayList<Finding>();
     Map<String, List<NameRow>> replicas = new LinkedHashMap<>();
     for (var client : clients) {
-      var node = client.value("/members", NodeView.Members.class).node();
-      client.rows("/doctor", Check.class).forEach(check -> findings.add(finding(node, check)));
-      if (clients.size() > 1) {
-        replicas.put(node, client.rows("/names", NameRow.class));
+      try {
+        var node = client.value("/members", NodeView.Members.class).node();
+        client
+            .rows("/doctor?gone=" + AdminClient.segment(String.join(",", gone)), Check.class)
+            .forEach(check -> findings.add(finding(node, check)));
+        if (clients.size() > 1) {
+          replicas.put(node, client.rows("/names", NameRow.class));
+        }
+      } catch (CommandFailure e) {
+        if (findings.isEmpty()) {
+          throw e;
+        }
+        String reason = String.valueOf(e.getMessage());
+        findings.add(new Finding(client.address().at().toString(), "answers", false, reason));
       }
     }
     if (replicas.size() > 1) {

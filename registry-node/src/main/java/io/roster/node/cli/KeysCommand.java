@@ -35,15 +35,16 @@ final class KeysCommand implements RosterCommand {
       "Continue even if nodes would restart with the old keys. They cannot rejoin then.";
 
   @Mixin private AdminConsole admin;
+  @Mixin private ListOptions options;
 
   @Override
   public Integer call() {
-    return list(admin);
+    return list(admin, options);
   }
 
   @Command(description = "Shows the keys of every node.")
-  int list(@Mixin AdminConsole admin) {
-    return show(admin, admin.client().get("/keys"), "");
+  int list(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return show(admin, admin.client().get("/keys"), "", options);
   }
 
   @Command(
@@ -77,7 +78,8 @@ final class KeysCommand implements RosterCommand {
   }
 
   private static int change(AdminConsole admin, String path, String body, String done) {
-    return show(admin, admin.client().request("POST", path, body, TIMEOUT), done);
+    return show(
+        admin, admin.client().request("POST", path, body, TIMEOUT), done, new ListOptions());
   }
 
   private static String path(String id, String what, boolean evenIfAway, boolean evenIfNotKept) {
@@ -107,26 +109,30 @@ final class KeysCommand implements RosterCommand {
     }
   }
 
-  private static int show(AdminConsole admin, JsonElement response, String done) {
+  private static int show(
+      AdminConsole admin, JsonElement response, String done, ListOptions options) {
     var keys = Json.read(response, KeyListing.class);
+    var listed = options.selectIn(response, "nodes", admin.client(), "/keys");
     if (admin.isJson()) {
+      response.getAsJsonObject().add("nodes", listed.rows());
       admin.print(response.toString());
     } else {
       if (!done.isEmpty()) {
         admin.print(done + " " + keys.key());
       }
-      print(admin, keys);
+      print(admin, keys, listed.as(KeyListing.NodeKeys.class));
     }
+    listed.hint("nodes").ifPresent(admin::hint);
     return keys.agreed() ? OK : FAILED;
   }
 
-  private static void print(AdminConsole admin, KeyListing keys) {
+  private static void print(AdminConsole admin, KeyListing keys, List<KeyListing.NodeKeys> listed) {
     var all = keys.ids();
     var header = new ArrayList<>(List.of("node"));
     header.addAll(all);
     header.addAll(List.of("kept", "problem"));
     var table = new Table(header.toArray(String[]::new));
-    for (var node : keys.nodes()) {
+    for (var node : listed) {
       var cells = new ArrayList<Object>(List.of(node.node()));
       all.forEach(key -> cells.add(usage(node.keys(), key)));
       cells.add(node.kept() ? "yes" : "no");

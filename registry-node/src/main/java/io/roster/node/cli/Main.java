@@ -52,10 +52,30 @@ public final class Main implements Runnable {
 
   /** Runs one command and returns its exit code. */
   public static int run(PrintWriter out, PrintWriter err, String... args) {
-    int code = commandLine().setOut(out).setErr(err).execute(args);
+    int code =
+        areDecoded(args, err)
+            ? commandLine().setOut(out).setErr(err).execute(args)
+            : RosterCommand.USAGE;
     out.flush();
     err.flush();
     return code;
+  }
+
+  /**
+   * The JVM replaces the bytes that the locale cannot decode with U+FFFD, which would name another
+   * worker. The error does not quote the argument, which can be a secret.
+   */
+  private static boolean areDecoded(String[] args, PrintWriter err) {
+    for (int i = 0; i < args.length; i++) {
+      if (args[i].indexOf(0xFFFD) >= 0) {
+        err.printf(
+            "roster: expected text in the locale's encoding %s in argument %s, got: other bytes."
+                + " Use UTF-8 and set LC_ALL=C.UTF-8.%n",
+            System.getProperty("native.encoding"), i + 1);
+        return false;
+      }
+    }
+    return true;
   }
 
   public static CommandLine commandLine() {

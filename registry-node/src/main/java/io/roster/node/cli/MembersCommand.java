@@ -1,5 +1,6 @@
 package io.roster.node.cli;
 
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.NodeView;
@@ -8,6 +9,7 @@ import java.io.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -29,6 +31,7 @@ final class MembersCommand implements RosterCommand {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   @Mixin private AdminConsole admin;
+  @Mixin private ListOptions options;
 
   @Option(names = "--watch", description = "Refresh every second until interrupted.")
   private boolean watch;
@@ -39,14 +42,7 @@ final class MembersCommand implements RosterCommand {
   @Override
   public Integer call() {
     var client = admin.client();
-    Supplier<String> text =
-        () -> {
-          var members = client.value("/members", NodeView.Members.class);
-          hasIntruder = members.members().stream().anyMatch(members::isIntruder);
-          var verdict = client.value("/verdict", Verdict.class);
-          return (admin.isJson() ? json(members, verdict) : text(members) + verdict.line())
-              + System.lineSeparator();
-        };
+    Supplier<String> text = () -> report(client);
     // The first request must succeed even with --watch, because the address may be wrong.
     var first = text.get();
     var out = admin.out();
@@ -59,10 +55,22 @@ final class MembersCommand implements RosterCommand {
     return hasIntruder ? FAILED : OK;
   }
 
-  private static String json(NodeView.Members members, Verdict verdict) {
-    var json = JsonParser.parseString(Json.line(members)).getAsJsonObject();
-    json.add("verdict", JsonParser.parseString(Json.line(verdict)));
-    return Json.line(json);
+  private String report(AdminClient client) {
+    JsonObject json = client.get("/members").getAsJsonObject();
+    var members = Json.read(json, NodeView.Members.class);
+    hasIntruder = members.members().stream().anyMatch(members::isIntruder);
+    var listed = options.selectIn(json, "members", client, "/members");
+    var verdict = client.value("/verdict", Verdict.class);
+    if (admin.isJson()) {
+      listed.hint("members").ifPresent(admin::hint);
+      json.add("members", listed.rows());
+      json.add("verdict", JsonParser.parseString(Json.line(verdict)));
+      return Json.line(json) + System.lineSeparator();
+    }
+    return text(members, listed.as(NodeView.MemberRow.class))
+        + verdict.line()
+        + System.lineSeparator()
+        + listed.hint("members").map(line -> line + System.lineSeparator()).orElse("");
   }
 
   private Watch.Form form() {
@@ -75,6 +83,10 @@ final class MembersCommand implements RosterCommand {
   }
 
   static String text(NodeView.Members members) {
+    return text(members, members.members());
+  }
+
+  private static String text(NodeView.Members members, List<NodeView.MemberRow> listed) {
     var text = new StringWriter();
     var out = new PrintWriter(text);
     var table =
@@ -88,7 +100,7 @@ final class MembersCommand implements RosterCommand {
             "hazelcast",
             "weight",
             "gossip");
-    for (var member : members.members()) {
+    for (var member : listed) {
       var cells = cells(members, member);
       if (members.isIntruder(member)) {
         table.wrong(cells);

@@ -12,10 +12,11 @@ import picocli.CommandLine.Parameters;
 final class NodesCommand implements RosterCommand {
 
   @Mixin private AdminConsole admin;
+  @Mixin private ListOptions options;
 
   @Override
   public Integer call() {
-    return admin.list("/nodes", "node", "incarnation", "route", "protocol");
+    return admin.list("links", "/nodes", options, "node", "incarnation", "route", "protocol");
   }
 
   @Command(description = "Measures a round trip over the link to a node.")

@@ -13,17 +13,18 @@ import picocli.CommandLine.Parameters;
 final class RpcCommand implements RosterCommand {
 
   @Mixin private AdminConsole admin;
+  @Mixin private ListOptions options;
 
   @Override
   public Integer call() {
-    return admin.list("/functions", "function", "argument", "result");
+    return admin.list("functions", "/functions", options, "function", "argument", "result");
   }
 
   @Command(
       name = "types",
       description = "Shows the process types that other nodes can start on this one.")
-  int types(@Mixin AdminConsole admin) {
-    return admin.list("/process-types", "type", "argument");
+  int types(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list("types", "/process-types", options, "type", "argument");
   }
 
   @Command(name = "call", description = "Runs a function on a node and prints its result as JSON.")
@@ -31,12 +32,7 @@ final class RpcCommand implements RosterCommand {
       @Mixin AdminConsole admin,
       @Parameters(paramLabel = "NODE", description = "The node's name.") String node,
       @Parameters(paramLabel = "FUNCTION", description = "The function's name.") String function,
-      @Parameters(
-              paramLabel = "JSON",
-              arity = "0..1",
-              defaultValue = "{}",
-              description = "The argument.")
-          String json,
+      @Mixin JsonArgument json,
       @Option(
               names = "--timeout",
               paramLabel = "MS",
@@ -46,7 +42,7 @@ final class RpcCommand implements RosterCommand {
     return admin.post(
         "/nodes/%s/functions/%s?timeout=%s"
             .formatted(AdminClient.segment(node), AdminClient.segment(function), timeoutMs),
-        json,
+        json.orElse("{}"),
         answer -> answer.get("result").toString());
   }
 }

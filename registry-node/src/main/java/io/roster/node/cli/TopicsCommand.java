@@ -12,10 +12,11 @@ import picocli.CommandLine.Parameters;
 final class TopicsCommand implements RosterCommand {
 
   @Mixin private AdminConsole admin;
+  @Mixin private ListOptions options;
 
   @Override
   public Integer call() {
-    return admin.list("/topics", "topic", "subscribers");
+    return admin.list("topics", "/topics", options, "topic", "subscribers");
   }
 
   @Command(description = "Sends a message to the subscribers on all nodes.")
@@ -23,15 +24,10 @@ final class TopicsCommand implements RosterCommand {
       @Mixin AdminConsole admin,
       @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic,
       @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
-      @Parameters(
-              paramLabel = "JSON",
-              arity = "0..1",
-              defaultValue = "{}",
-              description = "The message's components.")
-          String json) {
+      @Mixin JsonArgument json) {
     return admin.post(
         "/topics/" + AdminClient.segment(topic) + "?type=" + AdminClient.segment(type),
-        json,
+        json.orElse("{}"),
         _ -> "published to " + topic);
   }
 }

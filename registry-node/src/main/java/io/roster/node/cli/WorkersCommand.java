@@ -4,11 +4,8 @@ import static io.roster.node.cli.AdminClient.segment;
 
 import io.roster.core.identity.ProcessName;
 import java.time.Duration;
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code roster workers}. */
@@ -19,37 +16,15 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class WorkersCommand implements RosterCommand {
 
-  private static final int LIMIT_MAX = 10_000;
-
   @Mixin private AdminConsole admin;
-
-  @Option(names = "--after", paramLabel = "NAME", description = "List the workers after this name.")
-  private @Nullable String after;
-
-  @Option(
-      names = "--limit",
-      paramLabel = "N",
-      description =
-          "List at most N workers, 1 to 10000. Default: 1000 with a database or --after, else 100000.")
-  private @Nullable Integer limit;
+  @Mixin private ListOptions options;
 
   @Override
   public Integer call() {
-    var query = new ArrayList<String>();
-    if (after != null) {
-      query.add("after=" + segment(after));
-    }
-    if (limit != null) {
-      if (limit < 1 || limit > LIMIT_MAX) {
-        throw CommandFailure.usage(
-            "option --limit: expected 1 to " + LIMIT_MAX + ", got: " + limit);
-      }
-      query.add("limit=" + limit);
-    }
-    var page =
-        admin.client().getPage("/workers" + (query.isEmpty() ? "" : "?" + String.join("&", query)));
-    admin.list(
-        page.body(),
+    return admin.list(
+        "workers",
+        "/workers",
+        options,
         "name",
         "type",
         "home",
@@ -58,18 +33,6 @@ final class WorkersCommand implements RosterCommand {
         "status",
         "failures",
         "lastFailure:last failure");
-    if (page.hasMore()) {
-      var last = page.body().getAsJsonArray().asList().getLast().getAsJsonObject();
-      admin.hint(
-          "There are more workers. Continue with --after "
-              + quoted(last.get("name").getAsString()));
-    }
-    return OK;
-  }
-
-  /** For a shell. Names come from users. */
-  static String quoted(String name) {
-    return name.matches("[\\w/.:-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
   }
 
   @Command(
@@ -103,15 +66,10 @@ final class WorkersCommand implements RosterCommand {
               description = "The worker's name; TYPE/ID if the type has ids.")
           String name,
       @Parameters(paramLabel = "TYPE", description = "The alias of a worker type.") String type,
-      @Parameters(
-              paramLabel = "JSON",
-              arity = "0..1",
-              defaultValue = "",
-              description = "The arguments of the type's factory.")
-          String json) {
+      @Mixin JsonArgument json) {
     return admin.post(
         path(name) + "?type=" + segment(type),
-        json,
+        json.orElse(""),
         result -> "started " + name + " on " + result.get("node").getAsString());
   }
 

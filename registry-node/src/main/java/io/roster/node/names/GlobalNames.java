@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * Cluster-wide process names. Thread-safe.
@@ -219,7 +220,12 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** The current claims, unordered and without locks. */
   public List<Claim> claims() {
-    return part.replica.claims().filter(claim -> !Claim.isLock(claim.name())).toList();
+    return streamClaims().toList();
+  }
+
+  /** Like {@link #claims}, without copying them. */
+  public Stream<Claim> streamClaims() {
+    return part.replica.claims().filter(claim -> !Claim.isLock(claim.name()));
   }
 
   public List<Claim> lockClaims() {

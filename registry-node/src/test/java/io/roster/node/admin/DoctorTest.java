@@ -94,6 +94,28 @@ class DoctorTest {
         .isTrue();
   }
 
+  @Test
+  void a_dead_member_fails_a_check_unless_it_is_accepted_as_gone() {
+    var members = List.of(member("a", 7, "alive"), member("b", 9, "dead"), member("c", 5, "dead"));
+
+    assertThat(Doctor.examineMembers(members, List.of("c")))
+        .matches(check -> !check.ok())
+        .extracting(Check::detail)
+        .asString()
+        .contains("cut off: b;", "accepted as gone: c");
+    assertThat(Doctor.examineMembers(members, List.of("b", "c")).ok()).isTrue();
+  }
+
+  @Test
+  void a_member_that_has_left_or_is_suspect_fails_no_check() {
+    var members = List.of(member("b", 9, "left"), member("c", 5, "suspect"));
+
+    var check = Doctor.examineMembers(members, List.of());
+
+    assertThat(check.ok()).isTrue();
+    assertThat(check.detail()).endsWith("not responding: c");
+  }
+
   private static Check protocols(MemberRow... members) {
     return Doctor.examine(snapshot(List.of(members), List.of(), List.of())).stream()
         .filter(check -> check.name().equals("protocols meet"))

@@ -62,6 +62,18 @@ class ConflictsCommandIT {
     assertThat(run("discard", "été/1", "c0ffee", "--json")).contains("c0ffee");
   }
 
+  @Test
+  void one_of_the_two_lists_can_be_selected() {
+    assertThat(run("--only", "names")).contains("orders").doesNotContain("c0ffee");
+    assertThat(run("--only", "states")).contains("c0ffee").doesNotContain("orders");
+    assertThat(run("--after", "1")).contains("expected --only names or --only states");
+  }
+
+  @Test
+  void a_node_that_ignores_filters_is_reported() {
+    assertThat(run("--prefix", "x")).contains("got: an older one").doesNotContain("orders");
+  }
+
   private static String run(String... args) {
     var out = new StringWriter();
     var all = new ArrayList<>(List.of("conflicts"));

@@ -347,6 +347,16 @@ public final class ProcessRuntime implements ProcessSystem {
         .toList();
   }
 
+  /** Visits the live processes in any order, without copying them. */
+  public void forEachProcess(Consumer<Pid> action) {
+    processes.forEach(
+        cell -> {
+          if (cell.isAlive()) {
+            action.accept(cell.pid());
+          }
+        });
+  }
+
   @Override
   public SystemStats.Mailboxes mailboxes() {
     var lengths = new IntSummaryStatistics();

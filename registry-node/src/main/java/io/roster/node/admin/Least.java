@@ -1,0 +1,34 @@
+package io.roster.node.admin;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/**
+ * Keeps the smallest of the added items. Guava's collector allocates for the whole limit at once,
+ * and a request chooses the limit. Not thread-safe.
+ */
+final class Least<T> {
+  private final int limit;
+  private final Comparator<T> order;
+  private final PriorityQueue<T> largestFirst;
+
+  Least(int limit, Comparator<T> order) {
+    this.limit = limit;
+    this.order = order;
+    largestFirst = new PriorityQueue<>(order.reversed());
+  }
+
+  void add(T item) {
+    if (largestFirst.size() < limit) {
+      largestFirst.add(item);
+    } else if (order.compare(item, largestFirst.element()) < 0) {
+      largestFirst.remove();
+      largestFirst.add(item);
+    }
+  }
+
+  List<T> sorted() {
+    return largestFirst.stream().sorted(order).toList();
+  }
+}
