@@ -139,6 +139,7 @@ class HostilePeersIT {
             new InetSocketAddress(address.getAddress(), freePort()),
             new GossipDiscovery(() -> List.of(address)));
     config.setProperty("hazelcast.max.join.seconds", "3");
+    config.setProperty("hazelcast.logging.type", "none");
 
     assertThatThrownBy(() -> Hazelcast.newHazelcastInstance(config))
         .isInstanceOf(IllegalStateException.class);
