@@ -1,6 +1,7 @@
 package io.roster.net.client;
 
 import com.google.protobuf.ByteString;
+import io.netty.util.NetUtil;
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
@@ -370,7 +371,7 @@ final class ClientConnection implements AutoCloseable {
       return;
     }
     LOG.debug("{}: cannot connect to {}: {}", label, dial.address, reason);
-    var node = dial.address.getHostString() + ":" + dial.address.getPort();
+    var node = NetUtil.toSocketAddressString(dial.address);
     lastFailure = node + ": " + reason;
     if (refused) {
       refusedInRound = "the node at " + node + " refuses this client: " + reason;

@@ -38,6 +38,7 @@ import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -373,12 +374,19 @@ public final class RosterClient implements Workers, AutoCloseable {
 
     public Builder address(InetSocketAddress address) {
       // Nodes announce unresolved addresses. Use the same form, so that duplicates are equal.
-      addresses.add(
-          address.isUnresolved()
-              ? address
-              : InetSocketAddress.createUnresolved(
-                  address.getAddress().getHostAddress(), address.getPort()));
+      var host =
+          address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
+      addresses.add(InetSocketAddress.createUnresolved(longForm(host), address.getPort()));
       return this;
+    }
+
+    /** An IPv6 address has many spellings. */
+    private static String longForm(String host) {
+      try {
+        return host.contains(":") ? InetAddress.ofLiteral(host).getHostAddress() : host;
+      } catch (IllegalArgumentException e) {
+        return host; // the attempt to connect reports it
+      }
     }
 
     /** Adds link addresses as {@code host:port}, separated by commas. */

@@ -1,5 +1,8 @@
 package io.roster.net.membership.internal.discovery;
 
+import static io.netty.resolver.ResolvedAddressTypes.IPV4_ONLY;
+import static io.netty.resolver.ResolvedAddressTypes.IPV4_PREFERRED;
+
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
@@ -15,6 +18,7 @@ import io.netty.resolver.dns.NoopAuthoritativeDnsServerCache;
 import io.netty.resolver.dns.NoopDnsCache;
 import io.netty.resolver.dns.NoopDnsCnameCache;
 import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
+import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.roster.core.identity.NodeName;
@@ -54,6 +58,8 @@ final class DnsLookup implements AutoCloseable {
             .datagramChannelType(NioDatagramChannel.class)
             // Long responses need TCP.
             .socketChannelType(NioSocketChannel.class)
+            // The default skips AAAA records until an interface has a routable IPv6 address.
+            .resolvedAddressTypes(NetUtil.isIpV4StackPreferred() ? IPV4_ONLY : IPV4_PREFERRED)
             .queryTimeoutMillis(TIMEOUT.toMillis())
             .maxQueriesPerResolve(QUERIES_MAX)
             .resolveCache(NoopDnsCache.INSTANCE)

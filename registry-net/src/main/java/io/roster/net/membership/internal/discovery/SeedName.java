@@ -10,7 +10,7 @@ public sealed interface SeedName {
 
     @Override
     public String toString() {
-      return host + ":" + port;
+      return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
   }
 

@@ -53,6 +53,17 @@ final class Replies {
     }
   }
 
+  /** Behind NAT, the source of a datagram accepts no streams, but the member's address does. */
+  void syncWith(NodeId sender, InetSocketAddress source) {
+    context
+        .table
+        .get(sender)
+        .map(Member::gossipAddress)
+        .filter(address -> !address.equals(source))
+        .ifPresent(sync::with);
+    sync.with(source);
+  }
+
   boolean isDown(NodeId id) {
     return context.table.get(id).filter(entry -> !entry.isUp()).isPresent();
   }
@@ -64,7 +75,7 @@ final class Replies {
 
   /**
    * A packet from an unexpected address may come from a twin. If the member is alive, its host may
-   * just have two addresses, so only an occasional packet triggers a lookup.
+   * just have two addresses or be behind NAT, so only an occasional packet triggers a lookup.
    */
   private void checkForTwin(Member entry, NodeId from, InetSocketAddress source) {
     if (!entry.id().equals(from) || entry.gossipAddress().equals(source)) {
@@ -76,7 +87,7 @@ final class Replies {
           sync.about(from.name(), source);
         }
       }
-      case SUSPECT, DEAD -> sync.with(source);
+      case SUSPECT, DEAD -> syncWith(from, source);
       case LEFT -> {}
     }
   }

@@ -238,7 +238,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     replies.followUp(source, from, answered, accusing);
     boolean healed = wasDown && replies.shouldSyncAfterHeal(from);
     if (healed || lacking) {
-      sync.with(source);
+      replies.syncWith(from, source);
     }
   }
 

@@ -19,6 +19,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.carrier.ContextLoader;
@@ -111,8 +112,10 @@ final class Connector {
     close();
     var failure =
         new BindException(
-            "link port %s:%s: expected to listen on it, got: %s"
-                .formatted(address.getHostString(), address.getPort(), Causes.text(bound.cause())));
+            "link port %s: expected to listen on it, got: %s"
+                .formatted(
+                    NetUtil.toSocketAddressString(address.getHostString(), address.getPort()),
+                    Causes.text(bound.cause())));
     failure.initCause(bound.cause());
     throw failure;
   }

@@ -63,6 +63,17 @@ class SeedDiscoveryIT {
     }
 
     @Test
+    void ipv6_seeds_come_from_literals_aaaa_records_and_srv_targets() {
+      dns.hosts.put("roster.test", List.of("fd00::1"));
+      dns.services.put(
+          "_gossip._udp.roster.test", List.of(new TestDns.Srv(1, 7008, "roster.test")));
+      try (var seeds = seeds(HEADLESS, SERVICE, new SeedName.Host("fd00::2", 7001))) {
+        assertThat(seeds.find())
+            .containsExactly(at("fd00::1", 7001), at("fd00::1", 7008), at("fd00::2", 7001));
+      }
+    }
+
+    @Test
     void srv_targets_are_sorted_by_priority() {
       dns.services.put(
           "_gossip._udp.roster.test",

@@ -103,9 +103,12 @@ final class TestDns implements AutoCloseable {
       if (!hosts.containsKey(name) && !services.containsKey(name)) {
         response.setCode(DnsResponseCode.NXDOMAIN);
       }
-      if (question.type().equals(DnsRecordType.A)) {
+      boolean isIpv6 = question.type().equals(DnsRecordType.AAAA);
+      if (isIpv6 || question.type().equals(DnsRecordType.A)) {
         for (var ip : hosts.getOrDefault(name, List.of())) {
-          add(response, question, Unpooled.wrappedBuffer(InetAddress.ofLiteral(ip).getAddress()));
+          if (ip.contains(":") == isIpv6) {
+            add(response, question, Unpooled.wrappedBuffer(InetAddress.ofLiteral(ip).getAddress()));
+          }
         }
       } else if (question.type().equals(DnsRecordType.SRV)) {
         for (var srv : services.getOrDefault(name, List.of())) {

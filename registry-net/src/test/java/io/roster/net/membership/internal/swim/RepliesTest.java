@@ -85,6 +85,21 @@ class RepliesTest extends OneMachine {
   }
 
   @Test
+  void a_suspect_behind_nat_is_synced_at_its_known_address() {
+    var joins = packet(OTHER, ping(), new Rumor.Told(OTHER), new Rumor.Told(PEER));
+    opens(joins).forEach(sync -> step(new GossipInput.StreamFailed(sync.stream(), false)));
+    packet(OTHER, ping(), accused(PEER, 0, MemberState.SUSPECT));
+    var translated = member("router", 1, 0).gossipAddress();
+
+    var effects =
+        step(new GossipInput.Received(translated, new Packet(PEER.id(), ping(), List.of())));
+
+    assertThat(opens(effects))
+        .extracting(GossipEffect.Open::to)
+        .containsExactly(PEER.gossipAddress(), translated);
+  }
+
+  @Test
   void relayed_packets_carry_rumors_only_to_known_addresses() {
     join(PEER);
     join(OTHER);
