@@ -149,13 +149,13 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
   }
 
   private HazelcastArbiter arbiter(GossipMembership gossip) throws IOException {
-    // Hazelcast advertises the address that it binds, so it must bind the advertised address.
-    var address = new InetSocketAddress(options.advertise(), options.arbiterPort());
+    var address = options.advertised(options.arbiterPort());
     var cookie = Cookie.of(options.security().secret().keyFor("hazelcast", 32));
     var security = new MemberSecurity(cookie, options.security().certificates());
     return HazelcastArbiter.start(
         HazelcastOptions.of(options.cluster(), address, security)
             .withRebuildAfter(options.rebuildAfter()),
+        new InetSocketAddress(options.bind(), options.arbiterPort()),
         gossip,
         Ticker.SYSTEM);
   }

@@ -35,7 +35,6 @@ import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLClassLoader;
 import java.time.Duration;
@@ -340,8 +339,7 @@ public final class RosterNode implements Workers, AutoCloseable {
 
   /** The address that nodes and clients connect to. */
   public InetSocketAddress linkAddress() {
-    return new InetSocketAddress(
-        options.advertise(), network().parts.transport().localAddress().getPort());
+    return options.advertised(network().parts.transport().localAddress().getPort());
   }
 
   /** The address of the embedded Hazelcast member. */
@@ -445,10 +443,9 @@ public final class RosterNode implements Workers, AutoCloseable {
     var _ = stopped.thenRun(() -> Runtime.getRuntime().removeShutdownHook(hook));
   }
 
-  /** Peers dial this node from now on. A host name might resolve differently for them. */
+  /** Peers dial this node from now on. */
   private void publishLinkAddress() {
-    var literal = InetAddress.ofLiteral(options.advertise().getHostAddress());
-    var address = new InetSocketAddress(literal, linkAddress().getPort());
+    var address = linkAddress();
     network().parts.membership().updateMetadata(metadata -> metadata.withLink(address));
   }
 

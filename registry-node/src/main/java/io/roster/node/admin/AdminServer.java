@@ -1,6 +1,7 @@
 package io.roster.node.admin;
 
 import com.google.common.base.Throwables;
+import com.google.common.net.HostAndPort;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
@@ -143,10 +144,9 @@ public final class AdminServer implements AutoCloseable {
       javalin.stop();
       var problem =
           new BindException(
-              "expected a free port for administration at %s:%s, got: %s"
+              "expected a free port for administration at %s, got: %s"
                   .formatted(
-                      bind.getAddress().getHostAddress(),
-                      bind.getPort(),
+                      HostAndPort.fromParts(bind.getAddress().getHostAddress(), bind.getPort()),
                       Throwables.getRootCause(e).getMessage()));
       problem.initCause(e);
       throw problem;

@@ -82,14 +82,14 @@ record RequestGuard(List<String> tokens, boolean tls) {
     }
   }
 
-  private static boolean namesThisMachine(@Nullable String host) {
+  static boolean namesThisMachine(@Nullable String host) {
     if (host == null) {
       return false;
     }
     try {
       var name = Optional.ofNullable(URI.create("http://" + host).getHost()).orElse("");
       return name.equals("localhost")
-          || name.equals("[::1]")
+          || (name.startsWith("[") && InetAddress.ofLiteral(name).isLoopbackAddress())
           || name.matches("127(\\.\\d{1,3}){3}");
     } catch (IllegalArgumentException e) {
       return false;

@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import io.roster.node.config.internal.IpAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -27,12 +28,12 @@ public final class TokenFile implements AutoCloseable {
   private static final int BYTES_MAX = 4096;
 
   private final Path folder;
-  private final String name;
+  private final List<String> names;
   private final String token;
 
-  private TokenFile(Path folder, String name, String token) {
+  private TokenFile(Path folder, List<String> names, String token) {
     this.folder = folder;
-    this.name = name;
+    this.names = names;
     this.token = token;
   }
 
@@ -43,11 +44,14 @@ public final class TokenFile implements AutoCloseable {
 
   static TokenFile write(List<Path> folders, InetSocketAddress admin, String token)
       throws IOException {
+    var names = names(admin);
     var failures = new ArrayList<String>();
     for (var folder : folders) {
       try {
-        replace(folder, name(admin), token);
-        return new TokenFile(folder, name(admin), token);
+        for (var name : names) {
+          replace(folder, name, token);
+        }
+        return new TokenFile(folder, names, token);
       } catch (IOException e) {
         failures.add(e.toString());
       }
@@ -60,12 +64,17 @@ public final class TokenFile implements AutoCloseable {
   }
 
   static Optional<String> find(List<Path> folders, InetSocketAddress admin) {
-    return folders.stream().flatMap(folder -> read(folder, name(admin)).stream()).findFirst();
+    var name = names(admin).getFirst();
+    return folders.stream().flatMap(folder -> read(folder, name).stream()).findFirst();
   }
 
   /** Deletes the file, unless another node has replaced it. */
   @Override
   public void close() {
+    names.forEach(this::delete);
+  }
+
+  private void delete(String name) {
     if (read(folder, name).filter(token::equals).isPresent()) {
       try {
         Files.deleteIfExists(folder.resolve(name));
@@ -86,10 +95,12 @@ public final class TokenFile implements AutoCloseable {
   }
 
   /** Local commands use loopback to reach a node that listens on all interfaces. */
-  private static String name(InetSocketAddress admin) {
-    var address = admin.getAddress();
-    var host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
-    return "admin-" + host.replace(':', '.') + "-" + admin.getPort();
+  private static List<String> names(InetSocketAddress admin) {
+    var address = IpAddresses.plain(admin.getAddress());
+    return (address.isAnyLocalAddress() ? IpAddresses.loopbacks() : List.of(address))
+        .stream()
+            .map(ip -> "admin-" + ip.getHostAddress().replace(':', '.') + "-" + admin.getPort())
+            .toList();
   }
 
   private static void replace(Path folder, String name, String token) throws IOException {

@@ -4,9 +4,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.TokenFile;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.internal.IpAddresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +26,8 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before use
 final class AdminConsole {
 
-  private static final String DEFAULT = "127.0.0.1:7201";
+  private static final int PORT = 7201;
+  private static final String DEFAULT = "127.0.0.1:" + PORT;
 
   /** Longer than any timeout that a node accepts for a call. */
   private static final Duration POST_TIMEOUT = Duration.ofSeconds(65);
@@ -61,7 +65,12 @@ final class AdminConsole {
     return client(
         Optional.ofNullable(address)
             .or(() -> Optional.ofNullable(System.getenv("ROSTER_ADMIN")))
-            .orElse(DEFAULT));
+            .orElseGet(AdminConsole::localDefault));
+  }
+
+  /** A machine without IPv4 has only ::1. */
+  private static String localDefault() {
+    return HostPort.of(new InetSocketAddress(IpAddresses.loopbacks().getFirst(), PORT)).toString();
   }
 
   AdminClient client(String other) {

@@ -100,9 +100,9 @@ final class NodeFlags {
         flag("--bind", "ADDRESS", "listen.bind", "Address to listen on. Default: 127.0.0.1."),
         flag(
             "--advertise",
-            "ADDRESS",
+            "ADDRESS[:PORT]",
             "listen.advertise",
-            "Address that other nodes connect to. Default: --bind."),
+            "Address that other nodes connect to, with the published gossip port if it differs. Default: --bind, or the address that reaches the seeds."),
         flag("--gossip-port", "N", "listen.gossip-port", "Gossip port, UDP and TCP. 0: any.")
             .type(Integer.class),
         flag("--link-port", "N", "listen.link-port", "Port for nodes and clients. 0: any.")

@@ -1,5 +1,7 @@
 package io.roster.node.config;
 
+import com.google.common.net.InetAddresses;
+import io.roster.node.config.internal.IpAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -35,10 +37,16 @@ public record HostPort(String host, int port) {
     return new HostPort(host, Integer.parseInt(trimmed.substring(colon + 1)));
   }
 
+  /** Writes an IPv6 address in its short form, with a scope only if it needs one. */
   public static HostPort of(InetSocketAddress address) {
-    var host =
-        address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
+    var host = address.isUnresolved() ? address.getHostString() : text(address.getAddress());
     return new HostPort(host, address.getPort());
+  }
+
+  private static String text(InetAddress ip) {
+    return ip.isLinkLocalAddress()
+        ? ip.getHostAddress()
+        : InetAddresses.toAddrString(IpAddresses.plain(ip));
   }
 
   /** May block on DNS. */

@@ -7,8 +7,10 @@ import com.google.common.collect.Range;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.Limits;
 import io.roster.net.membership.internal.discovery.SeedName;
+import io.roster.node.config.internal.IpAddresses;
 import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.names.NamesOptions;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -47,6 +49,10 @@ public final class NodeOptions {
     int gossipPort;
     int linkPort;
     int arbiterPort;
+
+    /** The port that peers dial for gossip, or zero for the bound one. */
+    int publishedPort;
+
     InetSocketAddress admin = new InetSocketAddress(bind, 0);
     String adminToken = "";
     boolean adminAllowsHttp;
@@ -66,6 +72,10 @@ public final class NodeOptions {
     int messageBytesMax = 16 << 20;
     NamesOptions names = NamesOptions.DEFAULT;
 
+    int published(int port) {
+      return publishedPort == 0 ? port : port + publishedPort - gossipPort;
+    }
+
     Values copy() {
       try {
         return (Values) clone();
@@ -79,8 +89,24 @@ public final class NodeOptions {
     if (!values.bind.isLoopbackAddress() || !values.admin.getAddress().isLoopbackAddress()) {
       values.security.requireFitOutsideLoopback();
     }
+    if (values.publishedPort != 0) {
+      checkPublishedPorts(values);
+    }
     this.name = name;
     this.values = values;
+  }
+
+  private static void checkPublishedPorts(Values values) {
+    var bound = List.of(values.gossipPort, values.linkPort, values.arbiterPort);
+    checkArgument(
+        !bound.contains(0),
+        "expected fixed ports for gossip, links and Hazelcast with a published port, got: %s",
+        bound);
+    var published = bound.stream().map(values::published).toList();
+    checkArgument(
+        published.stream().allMatch(port -> port >= 1 && port <= 65_535),
+        "expected published ports from 1 to 65535 for gossip, links and Hazelcast, got: %s",
+        published);
   }
 
   /**
@@ -168,8 +194,13 @@ public final class NodeOptions {
   /** Sets the interface for gossip, links and Hazelcast, and the address that peers connect to. */
   public NodeOptions withAddress(InetAddress bind, InetAddress advertise) {
     checkArgument(
-        !advertise.isAnyLocalAddress(),
+        !advertise.isAnyLocalAddress() && !advertise.isMulticastAddress(),
         "expected an address that others can dial, got: %s",
+        advertise.getHostAddress());
+    // Peers would need a scope, and that differs between machines.
+    checkArgument(
+        advertise instanceof Inet4Address || !advertise.isLinkLocalAddress(),
+        "expected an address that others can dial, got: the link-local address %s",
         advertise.getHostAddress());
     return with(
         next -> {
@@ -186,6 +217,15 @@ public final class NodeOptions {
           next.linkPort = checkPort(link);
           next.arbiterPort = checkPort(arbiter);
         });
+  }
+
+  /**
+   * Sets the gossip port that peers dial, if NAT translates the ports. The ports for links and
+   * Hazelcast must be shifted by the same amount. Call this after you have set fixed ports.
+   */
+  public NodeOptions withPublishedPort(int gossip) {
+    checkArgument(gossip >= 1, "expected a published port from 1 to 65535, got: %s", gossip);
+    return with(next -> next.publishedPort = gossip);
   }
 
   /** Sets the address of the HTTP server. Zero selects any free port. */
@@ -365,6 +405,11 @@ public final class NodeOptions {
 
   public InetAddress advertise() {
     return values.advertise;
+  }
+
+  /** The address that peers dial to reach a port that this node has bound. */
+  public InetSocketAddress advertised(int boundPort) {
+    return new InetSocketAddress(IpAddresses.plain(values.advertise), values.published(boundPort));
   }
 
   public int gossipPort() {

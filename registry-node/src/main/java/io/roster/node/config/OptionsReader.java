@@ -14,11 +14,7 @@ import io.roster.net.tls.Certificates;
 import io.roster.node.config.internal.StoreUrl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,25 +118,22 @@ public final class OptionsReader {
   }
 
   private NodeOptions withAddresses(NodeOptions options) {
-    var bind = parse("roster.listen.bind", OptionsReader::address);
-    var adminBind = parse("roster.admin.bind", OptionsReader::address);
+    var bind = parse("roster.listen.bind", Advertising::address);
+    var adminBind = parse("roster.admin.bind", Advertising::address);
+    var withPorts =
+        options.withPorts(
+            port("roster.listen.gossip-port"),
+            port("roster.listen.link-port"),
+            port("roster.listen.arbiter-port"));
     // Two steps, so that each error names the right key.
     var advertised =
-        parse(
-            "roster.listen.advertise",
-            host ->
-                options.withAddress(
-                    options.bind(), host.isEmpty() ? dialable(bind) : address(host)));
+        parse("roster.listen.advertise", text -> Advertising.apply(withPorts, bind, text));
     return parse(
             "roster.cluster.secret",
             _ ->
                 advertised
                     .withAddress(bind, advertised.advertise())
                     .withAdmin(adminBind, port("roster.admin.port")))
-        .withPorts(
-            port("roster.listen.gossip-port"),
-            port("roster.listen.link-port"),
-            port("roster.listen.arbiter-port"))
         .withAdminToken(textOrFile("roster.admin.token"))
         .withAdminHttpAllowed(read("roster.admin.allow-http", "true or false", config::getBoolean))
         .withPreset(parse("roster.cluster.preset", value -> preset(value, bind)));
@@ -184,33 +177,6 @@ public final class OptionsReader {
           throw new IllegalArgumentException(
               "expected auto, loopback, lan or wan, got: \"" + value + "\"");
     };
-  }
-
-  private static InetAddress address(String host) {
-    try {
-      return InetAddress.getByName(host);
-    } catch (UnknownHostException e) {
-      throw new IllegalArgumentException(
-          "expected an address or a known host, got: \"" + host + "\"", e);
-    }
-  }
-
-  private static InetAddress dialable(InetAddress bind) {
-    if (!bind.isAnyLocalAddress()) {
-      return bind;
-    }
-    try {
-      return NetworkInterface.networkInterfaces()
-          .flatMap(NetworkInterface::inetAddresses)
-          .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
-          .findFirst()
-          .orElseThrow(
-              () ->
-                  new IllegalArgumentException(
-                      "expected an address to advertise, got: only loopback"));
-    } catch (SocketException e) {
-      throw new IllegalArgumentException("expected an address to advertise, got: none", e);
-    }
   }
 
   private static List<Path> jars(List<String> files) {

@@ -57,6 +57,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private static final long LOOKING_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
   private final HazelcastOptions options;
+  private final InetSocketAddress listen;
   private final Membership membership;
   private final Ticker ticker;
   private final NodeId self;
@@ -83,7 +84,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private volatile Predicate<NodeName> isRelayed = _ -> false;
 
   // Only the arbiter thread writes the following fields.
-  private volatile InetSocketAddress address;
+  private volatile InetSocketAddress bound;
 
   private volatile ViewRepair repair;
 
@@ -100,13 +101,15 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   private long notBeforeNanos;
 
-  private HazelcastArbiter(HazelcastOptions options, Membership membership, Ticker ticker)
+  private HazelcastArbiter(
+      HazelcastOptions options, InetSocketAddress listen, Membership membership, Ticker ticker)
       throws IOException {
     this.options = options;
     this.membership = membership;
     this.ticker = ticker;
     this.self = membership.self().id();
-    this.address = freeAddress(options.bind());
+    this.listen = listen;
+    this.bound = freeAddress(listen);
     this.offeredNanos = ticker.nowNanos();
     this.notBeforeNanos = offeredNanos;
     this.repair = ViewRepair.within(options.rebuildAfter());
@@ -137,7 +140,14 @@ public final class HazelcastArbiter implements AutoCloseable {
    */
   public static HazelcastArbiter start(
       HazelcastOptions options, Membership membership, Ticker ticker) throws IOException {
-    var arbiter = new HazelcastArbiter(options, membership, ticker);
+    return start(options, options.bind(), membership, ticker);
+  }
+
+  /** Listens on a wildcard, or on an address to which NAT translates the one in the options. */
+  public static HazelcastArbiter start(
+      HazelcastOptions options, InetSocketAddress listen, Membership membership, Ticker ticker)
+      throws IOException {
+    var arbiter = new HazelcastArbiter(options, listen, membership, ticker);
     membership.updateMetadata(current -> arbiter.announced(current, false));
     membership.subscribe(arbiter::memberEvent);
     arbiter.thread.execute(arbiter::check);
@@ -226,9 +236,9 @@ public final class HazelcastArbiter implements AutoCloseable {
     port.requireAttribute(HazelcastConfigs.SHARDS_ATTRIBUTE);
   }
 
-  /** The member's address. It may change after a failed start. */
+  /** The address that peers dial. It may change after a failed start. */
   public InetSocketAddress address() {
-    return address;
+    return options.advertised(bound);
   }
 
   /** Whether the member has joined. */
@@ -448,7 +458,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private void startMember(String how) {
     notBeforeNanos = ticker.nowNanos() + RETRY_NANOS;
     LOG.info(
-        "name store: {} the Hazelcast cluster of {} at {}", how, options.clusterName(), address);
+        "name store: {} the Hazelcast cluster of {} at {}", how, options.clusterName(), address());
     var started = member();
     if (closed) {
       shutDown(started);
@@ -480,7 +490,7 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   private HazelcastInstance member() {
     var config =
-        HazelcastConfigs.config(options, self, address, new GossipDiscovery(this::readyAddresses));
+        HazelcastConfigs.config(options, self, bound, new GossipDiscovery(this::readyAddresses));
     partitions.addTo(config);
     boolean started = false;
     try {
@@ -498,14 +508,14 @@ public final class HazelcastArbiter implements AutoCloseable {
   private void withdrawOffer() {
     notBeforeNanos = ticker.nowNanos() + RETRY_NANOS;
     membership.updateMetadata(NodeMetadata::withoutArbiter);
-    if (options.bind().getPort() != 0) {
+    if (listen.getPort() != 0) {
       return;
     }
     try {
       // Another process may have taken the port.
-      address = freeAddress(options.bind());
+      bound = freeAddress(listen);
     } catch (IOException e) {
-      LOG.warn("{}, trying {} again", e.getMessage(), address);
+      LOG.warn("{}, trying {} again", e.getMessage(), bound);
     }
   }
 
@@ -631,7 +641,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private NodeMetadata announced(NodeMetadata metadata, boolean ready) {
     return version
         .announcedIn(metadata)
-        .withArbiter(address)
+        .withArbiter(address())
         .withArbiterReady(ready)
         .withArbiterOutnumbered(false);
   }

@@ -101,10 +101,7 @@ final class HazelcastConfigs {
   private HazelcastConfigs() {}
 
   static Config config(
-      HazelcastOptions options,
-      NodeId self,
-      InetSocketAddress address,
-      DiscoveryService discovery) {
+      HazelcastOptions options, NodeId self, InetSocketAddress bound, DiscoveryService discovery) {
     var config = new OwnConfig().setClusterName(options.clusterName());
     // Must be unique in the JVM, which may run many nodes.
     config.setInstanceName(
@@ -120,7 +117,11 @@ final class HazelcastConfigs {
         .setAttribute(REPLICATES_ATTRIBUTE, "true")
         .setAttribute(RANGES_ATTRIBUTE, "true")
         .setAttribute(SHARDS_ATTRIBUTE, String.valueOf(HazelcastPartitions.BYTES_MAX));
-    network(config.getAdvancedNetworkConfig(), address, discovery);
+    var addresses = new MemberAddresses(bound, options.advertised(bound));
+    // Hazelcast dials from its advertised address, which a machine behind NAT does not have.
+    boolean isOwn = bound.getAddress().equals(addresses.advertised().getAddress());
+    config.setProperty("hazelcast.socket.client.bind", String.valueOf(isOwn));
+    network(config.getAdvancedNetworkConfig(), addresses, discovery);
     config
         .getSerializationConfig()
         .addDataSerializableFactory(Serializables.FACTORY_ID, new Serializables())
@@ -140,16 +141,16 @@ final class HazelcastConfigs {
 
   /** Opens only the member endpoint: no client, REST or memcache endpoint. */
   private static void network(
-      AdvancedNetworkConfig network, InetSocketAddress address, DiscoveryService discovery) {
+      AdvancedNetworkConfig network, MemberAddresses addresses, DiscoveryService discovery) {
     network.setEnabled(true);
-    var host = address.getAddress().getHostAddress();
+    network.getMemberAddressProviderConfig().setEnabled(true).setImplementation(addresses);
     var endpoint =
-        new ServerSocketEndpointConfig().setPort(address.getPort()).setPortAutoIncrement(false);
+        new ServerSocketEndpointConfig()
+            .setPort(addresses.bound().getPort())
+            .setPortAutoIncrement(false);
     // The connect timeout property does not apply to endpoints. Without a limit, an attempt that
     // began during a split waits for TCP's next retransmission, and delays the merge by seconds.
     endpoint.setSocketConnectTimeoutSeconds(1);
-    endpoint.getInterfaces().setEnabled(true).addInterface(host);
-    endpoint.setPublicAddress(host + ":" + address.getPort());
     network.setMemberEndpointConfig(endpoint);
     var join = network.getJoin();
     join.getAutoDetectionConfig().setEnabled(false);

@@ -75,7 +75,8 @@ record HazelcastInternals(HazelcastInstance instance) {
   List<String> foreignMembers() {
     return instance.getCluster().getMembers().stream()
         .filter(member -> !isNode(attribute(member)))
-        .map(member -> member.getAddress().getHost() + ":" + member.getAddress().getPort())
+        .map(Member::getAddress)
+        .map(at -> (at.isIPv6() ? "[" + at.getHost() + "]" : at.getHost()) + ":" + at.getPort())
         .sorted()
         .toList();
   }

@@ -7,7 +7,8 @@ import java.time.Duration;
 /**
  * Options of the embedded member.
  *
- * @param bind an address of one interface; port 0 selects a free port
+ * @param bind the address that peers dial. The member also listens on it, unless it is started with
+ *     another. Port 0 selects a free port
  * @param rebuildAfter how long Hazelcast and gossip may disagree before the smaller side restarts
  *     its members
  */
@@ -20,6 +21,11 @@ public record HazelcastOptions(
 
   public HazelcastOptions withRebuildAfter(Duration rebuildAfter) {
     return new HazelcastOptions(clusterName, bind, security, rebuildAfter);
+  }
+
+  /** The address that peers dial when the member listens on {@code bound}. */
+  InetSocketAddress advertised(InetSocketAddress bound) {
+    return bind.getPort() == 0 ? new InetSocketAddress(bind.getAddress(), bound.getPort()) : bind;
   }
 
   public HazelcastOptions {

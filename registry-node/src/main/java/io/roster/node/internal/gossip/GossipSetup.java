@@ -106,7 +106,7 @@ public final class GossipSetup implements AutoCloseable {
         new ProtocolVersions(NettyTransport.PROTOCOL_OLDEST, NettyTransport.PROTOCOL_NEWEST);
     var settings =
         GossipSettings.of(id, options.cluster(), keyring, bind)
-            .withAdvertise(new InetSocketAddress(options.advertise(), 0))
+            .withAdvertise(options.advertised(options.gossipPort()))
             .withOptions(timing(options))
             .withMetadata(
                 NodeMetadata.PLAIN

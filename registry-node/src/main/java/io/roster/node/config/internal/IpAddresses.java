@@ -1,0 +1,47 @@
+package io.roster.node.config.internal;
+
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Hides differences between IPv4 and IPv6 addresses. */
+public final class IpAddresses {
+
+  private static final InetAddress IPV4_LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+  private static final InetAddress IPV6_LOOPBACK = InetAddress.ofLiteral("::1");
+
+  private IpAddresses() {}
+
+  /** Those of 127.0.0.1 and ::1 that this machine has, in this order. Never empty. */
+  public static List<InetAddress> loopbacks() {
+    var present = Stream.of(IPV4_LOOPBACK, IPV6_LOOPBACK).filter(IpAddresses::isPresent).toList();
+    return present.isEmpty() ? List.of(IPV4_LOOPBACK) : present;
+  }
+
+  /** Replaces 127.0.0.1 with ::1 on a machine without IPv4, so that the defaults work there. */
+  public static InetAddress orIpv6Loopback(InetAddress address) {
+    return address.equals(IPV4_LOOPBACK) && !loopbacks().contains(address)
+        ? IPV6_LOOPBACK
+        : address;
+  }
+
+  /** Removes the host name and the scope, such as {@code %eth0}. Both are local to a machine. */
+  public static InetAddress plain(InetAddress address) {
+    try {
+      return InetAddress.getByAddress(address.getAddress());
+    } catch (UnknownHostException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static boolean isPresent(InetAddress address) {
+    try {
+      return NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      return false;
+    }
+  }
+}
