@@ -1,6 +1,7 @@
 package io.roster.net.tls;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -12,6 +13,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -27,9 +29,9 @@ import org.slf4j.LoggerFactory;
  * The certificate and private key of a node or client, and the trusted authorities. Thread-safe.
  *
  * <p>They are PEM files in one folder, named as in a Kubernetes TLS secret: {@value #CERTIFICATE}
- * (with any intermediate certificates), {@value #KEY} (PKCS#8, no password) and {@value
- * #AUTHORITY}. Changes apply from the next handshake. While the files are unreadable or do not
- * match, the previous ones stay in use.
+ * (with any intermediate certificates), {@value #KEY} (PKCS#8, PKCS#1 or SEC 1, no password) and
+ * {@value #AUTHORITY}. Changes apply from the next handshake. While the files are unreadable or do
+ * not match, the previous ones stay in use.
  *
  * <p>Only node certificates have the extended key usage serverAuth, so a client cannot act as a
  * node. Host names are not verified: the authority must sign only for this cluster.
@@ -44,6 +46,7 @@ public final class Certificates {
 
   private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
   private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
+  private static final String CLIENT_AUTHENTICATION = "1.3.6.1.5.5.7.3.2";
   private static final char[] NO_PASSWORD = {};
 
   /** The JDK issues no session tickets if the timeout exceeds seven days. */
@@ -76,13 +79,19 @@ public final class Certificates {
    * @throws IllegalArgumentException if a file is missing or malformed, or the key does not match
    */
   public static Certificates in(Path folder) {
+    String expected =
+        "expected %s, %s and %s in the folder %s, got: "
+            .formatted(CERTIFICATE, KEY, AUTHORITY, folder);
+    if (Files.isRegularFile(folder)) {
+      throw new IllegalArgumentException(
+          expected + "a file instead of a folder; a key store (PKCS#12) must be converted to PEM");
+    }
     try {
       return new Certificates(folder);
+    } catch (NoSuchFileException e) {
+      throw new IllegalArgumentException(expected + "no file " + e.getFile(), e);
     } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "expected %s, %s and %s in the folder %s, got: %s"
-              .formatted(CERTIFICATE, KEY, AUTHORITY, folder, e),
-          e);
+      throw new IllegalArgumentException(expected + e, e);
     }
   }
 
@@ -100,6 +109,9 @@ public final class Certificates {
               .formatted(file, own.getNotBefore().toInstant(), own.getNotAfter().toInstant()),
           e);
     } catch (CertificateException e) {
+      if (!usages(own).contains(CLIENT_AUTHENTICATION)) {
+        throw wrongUsages("a server's, without clientAuth");
+      }
       throw new IllegalArgumentException(
           "expected a node's certificate of an authority in %s in %s, got: %s"
               .formatted(AUTHORITY, file, e.getMessage()),
@@ -109,11 +121,21 @@ public final class Certificates {
 
   private void requireUsages(Loaded certificates) {
     if (!certificates.isNode) {
-      throw new IllegalArgumentException(
-          "expected a node's certificate (extended key usages serverAuth and clientAuth) in "
-              + folder.resolve(CERTIFICATE)
-              + ", got: a client's");
+      var usages = usages(certificates.chain.getFirst());
+      if (usages.contains(CLIENT_AUTHENTICATION)) {
+        throw wrongUsages("a client's, without serverAuth");
+      }
+      throw wrongUsages(
+          usages.isEmpty()
+              ? "one without any extended key usage; issue it with extendedKeyUsage=serverAuth,clientAuth"
+              : "one with neither");
     }
+  }
+
+  private IllegalArgumentException wrongUsages(String found) {
+    return new IllegalArgumentException(
+        "expected a node's certificate (extended key usages serverAuth and clientAuth) in %s, got: %s"
+            .formatted(folder.resolve(CERTIFICATE), found));
   }
 
   public synchronized boolean isNode() {
@@ -184,14 +206,22 @@ public final class Certificates {
   public static boolean isNode(SSLSession session) {
     try {
       return isNode((X509Certificate) session.getPeerCertificates()[0]);
-    } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
+    } catch (SSLPeerUnverifiedException e) {
       return false;
     }
   }
 
-  private static boolean isNode(X509Certificate certificate) throws CertificateParsingException {
-    var usage = certificate.getExtendedKeyUsage();
-    return usage != null && usage.contains(SERVER_AUTHENTICATION);
+  private static boolean isNode(X509Certificate certificate) {
+    return usages(certificate).contains(SERVER_AUTHENTICATION);
+  }
+
+  /** The extended key usages; none if the extension is missing or malformed. */
+  private static List<String> usages(X509Certificate certificate) {
+    try {
+      return Objects.requireNonNullElse(certificate.getExtendedKeyUsage(), List.of());
+    } catch (CertificateParsingException e) {
+      return List.of();
+    }
   }
 
   private List<Path> files() {
@@ -199,13 +229,13 @@ public final class Certificates {
   }
 
   private Loaded load(List<PemFiles.Version> versions) throws IOException {
-    var chain = PemFiles.certificates(folder.resolve(CERTIFICATE));
-    var key = PemFiles.key(folder.resolve(KEY), chain.getFirst().getPublicKey());
+    var identity = PemFiles.identity(folder.resolve(CERTIFICATE), folder.resolve(KEY));
+    var chain = identity.chain();
     var authorities = PemFiles.certificates(folder.resolve(AUTHORITY));
     try {
       var own = KeyStore.getInstance("PKCS12");
       own.load(null, NO_PASSWORD);
-      own.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+      own.setKeyEntry("own", identity.key(), NO_PASSWORD, chain.toArray(X509Certificate[]::new));
       var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       keys.init(own, NO_PASSWORD);
 
