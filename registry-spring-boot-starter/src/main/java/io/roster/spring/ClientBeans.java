@@ -4,11 +4,11 @@ import com.google.common.primitives.Ints;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.roster.net.client.RosterClient;
+import io.roster.net.internal.input.Quantities;
+import io.roster.net.internal.input.Secrets;
+import io.roster.net.internal.input.UserValues;
 import io.roster.net.options.Cookie;
 import io.roster.worker.RosterModule;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,7 +20,6 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
-import org.springframework.util.unit.DataSize;
 
 /** The beans of an application that calls a cluster from outside. */
 @Configuration(proxyBeanMethods = false)
@@ -39,6 +38,7 @@ final class ClientBeans {
           "expected roster.name for a node or roster.client.addresses for a client, got: both");
     }
     settings.refuseUnknownKeys(
+        "a client",
         List.of(
             "roster.cluster.name", "roster.cluster.certs", SECRET, SECRET + "-file", MESSAGE_MAX));
     var installed = modules.orderedStream().toList();
@@ -46,7 +46,7 @@ final class ClientBeans {
       var builder =
           builder(settings).addresses(String.join(",", settings.list(RosterSettings.ADDRESSES)));
       installed.forEach(builder::module);
-      settings.text(MESSAGE_MAX).map(ClientBeans::bytes).ifPresent(builder::messageBytesMax);
+      settings.parse(MESSAGE_MAX, ClientBeans::bytes).ifPresent(builder::messageBytesMax);
       return builder.open();
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new RosterStartupException(e);
@@ -54,30 +54,24 @@ final class ClientBeans {
   }
 
   private static RosterClient.Builder builder(RosterSettings settings) {
-    var cluster = settings.text("roster.cluster.name").orElse("roster");
-    var certs = settings.text("roster.cluster.certs");
+    var cluster = settings.parse("roster.cluster.name", UserValues::text).orElse("roster");
+    var certs = settings.parse("roster.cluster.certs", UserValues::path);
     if (certs.isPresent()) {
-      return RosterClient.builder(cluster, Path.of(certs.get()));
+      return RosterClient.builder(cluster, certs.get());
     }
     return RosterClient.builder(cluster, secret(settings).orElse(Cookie.DEVELOPMENT));
   }
 
-  /** Accepts the units of a node's option, such as 32MiB, which Spring spells 32MB. */
+  /** Accepts the units of a node's option. But as elsewhere in Spring, 32MB means 32MiB. */
   private static int bytes(String size) {
-    return Ints.saturatedCast(DataSize.parse(size.replace("iB", "B")).toBytes());
+    return Ints.saturatedCast(Quantities.bytes(size.replaceFirst("(?i)([kmg])b\\b", "$1iB")));
   }
 
   private static Optional<String> secret(RosterSettings settings) {
-    return settings.text(SECRET).or(() -> settings.text(SECRET + "-file").map(ClientBeans::read));
-  }
-
-  private static String read(String file) {
-    try {
-      return Files.readString(Path.of(file)).lines().findFirst().orElse("").trim();
-    } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "option %s-file: expected a file that can be read, got: %s".formatted(SECRET, file), e);
-    }
+    String file = SECRET + "-file";
+    return settings
+        .text(SECRET)
+        .or(() -> settings.parse(file, path -> Secrets.in(file, UserValues.path(path))));
   }
 
   @Configuration(proxyBeanMethods = false)

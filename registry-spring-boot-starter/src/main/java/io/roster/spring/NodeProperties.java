@@ -1,5 +1,6 @@
 package io.roster.spring;
 
+import io.roster.net.internal.input.Quantities;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
 import java.nio.file.Path;
@@ -13,23 +14,29 @@ import org.springframework.boot.context.properties.bind.Bindable;
  */
 final class NodeProperties {
 
+  /**
+   * The numbers that can have a thousands separator and are also valid without their last group.
+   */
+  private static final List<String> COUNTS = List.of("roster.mailbox-max", "roster.store-shards");
+
   private NodeProperties() {}
 
   static NodeOptions read(RosterSettings settings) {
     var defaults = OptionsReader.defaults();
-    settings.refuseUnknownKeys(defaults.keySet());
+    settings.refuseUnknownKeys("a node", defaults.keySet());
     if (settings.text("roster.name").isEmpty()) {
       throw new RosterStartupException(
           "expected the property roster.name for a node, roster.client.addresses for a client, or"
               + " roster.enabled=false, got: none of them");
     }
+    COUNTS.forEach(key -> refuseDecimal(settings, key));
     try {
       var values = new HashMap<String, Object>();
       settings
           .text(RosterSettings.PORT)
           // Kubernetes sets ROSTER_PORT to a URL if a service is named roster.
           .filter(text -> !text.contains("://"))
-          .flatMap(_ -> settings.get(RosterSettings.PORT, Bindable.of(Integer.class)))
+          .flatMap(_ -> settings.parse(RosterSettings.PORT, Quantities::wholeInt))
           .ifPresent(port -> values.putAll(OptionsReader.ports(RosterSettings.PORT, port)));
       defaults.forEach(
           (key, value) -> {
@@ -42,6 +49,16 @@ final class NodeProperties {
       return OptionsReader.layered(Path.of(""), Map.of(), values).node();
     } catch (IllegalArgumentException e) {
       throw new RosterStartupException(e);
+    }
+  }
+
+  /** Spring's YAML reader turns 100.000 into 100.0, and the original text is lost. */
+  private static void refuseDecimal(RosterSettings settings, String key) {
+    if (settings.get(key, Bindable.of(Object.class)).orElse("") instanceof Double number
+        && number < 1_000) {
+      throw new RosterStartupException(
+          "option %s: expected a whole number, got: %s; a point is ambiguous, so write only digits"
+              .formatted(key, number));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.spring;
 
+import io.roster.net.internal.input.UserValues;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Import;
@@ -24,7 +25,12 @@ public final class RosterAutoConfiguration {
 
     @Override
     public String[] selectImports(AnnotationMetadata importing) {
-      if (!new RosterSettings(environment).list(RosterSettings.ADDRESSES).isEmpty()) {
+      var settings = new RosterSettings(environment);
+      // The condition above knows only the word false.
+      if (!settings.parse(RosterSettings.ENABLED, UserValues::isTrue).orElse(true)) {
+        return new String[0];
+      }
+      if (!settings.list(RosterSettings.ADDRESSES).isEmpty()) {
         return new String[] {"io.roster.spring.ClientBeans"};
       }
       if (!ClassUtils.isPresent("io.roster.node.RosterNode", loader)) {

@@ -1,9 +1,15 @@
 package io.roster.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.roster.net.internal.input.OptionNames;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
@@ -15,9 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ByteArrayResource;
 
 class NodePropertiesTest {
 
@@ -59,6 +70,73 @@ class NodePropertiesTest {
     var options = read(Map.of("roster.name", "a"), Map.of("ROSTER_PORT", "tcp://10.0.0.1:7101"));
 
     assertThat(options.gossipPort()).isEqualTo(7001);
+  }
+
+  @Test
+  void values_have_the_spellings_of_roster_node() {
+    var options =
+        read(
+            Map.of(
+                "roster.name", "a ",
+                "roster.cluster.seeds", "a:1 b:2",
+                "roster.cluster.unencrypted", "TRUE",
+                "roster.stop.drain", "PT90S",
+                "roster.stop.rest", "1m30s"),
+            Map.of());
+
+    assertThat(options.name().value()).isEqualTo("a");
+    assertThat(options.seeds()).hasToString("[a:1, b:2]");
+    assertThat(options.security().unencrypted()).isTrue();
+    assertThat(options.drainTimeout()).hasSeconds(90).isEqualTo(options.stopTimeout());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          weight: 0.5          | expected a whole number, got: 0.5
+          port: 7001.5         | expected a whole number, got: 7001.5
+          mailbox-max: 100.000 | ambiguous
+          seeds: a:1           | got: roster.seeds. Did you mean roster.cluster.seeds?
+          """)
+  void unclear_yaml_is_refused_with_the_cause(String line, String message) throws IOException {
+    var yaml = new ByteArrayResource(("roster:\n  name: a\n  " + line).getBytes(UTF_8));
+    var environment = new StandardEnvironment();
+    new YamlPropertySourceLoader()
+        .load("file", yaml)
+        .forEach(environment.getPropertySources()::addFirst);
+
+    assertThatThrownBy(() -> NodeProperties.read(new RosterSettings(environment)))
+        .isInstanceOf(RosterStartupException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void only_a_variable_that_nothing_reads_logs_a_warning() {
+    var logger = (Logger) LoggerFactory.getLogger(OptionNames.class);
+    var log = new ListAppender<ILoggingEvent>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      var _ =
+          read(
+              Map.of("roster.name", "a", "roster.weight", "${ROSTER_WIGHT}"),
+              Map.of(
+                  "ROSTER_SEEDS", "a:1",
+                  "ROSTER_WIGHT", "2",
+                  "ROSTER_DATADIR", "/var/roster",
+                  "ROSTER_ROLES_0", "web",
+                  "ROSTER_SERVICE_HOST", "10.0.0.1"));
+    } finally {
+      logger.detachAppender(log);
+    }
+
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .contains("ROSTER_SEEDS", "Did you mean ROSTER_CLUSTER_SEEDS?");
   }
 
   @Test

@@ -140,10 +140,11 @@ class RosterAutoConfigurationIT {
         .withPropertyValues("roster.name=a", "roster.port=0");
   }
 
-  @Test
-  void roster_can_be_turned_off() {
+  @ParameterizedTest
+  @CsvSource({"false", "no"})
+  void roster_can_be_turned_off(String no) {
     runner
-        .withPropertyValues("roster.enabled=false")
+        .withPropertyValues("roster.enabled=" + no)
         .run(context -> assertThat(context).doesNotHaveBean(Workers.class));
   }
 

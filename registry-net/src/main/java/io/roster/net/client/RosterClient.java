@@ -3,7 +3,6 @@ package io.roster.net.client;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.NodeId;
@@ -20,6 +19,8 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
 import io.roster.net.internal.call.OnceCalls;
+import io.roster.net.internal.input.Secrets;
+import io.roster.net.internal.input.UserValues;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.internal.tracing.Tracings;
@@ -110,7 +111,7 @@ public final class RosterClient implements Workers, AutoCloseable {
 
   /** Starts building a client that authenticates with the client secret, without encryption. */
   public static Builder builder(String cluster, String clientSecret) {
-    return builder(LinkOptions.of(cluster, Cookie.of(clientSecret)));
+    return builder(LinkOptions.of(cluster, Cookie.of(Secrets.of("client-secret", clientSecret))));
   }
 
   /** Starts building a client that uses TLS, with the {@link Certificates} in a folder. */
@@ -389,9 +390,12 @@ public final class RosterClient implements Workers, AutoCloseable {
       }
     }
 
-    /** Adds link addresses as {@code host:port}, separated by commas. */
+    /** Adds link addresses as {@code host:port}, separated by commas or spaces. */
     public Builder addresses(String list) {
-      for (String text : Splitter.on(',').trimResults().split(list)) {
+      List<String> words = UserValues.words(list);
+      // A gap between two commas is a missing address, such as a variable that is not set.
+      boolean lacksAddress = words.isEmpty() || list.matches("(?s).*,\\s*,.*");
+      for (String text : lacksAddress ? List.of(list) : words) {
         HostAndPort parsed = parse(text);
         address(parsed.getHost(), parsed.getPort());
       }

@@ -358,6 +358,19 @@ class RosterClientIT {
   }
 
   @Test
+  void the_secret_and_the_addresses_may_come_from_a_file_with_a_byte_order_mark() throws Exception {
+    var a = node("a", 1).address();
+    String address = a.getHostString() + ":" + a.getPort();
+
+    try (var client =
+        RosterClient.builder("test", "\uFEFF" + ClientNode.SECRET)
+            .addresses("\uFEFF" + address + " " + address + ",\r\n")
+            .connect()) {
+      assertThat(client.node()).isPresent();
+    }
+  }
+
+  @Test
   void a_refusal_is_reported_immediately_even_if_another_node_is_down() throws Exception {
     var a = node("a", 1);
     var address = refusingAddress();

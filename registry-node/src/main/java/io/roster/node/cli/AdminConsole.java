@@ -2,19 +2,20 @@ package io.roster.node.cli;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.roster.net.internal.input.Secrets;
+import io.roster.net.internal.input.UserText;
+import io.roster.net.internal.input.UserValues;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.TokenFile;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.internal.IpAddresses;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -64,7 +65,7 @@ final class AdminConsole {
   AdminClient client() {
     return client(
         Optional.ofNullable(address)
-            .or(() -> Optional.ofNullable(System.getenv("ROSTER_ADMIN")))
+            .or(() -> variable("ROSTER_ADMIN"))
             .orElseGet(AdminConsole::localDefault));
   }
 
@@ -74,29 +75,44 @@ final class AdminConsole {
   }
 
   AdminClient client(String other) {
-    var folder =
-        Optional.ofNullable(certificates)
-            .or(() -> Optional.ofNullable(System.getenv("ROSTER_CLUSTER_CERTS")).map(Path::of));
-    try {
-      var node = AdminAddress.parse(other);
-      return new AdminClient(
-          node, token(node), node.tls() ? folder.map(Certificates::in) : Optional.empty());
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage("option --admin: " + e.getMessage());
-    }
+    AdminAddress node = option("--admin", () -> AdminAddress.parse(other));
+    return new AdminClient(
+        node, token(node), node.tls() ? option("--certs", this::certificates) : Optional.empty());
+  }
+
+  private Optional<Certificates> certificates() {
+    return Optional.ofNullable(certificates)
+        .or(() -> variable("ROSTER_CLUSTER_CERTS").map(UserValues::path))
+        .map(Certificates::in);
   }
 
   private String token(AdminAddress node) {
-    if (tokenFile == null) {
+    Path file = tokenFile;
+    if (file == null) {
       return Optional.ofNullable(System.getenv("ROSTER_ADMIN_TOKEN"))
+          .map(token -> UserText.withoutMark(token).trim())
+          .filter(token -> !token.isEmpty())
           .or(() -> node.resolved().flatMap(TokenFile::find))
           .orElse("");
     }
-    try (var lines = Files.lines(tokenFile)) {
-      return lines.findFirst().orElse("").trim();
-    } catch (IOException | UncheckedIOException e) {
-      throw CommandFailure.usage(
-          "option --token-file: expected a file that can be read, got: " + tokenFile);
+    return option("--token-file", () -> Secrets.lines(file)).stream()
+        .map(String::trim)
+        .filter(line -> !line.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  private static Optional<String> variable(String name) {
+    return Optional.ofNullable(System.getenv(name))
+        .map(UserValues::unquoted)
+        .filter(value -> !value.isEmpty());
+  }
+
+  private static <T> T option(String name, Supplier<T> reader) {
+    try {
+      return reader.get();
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("option " + name + ": " + e.getMessage());
     }
   }
 

@@ -1,12 +1,11 @@
 package io.roster.node.cli;
 
 import com.google.gson.JsonElement;
+import io.roster.net.internal.input.Secrets;
+import io.roster.net.internal.input.UserValues;
 import io.roster.net.membership.internal.crypto.GossipKey;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.KeyListing;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,12 +89,12 @@ final class KeysCommand implements RosterCommand {
   /** Refuses to send a key to another machine without encryption. */
   private static String read(AdminConsole admin, Path file) {
     var node = admin.client().address();
-    try (var lines = Files.lines(file)) {
+    try {
       if (!node.isPrivate()) {
         throw CommandFailure.usage(
             "option --key-file: expected a node on this machine or https://, got: " + node);
       }
-      var key = lines.findFirst().orElse("").strip();
+      var key = UserValues.unquoted(Secrets.lines(file).stream().findFirst().orElse(""));
       if (key.isEmpty()) {
         throw CommandFailure.usage(
             "option --key-file: expected a key in the first line, got: nothing");
@@ -103,9 +102,6 @@ final class KeysCommand implements RosterCommand {
       return GossipKey.parse(key).encoded();
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage("option --key-file: " + e.getMessage());
-    } catch (IOException | UncheckedIOException e) {
-      throw CommandFailure.usage(
-          "option --key-file: expected a file that can be read, got: " + file);
     }
   }
 

@@ -1,8 +1,11 @@
 package io.roster.node.cli;
 
+import io.roster.net.internal.input.Quantities;
+import io.roster.net.internal.input.UserValues;
 import io.roster.node.config.internal.StoreUrl;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -89,10 +92,11 @@ public final class Main implements Runnable {
         .map(CommandLine::new)
         .sorted(Comparator.comparing(CommandLine::getCommandName))
         .forEach(command -> line.addSubcommand(withHelp(command)));
-    var whole = number("a whole number", Integer::valueOf);
+    var whole = converter(Quantities::wholeInt);
     return line.registerConverter(Integer.class, whole)
         .registerConverter(int.class, whole)
-        .registerConverter(long.class, number("a whole number", Long::valueOf))
+        .registerConverter(long.class, converter(Quantities::wholeNumber))
+        .registerConverter(Path.class, converter(UserValues::path))
         .registerConverter(double.class, number("a number", Double::valueOf))
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(Main::onBadArguments)
@@ -131,6 +135,16 @@ public final class Main implements Runnable {
         return parse.apply(text);
       } catch (NumberFormatException e) {
         throw new TypeConversionException("expected " + what + ", got: " + text);
+      }
+    };
+  }
+
+  private static <T> ITypeConverter<T> converter(Function<String, T> parse) {
+    return text -> {
+      try {
+        return parse.apply(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
       }
     };
   }

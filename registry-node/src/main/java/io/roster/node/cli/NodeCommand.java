@@ -1,5 +1,7 @@
 package io.roster.node.cli;
 
+import io.roster.net.internal.input.OptionNames;
+import io.roster.net.internal.input.Quantities;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.admin.Json;
@@ -8,6 +10,7 @@ import io.roster.node.config.OptionsReader;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -38,7 +41,10 @@ final class NodeCommand implements RosterCommand {
 
   @Spec private CommandSpec spec;
 
-  @Option(names = "--config", paramLabel = "FILE", description = "HOCON file. Flags override it.")
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "File in HOCON, JSON, properties or YAML. Flags override it.")
   private Path config = Path.of("");
 
   @Option(
@@ -59,10 +65,12 @@ final class NodeCommand implements RosterCommand {
       defaultValue = "60",
       description =
           "Exit with 1 if the node is not ready in time. 0: no limit. Default: ${DEFAULT-VALUE}.")
-  private long readyWithinSeconds;
+  private String readyWithin;
 
   @Override
   public Integer call() throws InterruptedException {
+    Duration limit = readyLimit();
+    warnOfSystemProperties();
     var options =
         OptionsReader.layered(config, System.getenv(), NodeFlags.values(spec, port)).node();
     if (options.security().secret().isDevelopment()) {
@@ -82,20 +90,42 @@ final class NodeCommand implements RosterCommand {
     } catch (NodeStartException e) {
       throw CommandFailure.failed(e.getMessage());
     }
-    return run(node, stopRequested);
+    return run(node, stopRequested, limit);
   }
 
-  private int run(RosterNode node, CountDownLatch stopRequested) throws InterruptedException {
+  private Duration readyLimit() {
+    try {
+      return Quantities.duration(readyWithin, ChronoUnit.SECONDS);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("option --ready-within: " + e.getMessage());
+    }
+  }
+
+  /** A Spring application reads them, so users expect the same here. */
+  private void warnOfSystemProperties() {
+    for (String key : OptionsReader.defaults().keySet()) {
+      if (System.getProperty(key) != null) {
+        spec.commandLine()
+            .getErr()
+            .println(
+                "roster: ignoring the system property %s; set %s instead"
+                    .formatted(key, OptionNames.variable(key)));
+      }
+    }
+  }
+
+  private int run(RosterNode node, CountDownLatch stopRequested, Duration limit)
+      throws InterruptedException {
     var replaced = node.replaced();
     var refused = node.refused();
     var failed = node.failed();
     var _ = CompletableFuture.anyOf(replaced, refused, failed).thenRun(stopRequested::countDown);
-    if (!awaitReady(node, stopRequested)) {
+    if (!awaitReady(node, stopRequested, limit)) {
       var readiness = node.view().readiness();
       node.leave();
       throw CommandFailure.failed(
           "expected the node to be ready within %s s (--ready-within), got: %s"
-              .formatted(readyWithinSeconds, readiness.failing()));
+              .formatted(limit.toSeconds(), readiness.failing()));
     }
     if (stopRequested.getCount() > 0) {
       printReady(node);
@@ -137,14 +167,14 @@ final class NodeCommand implements RosterCommand {
     return OK;
   }
 
-  private boolean awaitReady(RosterNode node, CountDownLatch stopRequested)
+  private boolean awaitReady(RosterNode node, CountDownLatch stopRequested, Duration limit)
       throws InterruptedException {
-    long deadline = System.nanoTime() + Duration.ofSeconds(readyWithinSeconds).toNanos();
+    long deadline = System.nanoTime() + limit.toNanos();
     while (!node.view().readiness().ready()) {
       if (stopRequested.await(20, TimeUnit.MILLISECONDS)) {
         return true;
       }
-      if (readyWithinSeconds > 0 && System.nanoTime() - deadline > 0) {
+      if (limit.isPositive() && System.nanoTime() - deadline > 0) {
         return false;
       }
     }

@@ -119,7 +119,9 @@ final class NodeFlags {
         flag("--module", "JAR", "modules", "Jar with a RosterModule. Repeatable.").type(List.class),
         flag("--weight", "N", "weight", "Share of the workers. 0: none. Default: 1.")
             .type(Integer.class),
-        flag("--role", "WORD", "roles", "Role for placing workers. Repeatable.").type(List.class));
+        flag("--role", "WORD", "roles", "Role for placing workers. Repeatable.")
+            .type(List.class)
+            .splitRegex(","));
   }
 
   private static OptionSpec.Builder flag(String name, String label, String key, String help) {

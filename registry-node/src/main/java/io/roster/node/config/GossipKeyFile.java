@@ -1,11 +1,15 @@
 package io.roster.node.config;
 
+import io.roster.net.internal.input.Secrets;
+import io.roster.net.internal.input.UserValues;
 import io.roster.net.membership.internal.crypto.Keyring;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
-/** Reads the file of {@code --gossip-key-file}: one key per line, and the first one encrypts. */
+/**
+ * Reads the file of {@code --gossip-key-file}: one key per line, and the first one encrypts. A
+ * {@code #} begins a comment.
+ */
 public final class GossipKeyFile {
 
   private static final String KEY = "roster.cluster.gossip-key-file";
@@ -13,11 +17,15 @@ public final class GossipKeyFile {
   private GossipKeyFile() {}
 
   public static Keyring read(Path file) {
+    List<String> lines;
     try {
-      return Keyring.parse(Files.readAllLines(file));
-    } catch (IOException e) {
-      throw new BadOption(
-          KEY, "a file that can be read", file + " (" + e.getClass().getSimpleName() + ")");
+      lines = Secrets.lines(file);
+    } catch (IllegalArgumentException e) {
+      throw new BadOption(KEY, e);
+    }
+    try {
+      return Keyring.parse(
+          lines.stream().map(line -> UserValues.unquoted(line.replaceFirst("#.*", ""))).toList());
     } catch (IllegalArgumentException e) {
       throw new BadOption(KEY, new IllegalArgumentException(e.getMessage() + ", in " + file, e));
     }

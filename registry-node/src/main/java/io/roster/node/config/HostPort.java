@@ -23,6 +23,9 @@ public record HostPort(String host, int port) {
   /** Parses {@code host:port}, or throws {@link IllegalArgumentException}. */
   public static HostPort parse(String text) {
     var trimmed = text.trim();
+    if (trimmed.contains("://")) {
+      throw new IllegalArgumentException("expected host:port, not a URL, got: \"" + text + "\"");
+    }
     int colon = trimmed.lastIndexOf(':');
     if (colon <= 0 || !trimmed.substring(colon + 1).matches("\\d{1,5}")) {
       throw new IllegalArgumentException("expected host:port, got: \"" + text + "\"");

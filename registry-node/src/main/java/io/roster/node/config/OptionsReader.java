@@ -7,13 +7,14 @@ import com.google.common.collect.Maps;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueType;
 import io.roster.core.process.Limits;
+import io.roster.net.internal.input.OptionNames;
+import io.roster.net.internal.input.Quantities;
+import io.roster.net.internal.input.Secrets;
+import io.roster.net.internal.input.UserValues;
 import io.roster.net.tls.Certificates;
-import io.roster.node.config.internal.StoreUrl;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads options from {@code reference.conf}, a file, the environment and flags. Later sources
@@ -37,6 +40,8 @@ public final class OptionsReader {
           "roster.admin.port",
           "roster.listen.arbiter-port");
 
+  private static final Logger LOG = LoggerFactory.getLogger(OptionsReader.class);
+
   private final Config config;
 
   private OptionsReader(Config config) {
@@ -46,17 +51,12 @@ public final class OptionsReader {
   /**
    * Combines the sources.
    *
-   * @param file a HOCON file, or the empty path for none
+   * @param file a file in HOCON, JSON, properties or YAML, or the empty path for none
    * @param flags values by full key
    */
   public static OptionsReader layered(
       Path file, Map<String, String> environment, Map<String, Object> flags) {
-    var reference = reference();
-    var layers = fromEnvironment(reference, environment).withFallback(fromFile(file, reference));
-    for (var flag : flags.entrySet()) {
-      layers = layers.withValue(flag.getKey(), ConfigValueFactory.fromAnyRef(flag.getValue()));
-    }
-    return new OptionsReader(layers.withFallback(reference).resolve());
+    return new OptionsReader(OptionLayers.merge(file, environment, flags));
   }
 
   /** The default of every key: a string, number, boolean or list. */
@@ -77,7 +77,7 @@ public final class OptionsReader {
     return Maps.toMap(PORT_KEYS, key -> NodeOptions.portAt(base, PORT_KEYS.indexOf(key)));
   }
 
-  private static Config reference() {
+  static Config reference() {
     return ConfigFactory.parseResources(OptionsReader.class.getClassLoader(), "reference.conf")
         .resolve();
   }
@@ -90,18 +90,18 @@ public final class OptionsReader {
     options = parse("roster.cluster.name", options::withCluster);
     options =
         options.withSeeds(
-            list("roster.cluster.seeds", seeds -> seeds.stream().map(HostPort::parse).toList()));
+            words("roster.cluster.seeds", seeds -> seeds.stream().map(HostPort::parse).toList()));
     options = duration("roster.cluster.forget-after", options::withForgetAfter);
-    options = list("roster.discovery.srv", options::withSrvNames);
+    options = words("roster.discovery.srv", options::withSrvNames);
     if (!text("roster.discovery.dns-server").isEmpty()) {
       options = options.withDnsServer(parse("roster.discovery.dns-server", HostPort::parse));
     }
     if (!text("roster.data-dir").isEmpty()) {
-      options = options.withDataDirectory(parse("roster.data-dir", Path::of));
+      options = options.withDataDirectory(path("roster.data-dir", folder -> folder));
     }
     options = options.withModules(list("roster.modules", OptionsReader::jars));
     options = number("roster.weight", options::withWeight);
-    options = list("roster.roles", options::withRoles);
+    options = options.withRoles(roles());
     options = duration("roster.stop.drain", options::withDrainTimeout);
     options = duration("roster.stop.rest", options::withStopTimeout);
     options = duration("roster.arbiter.rebuild-after", options::withRebuildAfter);
@@ -112,7 +112,8 @@ public final class OptionsReader {
   }
 
   private NodeOptions withStore(NodeOptions options) {
-    return parse("roster.store", url -> url.isEmpty() ? options : options.withStore(url))
+    String url = UserValues.unquoted(exactText("roster.store"));
+    return read("roster.store", "a URL", _ -> url.isEmpty() ? options : options.withStore(url))
         .withStoreUser(text("roster.store-user"))
         .withStorePassword(textOrFile("roster.store-password"));
   }
@@ -128,14 +129,15 @@ public final class OptionsReader {
     // Two steps, so that each error names the right key.
     var advertised =
         parse("roster.listen.advertise", text -> Advertising.apply(withPorts, bind, text));
-    return parse(
+    return read(
             "roster.cluster.secret",
+            "a string",
             _ ->
                 advertised
                     .withAddress(bind, advertised.advertise())
                     .withAdmin(adminBind, port("roster.admin.port")))
-        .withAdminToken(textOrFile("roster.admin.token"))
-        .withAdminHttpAllowed(read("roster.admin.allow-http", "true or false", config::getBoolean))
+        .withAdminToken(token())
+        .withAdminHttpAllowed(isTrue("roster.admin.allow-http"))
         .withPreset(parse("roster.cluster.preset", value -> preset(value, bind)));
   }
 
@@ -147,22 +149,21 @@ public final class OptionsReader {
     if (!clientSecret.isEmpty()) {
       ClusterSecurity present = security;
       security =
-          parse(
+          read(
               "roster.cluster.client-secret",
+              "a string",
               _ -> present.withClientSecret(new Secret(clientSecret)));
     }
-    if (read("roster.cluster.unencrypted", "true or false", config::getBoolean)) {
+    if (isTrue("roster.cluster.unencrypted")) {
       security = security.withoutEncryption();
     }
     if (!text("roster.cluster.certs").isEmpty()) {
-      security =
-          security.withCertificates(
-              parse("roster.cluster.certs", folder -> Certificates.in(Path.of(folder))));
+      security = security.withCertificates(path("roster.cluster.certs", Certificates::in));
     }
     if (text("roster.cluster.gossip-key-file").isEmpty()) {
       return security;
     }
-    var file = Path.of(text("roster.cluster.gossip-key-file"));
+    var file = path("roster.cluster.gossip-key-file", path -> path);
     var _ = GossipKeyFile.read(file);
     return security.withGossipKeyFile(file);
   }
@@ -180,7 +181,7 @@ public final class OptionsReader {
   }
 
   private static List<Path> jars(List<String> files) {
-    var jars = files.stream().map(Path::of).toList();
+    var jars = files.stream().map(UserValues::path).toList();
     jars.forEach(
         jar ->
             checkArgument(Files.isReadable(jar), "expected jars that can be read, got: %s", jar));
@@ -195,48 +196,90 @@ public final class OptionsReader {
     return parse(key, text -> text);
   }
 
+  private String exactText(String key) {
+    return read(key, "a string", config::getString);
+  }
+
   private <T> T parse(String key, Function<String, T> parser) {
-    return read(key, "a string", parser.compose(config::getString));
+    return read(key, "a string", _ -> parser.apply(UserValues.text(config.getString(key))));
+  }
+
+  private <T> T path(String key, Function<Path, T> parser) {
+    return read(key, "a path", _ -> parser.apply(UserValues.path(config.getString(key))));
+  }
+
+  private boolean isTrue(String key) {
+    return read(key, "true or false", _ -> UserValues.isTrue(config.getString(key)));
   }
 
   private <T> T number(String key, Function<Integer, T> parser) {
-    return read(key, "a whole number", parser.compose(config::getInt));
+    return read(
+        key, "a whole number", _ -> parser.apply(Quantities.wholeInt(config.getString(key))));
   }
 
   private <T> T size(String key, Function<Long, T> parser) {
-    return read(key, "a size such as 16MiB", parser.compose(config::getBytes));
+    return read(
+        key, "a size such as 16MiB", _ -> parser.apply(Quantities.bytes(config.getString(key))));
   }
 
   private <T> T duration(String key, Function<Duration, T> parser) {
-    return read(key, "a duration such as 20s", _ -> parser.apply(config.getDuration(key)));
+    return read(
+        key,
+        "a duration such as 20s",
+        _ -> parser.apply(Quantities.duration(key, config.getString(key))));
   }
 
+  /** A list, or a string with commas. */
   private <T> T list(String key, Function<List<String>, T> parser) {
-    return read(key, "a list of strings", parser.compose(config::getStringList));
+    return read(
+        key,
+        "a list of strings",
+        _ ->
+            parser.apply(
+                UserValues.items(
+                    isList(key)
+                        ? config.getStringList(key)
+                        : Splitter.on(',').splitToList(config.getString(key)))));
+  }
+
+  private boolean isList(String key) {
+    return config.getValue(key).valueType() == ConfigValueType.LIST;
+  }
+
+  /** A list in which spaces also separate items. */
+  private <T> T words(String key, Function<List<String>, T> parser) {
+    return list(key, items -> parser.apply(UserValues.words(String.join(",", items))));
+  }
+
+  /** An item of a list is one role, because a role can have spaces. */
+  private List<String> roles() {
+    String key = "roster.roles";
+    List<String> roles = isList(key) ? list(key, items -> items) : words(key, words -> words);
+    roles.stream()
+        .filter(role -> UserValues.words(role).size() > 1)
+        .forEach(role -> LOG.warn("option {}: \"{}\" is one role, not several", key, role));
+    return roles;
   }
 
   /** The value of {@code key}, or the first line of the file that {@code key-file} names. */
   private String textOrFile(String key) {
-    var value = text(key);
+    return textOrFile(key, exactText(key));
+  }
+
+  /** An HTTP header cannot keep the spaces around a token. */
+  private String token() {
+    return textOrFile("roster.admin.token", exactText("roster.admin.token").trim());
+  }
+
+  private String textOrFile(String key, String value) {
     var file = text(key + "-file");
     if (file.isEmpty()) {
-      return value;
+      return Secrets.of(key, value);
     }
     if (!value.isEmpty()) {
       throw new BadOption(key + "-file", "not to be set together with " + key, file);
     }
-    try (var lines = Files.lines(Path.of(file))) {
-      var line = lines.findFirst().orElse("").trim();
-      if (line.isEmpty()) {
-        throw new BadOption(key + "-file", "a file whose first line is not empty", file);
-      }
-      return line;
-    } catch (IOException | UncheckedIOException e) {
-      throw new BadOption(
-          key + "-file",
-          "a file that can be read",
-          file + " (" + e.getClass().getSimpleName() + ")");
-    }
+    return path(key + "-file", path -> Secrets.in(key + "-file", path));
   }
 
   private <T> T read(String key, String expected, Function<String, T> getter) {
@@ -247,53 +290,17 @@ public final class OptionsReader {
     } catch (IllegalArgumentException e) {
       throw new BadOption(key, e);
     } catch (ConfigException e) {
-      var got = config.hasPath(key) ? config.getValue(key).render() : "nothing";
+      var got =
+          config.hasPath(key)
+              ? config.getValue(key).render(ConfigRenderOptions.concise())
+              : "nothing";
       throw new BadOption(
           key, expected, key.matches(".*(secret|token|store).*") ? "something else" : got);
     }
   }
 
-  private static Config fromFile(Path file, Config reference) {
-    if (file.toString().isEmpty()) {
-      return ConfigFactory.empty();
-    }
-    if (!Files.isReadable(file)) {
-      throw new BadOption("--config", "a file that can be read", file);
-    }
-    Config parsed;
-    try {
-      parsed = ConfigFactory.parseFile(file.toFile()).resolve();
-    } catch (ConfigException e) {
-      throw new BadOption(
-          "--config", "a HOCON file", StoreUrl.hideIn(String.valueOf(e.getMessage())));
-    }
-    for (var entry : parsed.entrySet()) {
-      if (!reference.hasPathOrNull(entry.getKey())) {
-        throw new BadOption(
-            entry.getKey(),
-            "one of " + String.join(", ", keys(reference)),
-            "an unknown key in " + file);
-      }
-    }
-    return parsed;
-  }
-
-  private static Config fromEnvironment(Config reference, Map<String, String> environment) {
-    var layer = ConfigFactory.empty();
-    for (var key : keys(reference)) {
-      var value = environment.get(variable(key));
-      if (value != null) {
-        boolean isList = reference.getValue(key).valueType() == ConfigValueType.LIST;
-        Object typed =
-            isList ? Splitter.on(',').trimResults().omitEmptyStrings().splitToList(value) : value;
-        layer = layer.withValue(key, ConfigValueFactory.fromAnyRef(typed, variable(key)));
-      }
-    }
-    return layer;
-  }
-
   static String variable(String key) {
-    return key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+    return OptionNames.variable(key);
   }
 
   private static List<String> keys(Config reference) {

@@ -40,6 +40,27 @@ class NodeFlagsTest {
   }
 
   @Test
+  void flags_accept_the_spellings_of_files() {
+    var parsed =
+        Main.commandLine()
+            .parseArgs(
+                "node",
+                "--name=a",
+                "--seeds=x:1, y:2 z:3",
+                "--role=r,s",
+                "--weight=2.0",
+                "--data-dir=~/r");
+    var values = NodeFlags.values(parsed.subcommand().commandSpec(), null);
+
+    var options = OptionsReader.layered(Path.of(""), Map.of(), values).node();
+
+    assertThat(options.seeds()).hasToString("[x:1, y:2, z:3]");
+    assertThat(options.roles()).containsExactly("r", "s");
+    assertThat(options.weight()).isEqualTo(2);
+    assertThat(options.dataDirectory().orElseThrow()).isAbsolute();
+  }
+
+  @Test
   void every_flag_has_a_key_in_reference_conf() {
     var reference = ConfigFactory.defaultReference();
     assertThat(NodeFlags.addTo(CommandSpec.create()).options())

@@ -243,7 +243,7 @@ class OptionsReaderTest {
     }
 
     @Test
-    void an_unknown_key_lists_the_valid_ones() throws IOException {
+    void an_unknown_key_is_refused_with_the_nearest_one() throws IOException {
       var file = file("roster { name = a, cluster.seedz = [] }");
 
       assertThatThrownBy(() -> OptionsReader.layered(file, Map.of(), Map.of()))

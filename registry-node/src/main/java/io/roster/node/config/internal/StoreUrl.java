@@ -3,8 +3,8 @@ package io.roster.node.config.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Splitter;
+import io.roster.net.internal.input.UserValues;
 import java.net.URLDecoder;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
@@ -25,7 +25,12 @@ public sealed interface StoreUrl {
   String SQLITE = "jdbc:sqlite:";
 
   /** Throws {@link IllegalArgumentException} if the URL is malformed or of another database. */
-  static StoreUrl parse(String url) {
+  static StoreUrl parse(String text) {
+    String url = UserValues.unquoted(text);
+    if (url.indexOf('\uFFFD') >= 0) {
+      throw new IllegalArgumentException(
+          "expected a URL in UTF-8, got: another encoding, such as Latin-1");
+    }
     if (url.startsWith(POSTGRES)) {
       return Postgres.parse(url);
     }
@@ -138,9 +143,9 @@ public sealed interface StoreUrl {
         throw malformed("a URI or parameters instead of a plain path");
       }
       try {
-        return new Sqlite(Path.of(file).toAbsolutePath());
-      } catch (InvalidPathException _) {
-        throw malformed("an invalid path");
+        return new Sqlite(UserValues.path(file).toAbsolutePath());
+      } catch (IllegalArgumentException _) {
+        throw malformed("an invalid path, or one with a variable");
       }
     }
 

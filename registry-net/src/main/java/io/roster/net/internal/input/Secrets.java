@@ -1,0 +1,103 @@
+package io.roster.net.internal.input;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads secrets, tokens, passwords and keys. No message quotes them.
+ *
+ * <p>Any character can belong to a secret, and nodes that disagree on one cannot form a cluster. So
+ * only a leading byte order mark and the spaces around a file's line are dropped. What else looks
+ * accidental causes a warning.
+ */
+public final class Secrets {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Secrets.class);
+  private static final int FILE_BYTES_MAX = 1 << 20;
+
+  private Secrets() {}
+
+  /** The secret that is the value of {@code option}. */
+  public static String of(String option, String value) {
+    return checked(option, withoutMark(option, value));
+  }
+
+  /**
+   * The first line of a file that is not blank. A byte order mark after a space belongs to the
+   * secret: the upgrade guide relies on that.
+   *
+   * @throws IllegalArgumentException if the file is unreadable or blank
+   */
+  public static String in(String option, Path file) {
+    byte[] bytes = bytes(file);
+    var lines =
+        UserText.decode(bytes, file.toString())
+            .lines()
+            .map(String::trim)
+            .filter(line -> !line.isEmpty())
+            .toList();
+    checkArgument(!lines.isEmpty(), "expected a file that is not empty, got: %s", file);
+    if (new String(bytes, UTF_8).startsWith("\uFEFF")) {
+      warnOfMark(option);
+    }
+    if (lines.size() > 1) {
+      LOG.warn("option {}: {} has {} lines; only the first is used", option, file, lines.size());
+    }
+    return checked(option, lines.getFirst());
+  }
+
+  /** All lines of a file. Throws {@link IllegalArgumentException} if it is unreadable. */
+  public static List<String> lines(Path file) {
+    return UserText.decode(bytes(file), file.toString()).lines().toList();
+  }
+
+  private static byte[] bytes(Path file) {
+    String refusal = "expected a file that can be read, got: " + file;
+    checkArgument(!Files.isDirectory(file), "%s (a folder)", refusal);
+    try {
+      return UserText.bytes(file, FILE_BYTES_MAX);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(refusal + " (" + e.getClass().getSimpleName() + ")", e);
+    }
+  }
+
+  private static String withoutMark(String option, String value) {
+    if (value.startsWith("\uFEFF")) {
+      warnOfMark(option);
+    }
+    return UserText.withoutMark(value);
+  }
+
+  private static void warnOfMark(String option) {
+    LOG.warn(
+        "option {}: ignoring a byte order mark. Older versions read it as part of the secret: if"
+            + " they refuse this one, see the upgrade guide",
+        option);
+  }
+
+  private static String checked(String option, String secret) {
+    if (!UserValues.unquoted(secret).equals(secret)) {
+      LOG.warn(
+          "option {}: the value has quotes, spaces, a line end or an invisible character around it,"
+              + " and they count as part of it",
+          option);
+    }
+    if (secret.matches("\\$\\{.*}")) {
+      LOG.warn("option {}: the value looks like a variable, but it is used as it is", option);
+    }
+    if (secret.indexOf('\uFFFD') >= 0) {
+      LOG.warn(
+          "option {}: the value is not in UTF-8 but in another encoding, such as Latin-1, so some of"
+              + " its characters are lost",
+          option);
+    }
+    return secret;
+  }
+}

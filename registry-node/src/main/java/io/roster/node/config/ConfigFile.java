@@ -1,0 +1,178 @@
+package io.roster.node.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigValueType;
+import io.roster.net.internal.input.UserText;
+import io.roster.node.config.internal.StoreUrl;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** The file of {@code --config}: HOCON, JSON, properties or YAML. */
+final class ConfigFile {
+
+  private static final int BYTES_MAX = 1 << 20;
+  private static final Pattern LIKE_HOCON = Pattern.compile("(?m)^\\s*roster[\\w.-]*\\s*[={]");
+  private static final Pattern LIKE_YAML = Pattern.compile("(?m)^roster:\\h*(#.*)?$(?!\\s*\\{)");
+  private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
+  private static final Pattern SECRET = Pattern.compile("(?i)secret|token|password");
+  private static final Pattern INDEXED = Pattern.compile("(.*?)(?:\\[(\\d{1,9})]|\\.(\\d{1,9}))");
+
+  private final Path file;
+  private final byte[] bytes;
+
+  /** Comments may be in any encoding. A value in another one is refused when it is used. */
+  private final String text;
+
+  private ConfigFile(Path file, byte[] bytes) {
+    this.file = file;
+    this.bytes = bytes;
+    this.text = UserText.decodeLeniently(bytes).replaceAll("\r(?!\n)", "\n");
+  }
+
+  /**
+   * The values in a file, by the dotted names that it uses. A null is no value.
+   *
+   * @param environment for the placeholders of YAML
+   */
+  static Map<String, Object> read(Path file, Map<String, String> environment) {
+    try {
+      return new ConfigFile(file, UserText.bytes(file, BYTES_MAX)).values(environment);
+    } catch (IOException e) {
+      throw new BadOption(
+          "--config", "a file that can be read", file + " (" + e.getClass().getSimpleName() + ")");
+    } catch (IllegalArgumentException e) {
+      throw new BadOption("--config", e);
+    }
+  }
+
+  private Map<String, Object> values(Map<String, String> environment) throws IOException {
+    if (hasExtension("properties")) {
+      return properties();
+    }
+    if ((hasExtension("ya?ml") && !LIKE_HOCON.matcher(text).find())
+        || (LIKE_YAML.matcher(text).find() && !text.stripLeading().startsWith("{"))) {
+      try {
+        return YamlOptions.read(text, environment);
+      } catch (YamlOptions.Malformed e) {
+        throw malformed("YAML", e.line(), String.valueOf(e.getMessage()));
+      }
+    }
+    try {
+      var values = new TreeMap<String, Object>();
+      flatten("", hoconOrJson().resolve().root(), values);
+      return values;
+    } catch (ConfigException e) {
+      var origin = e.origin();
+      String problem = String.valueOf(e.getMessage());
+      throw malformed(
+          hasExtension("json") ? "JSON" : "HOCON",
+          origin == null ? 0 : origin.lineNumber(),
+          problem.replaceFirst(Pattern.quote(file + ": ") + "\\d+: ", ""));
+    }
+  }
+
+  private boolean hasExtension(String pattern) {
+    return file.toString().toLowerCase(Locale.ROOT).matches(".*\\." + pattern);
+  }
+
+  /** Collects {@code seeds[0]} and {@code seeds[1]} in a list, as Spring does. */
+  private Map<String, Object> properties() throws IOException {
+    var properties = new Properties();
+    properties.load(new StringReader(text));
+    var values = new TreeMap<String, Object>();
+    var lists = new TreeMap<String, TreeMap<Integer, String>>();
+    for (String name : properties.stringPropertyNames()) {
+      var item = INDEXED.matcher(name);
+      if (item.matches()) {
+        int index = Integer.parseInt(item.group(item.group(2) == null ? 3 : 2));
+        lists
+            .computeIfAbsent(item.group(1), _ -> new TreeMap<>())
+            .put(index, properties.getProperty(name));
+      } else {
+        values.put(name, properties.getProperty(name));
+      }
+    }
+    lists.forEach((name, items) -> put(values, name, new ArrayList<>(items.values())));
+    return values;
+  }
+
+  /** JSON with comments or trailing commas is HOCON. */
+  private Config hoconOrJson() {
+    if (hasExtension("json")) {
+      try {
+        return parse(ConfigSyntax.JSON);
+      } catch (ConfigException.Parse e) {
+        if (String.valueOf(e.getMessage()).contains("duplicate")) {
+          throw e;
+        }
+      }
+    }
+    return parse(ConfigSyntax.CONF);
+  }
+
+  /** The library finds included files only if it reads the file itself, which it does as UTF-8. */
+  private Config parse(ConfigSyntax syntax) {
+    var options = ConfigParseOptions.defaults().setSyntax(syntax);
+    if (Files.isRegularFile(file)) {
+      if (new String(bytes, UTF_8).endsWith(text)) {
+        return ConfigFactory.parseFile(file.toFile(), options);
+      }
+      if (INCLUDE.matcher(text).find()) {
+        throw new IllegalArgumentException(
+            "expected UTF-8 with LF or CRLF in a file that includes others, got: " + file);
+      }
+    }
+    return ConfigFactory.parseString(text, options.setOriginDescription(file.toString()));
+  }
+
+  private void flatten(String prefix, ConfigObject section, Map<String, Object> values) {
+    section.forEach(
+        (name, value) -> {
+          if (value instanceof ConfigObject inner) {
+            flatten(prefix + name + ".", inner, values);
+          } else if (value.valueType() != ConfigValueType.NULL) {
+            put(values, prefix + name, value);
+          }
+        });
+  }
+
+  private void put(Map<String, Object> values, String name, Object value) {
+    if (values.put(name, value) != null) {
+      throw new IllegalArgumentException(
+          "expected %s once in %s, got: twice".formatted(name, file));
+    }
+  }
+
+  /** Parsers quote their input, and some report an error only in the next line. */
+  private IllegalArgumentException malformed(String format, int line, String problem) {
+    List<String> near = text.lines().limit(Math.max(line, 0)).skip(Math.max(line - 2, 0)).toList();
+    boolean isNearSecret =
+        near.stream().anyMatch(it -> SECRET.matcher(it.replaceFirst("(?i).*-file\\b", "")).find());
+    return new IllegalArgumentException(
+        "expected a %s file, got: %s%s: %s"
+            .formatted(
+                format,
+                file,
+                line > 0 ? ", line " + line : "",
+                isNearSecret
+                    ? "an error at or after a secret, so it is not quoted here. Put values with"
+                        + " punctuation in double quotes, and check the indentation"
+                    : StoreUrl.hideIn(problem)));
+  }
+}

@@ -1,0 +1,115 @@
+package io.roster.node.config;
+
+import java.io.StringReader;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+
+/**
+ * Reads options from YAML as a Spring application has them: nested or dotted keys, and {@code
+ * ${VARIABLE}} or {@code ${VARIABLE:default}}. It constructs no objects, so a value such as {@code
+ * no}, {@code 010} or {@code 100.000} keeps its text.
+ */
+final class YamlOptions {
+
+  /** Also ends an alias that refers to itself. */
+  private static final int DEPTH_MAX = 8;
+
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(\\w+)(?::-?([^{}]*))?}");
+
+  private final Map<String, String> environment;
+  private final Map<String, Object> values = new LinkedHashMap<>();
+
+  private YamlOptions(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
+  /** Strings and lists of strings, by dotted key. */
+  static Map<String, Object> read(String text, Map<String, String> environment) {
+    var options = new YamlOptions(environment);
+    try {
+      for (Node document : new Yaml().composeAll(new StringReader(text))) {
+        if (document instanceof MappingNode section) {
+          options.addAll("", section, 0);
+        } else if (!document.getTag().equals(Tag.NULL)) {
+          throw new Malformed(document, "expected lines of KEY: VALUE");
+        }
+      }
+    } catch (MarkedYAMLException e) {
+      throw new Malformed(e.getProblemMark().getLine() + 1, e.getProblem());
+    } catch (YAMLException e) {
+      throw new Malformed(0, String.valueOf(e.getMessage()));
+    }
+    return options.values;
+  }
+
+  private void addAll(String prefix, MappingNode section, int depth) {
+    if (depth > DEPTH_MAX) {
+      throw new Malformed(section, "expected at most " + DEPTH_MAX + " levels");
+    }
+    for (var entry : section.getValue()) {
+      String key = prefix + text(entry.getKeyNode());
+      Node node = entry.getValueNode();
+      if (node instanceof MappingNode inner) {
+        addAll(key + ".", inner, depth + 1);
+      } else if (!node.getTag().equals(Tag.NULL) && values.put(key, value(node)) != null) {
+        throw new Malformed(entry.getKeyNode(), key + " is set twice");
+      }
+    }
+  }
+
+  private Object value(Node node) {
+    return node instanceof SequenceNode list
+        ? list.getValue().stream().map(this::text).toList()
+        : text(node);
+  }
+
+  private String text(Node node) {
+    if (!(node instanceof ScalarNode scalar)) {
+      throw new Malformed(node, "expected a plain value; put one with \": \" or [ ] in quotes");
+    }
+    if (!scalar.getTag().startsWith(Tag.PREFIX)) {
+      throw new Malformed(node, "expected quotes around a value that begins with !");
+    }
+    return PLACEHOLDER
+        .matcher(scalar.getValue())
+        .replaceAll(
+            found -> {
+              String value = environment.getOrDefault(found.group(1), found.group(2));
+              if (value == null) {
+                throw new Malformed(node, "the variable " + found.group(1) + " is not exported");
+              }
+              return Matcher.quoteReplacement(value);
+            });
+  }
+
+  /** An error in a line, or in line 0 if that is unknown. */
+  static final class Malformed extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final int line;
+
+    private Malformed(Node at, String problem) {
+      this(at.getStartMark().getLine() + 1, problem);
+    }
+
+    private Malformed(int line, String problem) {
+      super(problem);
+      this.line = line;
+    }
+
+    int line() {
+      return line;
+    }
+  }
+}
