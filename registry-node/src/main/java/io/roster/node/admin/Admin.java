@@ -37,6 +37,7 @@ public final class Admin implements AutoCloseable {
   private final NodeScans scans;
   private final ClusterPicture picture;
   private final Part part;
+  private final AddressFile addressFile;
   private volatile int port;
   private @Nullable AdminServer server;
   private boolean isClosed;
@@ -45,6 +46,7 @@ public final class Admin implements AutoCloseable {
     this.options = options;
     this.parts = parts;
     this.routes = routes;
+    addressFile = new AddressFile(options);
     expiry =
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
     boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
@@ -78,6 +80,7 @@ public final class Admin implements AutoCloseable {
     expiry.watch(part);
     server = AdminServer.start(options, routes);
     port = server.port();
+    addressFile.write(address());
     part.onRestart(
         () -> {
           stopServer();
@@ -126,6 +129,7 @@ public final class Admin implements AutoCloseable {
   public synchronized void close() {
     isClosed = true;
     part.close();
+    addressFile.delete();
     try (metrics) {
       stopServer();
     }

@@ -2,6 +2,7 @@ package io.roster.node.admin;
 
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
+import io.roster.node.config.internal.IpAddresses;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -54,7 +55,7 @@ record RequestGuard(List<String> tokens, boolean tls) {
   }
 
   boolean needsTls(boolean encrypted, String from) {
-    return tls && !encrypted && !isLoopback(from);
+    return tls && !encrypted && !isThisMachine(from);
   }
 
   private static boolean isOpen(String path) {
@@ -74,9 +75,10 @@ record RequestGuard(List<String> tokens, boolean tls) {
                 MessageDigest.isEqual(given, ("Bearer " + token).getBytes(StandardCharsets.UTF_8)));
   }
 
-  private static boolean isLoopback(String address) {
+  /** A port that is bound to one address sees local requests come from outside loopback. */
+  private static boolean isThisMachine(String address) {
     try {
-      return InetAddress.getByName(address).isLoopbackAddress();
+      return IpAddresses.isOwn(InetAddress.getByName(address));
     } catch (UnknownHostException e) {
       return false;
     }

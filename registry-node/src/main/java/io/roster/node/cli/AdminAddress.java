@@ -1,6 +1,7 @@
 package io.roster.node.cli;
 
 import io.roster.node.config.HostPort;
+import io.roster.node.config.internal.IpAddresses;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -20,7 +21,8 @@ record AdminAddress(boolean tls, HostPort at) {
 
   /** Whether the connection is encrypted or local. */
   boolean isPrivate() {
-    return tls || isThisMachine(at);
+    return tls
+        || resolve(at).map(InetSocketAddress::getAddress).filter(IpAddresses::isOwn).isPresent();
   }
 
   Optional<InetSocketAddress> resolved() {

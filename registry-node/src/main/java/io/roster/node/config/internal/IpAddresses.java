@@ -37,6 +37,11 @@ public final class IpAddresses {
     }
   }
 
+  /** Whether traffic to or from this address stays on this machine. */
+  public static boolean isOwn(InetAddress address) {
+    return address.isLoopbackAddress() || isPresent(address);
+  }
+
   private static boolean isPresent(InetAddress address) {
     try {
       return NetworkInterface.getByInetAddress(address) != null;
