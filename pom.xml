@@ -20,11 +20,11 @@
     <module>registry-client</module>
     <module>registry-node</module>
     <module>registry-sql</module>
-    <module>registry-app</module>
     <module>registry-junit</module>
     <module>registry-spring-boot-starter</module>
     <module>registry-testkit</module>
     <module>registry-demo</module>
+    <module>registry-app</module>
     <module>registry-bench</module>
     <module>launcher</module>
     <module>deploy</module>
@@ -69,6 +69,9 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <sqlite.version>3.53.4.0</sqlite.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <!-- The versions inside ECharts. ArchiveNoticesIT compares them with its package.json. -->
+    <tslib.version>2.3.0</tslib.version>
+    <zrender.version>5.3.1</zrender.version>
 
     <!-- Flags that Hazelcast and Netty need on JDK 25; the launcher passes the same. -->
     <roster.jvm.flags>

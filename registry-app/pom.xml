@@ -12,7 +12,7 @@
 
   <artifactId>registry-app</artifactId>
   <name>Roster application</name>
-  <description>The command roster as an archive: a node and the commands of an operator</description>
+  <description>The command roster as an archive: a node, the commands of an operator, the demo and the drills</description>
 
   <dependencies>
     <!-- Libraries leave the choice of a logging backend to the application. -->
@@ -33,10 +33,74 @@
       <groupId>io.roster</groupId>
       <artifactId>registry-sql</artifactId>
     </dependency>
+
+    <!-- Optional, so that only the archive gets them, and not the image or a dependent project. -->
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-demo</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-testkit</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+
+    <!-- ECharts contains their code but not their licences. The archive takes only those. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>tslib</artifactId>
+      <version>${tslib.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>zrender</artifactId>
+      <version>${zrender.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <!-- Lists the libraries with the licences that their POMs declare. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <version>2.7.0</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/notices</outputDirectory>
+              <fileTemplate>${project.basedir}/src/third-party.ftl</fileTemplate>
+              <excludedGroups>io\.roster</excludedGroups>
+              <excludedScopes>test,provided</excludedScopes>
+              <failOnMissing>true</failOnMissing>
+              <force>true</force>
+              <!-- The first name is that of a file in src/licenses. -->
+              <licenseMerges>
+                <licenseMerge>Apache-2.0|Apache 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                <licenseMerge>EPL-2.0|EPL 2.0|Eclipse Public License - Version 2.0</licenseMerge>
+              </licenseMerges>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.8.0</version>

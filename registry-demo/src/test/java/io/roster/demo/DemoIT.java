@@ -13,17 +13,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the whole demo. */
+/** Runs the whole demo. {@code ArchiveIT} runs it without namespaces, and with another input. */
 @Tag("slow")
 @Timeout(900)
 class DemoIT {
@@ -49,24 +46,6 @@ class DemoIT {
     assertThat(result.get("stored").getAsInt()).isEqualTo(304);
     assertThat(result.getAsJsonObject("load").get("merged").getAsLong()).isZero();
     assertThat(err.toString()).contains("c refuses posts");
-  }
-
-  @Test
-  void an_unusual_input_is_accounted_for_without_namespaces(@TempDir Path folder)
-      throws IOException {
-    var lines =
-        "r".repeat(255)
-            + "\tann\tthe longest name\n"
-            + "channel-1\tann\ta room of the load\n"
-            + "a/b ü\tbob\t\n".repeat(2)
-            + ("big\tcat\t" + "€".repeat(65_000) + "\n").repeat(6);
-    var file = Files.writeString(folder.resolve("chat.tsv"), lines);
-
-    var result = passed(start("demo", "--json", "--no-split", "--input", file.toString()));
-
-    assertThat(err.toString()).contains("The network split is skipped: --no-split");
-    assertThat(result.get("split").getAsBoolean()).isFalse();
-    assertThat(result.get("stored").getAsInt()).isEqualTo(10);
   }
 
   private CompletableFuture<Integer> start(String... arguments) {

@@ -1,0 +1,150 @@
+package io.roster.deploy;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.roster.testkit.cluster.ReadyLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of the release archive. */
+@Timeout(900)
+class ArchiveIT {
+
+  @AutoClose private final UnpackedArchive archive;
+
+  ArchiveIT(@TempDir Path folder) throws IOException, InterruptedException {
+    archive = UnpackedArchive.in(folder);
+  }
+
+  @Test
+  void the_help_lists_the_demo_and_the_drills() throws Exception {
+    assertThat(archive.run(Map.of(), "--help").out()).contains("  demo ", "  drill ", "  node ");
+  }
+
+  @Test
+  void a_node_loads_nothing_of_the_demo_or_the_drills() throws Exception {
+    Path classes = archive.work().resolve("classes");
+    Path log = archive.work().resolve("log");
+    var command = archive.command("node --json --name=a --port=0").redirectError(log.toFile());
+    command.environment().put("ROSTER_JAVA_OPTS", "-Duser.home=. -Xlog:class+load:file=classes");
+
+    var node = command.start();
+    try {
+      assertThat(node.inputReader().readLine())
+          .as(Files.readString(log))
+          .isNotNull()
+          .matches(ReadyLine::is);
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+
+    assertThat(Files.readAllLines(classes))
+        .filteredOn(line -> line.contains(" io.roster."))
+        .anyMatch(line -> line.contains("io.roster.node.ModuleLoader"))
+        .noneMatch(line -> line.contains("io.roster.demo") || line.contains("io.roster.testkit"));
+  }
+
+  @Test
+  void the_image_has_only_the_jars_of_a_node() throws IOException {
+    var image = Path.of(requireNonNull(System.getProperty("roster.image")));
+    List<String> node = jars(archive.home().resolve("lib"), 1);
+
+    assertThat(jars(image, 3))
+        .containsAll(node)
+        .noneMatch(jar -> jar.matches(".*(demo|testkit|junit|echarts|zrender|tslib).*"));
+  }
+
+  @Test
+  void a_report_has_its_charts() throws Exception {
+    var result = archive.run(Map.of(), "sim gossip --nodes 4 --runs 1 --report report.html");
+
+    assertThat(result.exitCode()).as("%s", result).isZero();
+    assertThat(Files.readString(archive.work().resolve("report.html")).contains("echarts.init"))
+        .isTrue();
+  }
+
+  /** A script stands in for Java. It prints its arguments, and creates the cache if asked to. */
+  @Test
+  void the_cache_for_the_nodes_of_drills_is_made_once_in_the_users_folder() throws Exception {
+    Path java = Files.createDirectories(archive.work().resolve("jdk/bin")).resolve("java");
+    Files.writeString(
+        java,
+        """
+        #!/bin/sh
+        for option; do
+          case $option in -Droster.drill.aotOutput=*) touch "${option#*=}" ;; esac
+          echo "$option"
+        done
+        """);
+    Program.run("chmod", "+x", java.toString());
+    var environment =
+        Map.of("JAVA_HOME", archive.work() + "/jdk", "HOME", archive.work().toString());
+
+    var first = archive.run(environment, "drill workers");
+    var second = archive.run(environment, "drill bank");
+
+    assertThat(first.err()).contains("preparing fast starts");
+    assertThat(second.err()).isEmpty();
+    try (var files = Files.list(archive.work().resolve(".cache/roster"))) {
+      assertThat(files)
+          .singleElement()
+          .satisfies(
+              cache ->
+                  assertThat(List.of(first.out(), second.out()))
+                      .allMatch(out -> out.contains("\n-Droster.drill.aot=" + cache + "\n")));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void a_drill_needs_no_cache_and_ignores_the_settings_of_a_real_node() throws Exception {
+    Path database = archive.work().resolve("production.db");
+    var environment = Map.of("HOME", "/dev/null", "ROSTER_STORE", "jdbc:sqlite:" + database);
+
+    var result =
+        archive.run(environment, "drill workers --nodes 3 --faults kill --seconds 0 --json");
+
+    assertThat(result.out()).as("%s", result).contains("\"safe\":true");
+    assertThat(database).doesNotExist();
+  }
+
+  @Test
+  @Tag("slow")
+  void the_demo_accounts_for_an_unusual_input_without_namespaces() throws Exception {
+    var lines =
+        "room\tuser\ttext\r\n"
+            + "r".repeat(255)
+            + "\tann\tthe longest name\n"
+            + "channel-1\tann\t\"a room\nof the load\"\n"
+            + "a/b ü\tbob\t\n".repeat(2)
+            + ("big\tcat\t" + "€".repeat(65_000) + "\n").repeat(6);
+    Files.writeString(archive.work().resolve("chat.txt"), lines, UTF_16);
+
+    var result = archive.run(Map.of(), "demo --json --no-split --input chat.txt");
+
+    assertThat(result.exitCode()).as("%s", result).isZero();
+    assertThat(result.err())
+        .contains("line 1: skipped a header", "The network split is skipped: --no-split")
+        .contains("kill -9", "answer from other nodes", "all nodes die at once");
+    var table = JsonParser.parseString(result.out()).getAsJsonObject();
+    assertThat(table.get("split").getAsBoolean()).isFalse();
+    assertThat(table.get("stored").getAsInt()).isEqualTo(10);
+  }
+
+  private static List<String> jars(Path folder, int depth) throws IOException {
+    try (var files = Files.walk(folder, depth)) {
+      return files.map(it -> "" + it.getFileName()).filter(it -> it.endsWith(".jar")).toList();
+    }
+  }
+}
