@@ -77,7 +77,11 @@ final class PemFiles {
       }
     } catch (CertificateException e) {
       throw new IllegalArgumentException(
-          expected + (blocks.isEmpty() ? PemBlock.describe(bytes) : "a damaged one"), e);
+          expected
+              + (blocks.isEmpty()
+                  ? PemBlock.describe(bytes)
+                  : "a damaged one, or one with OpenSSL's trust settings"),
+          e);
     }
     if (found.isEmpty()) {
       throw new IllegalArgumentException(expected + PemBlock.describe(bytes));
@@ -98,10 +102,10 @@ final class PemFiles {
         var key =
             KeyFactory.getInstance(half.getAlgorithm())
                 .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-        found = "the key of another one";
         if (matches(key, half)) {
           return new Identity(key, chain(owner, certificates));
         }
+        found = "the key of another one";
       } catch (GeneralSecurityException _) {
         // The key may belong to the next certificate.
       }

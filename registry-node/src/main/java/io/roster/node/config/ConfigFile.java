@@ -22,13 +22,17 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file of {@code --config}: HOCON, JSON, properties or YAML. */
 final class ConfigFile {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigFile.class);
   private static final int BYTES_MAX = 1 << 20;
   private static final Pattern LIKE_HOCON = Pattern.compile("(?m)^\\s*roster[\\w.-]*\\s*[={]");
   private static final Pattern LIKE_YAML = Pattern.compile("(?m)^roster:\\h*(#.*)?$(?!\\s*\\{)");
+  private static final Pattern LIKE_SYNTAX = Pattern.compile("\\s#|\\$\\{");
   private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
   private static final Pattern SECRET = Pattern.compile("(?i)secret|token|password");
   private static final Pattern INDEXED = Pattern.compile("(.*?)(?:\\[(\\d{1,9})]|\\.(\\d{1,9}))");
@@ -80,6 +84,9 @@ final class ConfigFile {
     } catch (ConfigException e) {
       var origin = e.origin();
       String problem = String.valueOf(e.getMessage());
+      if (problem.matches("(?s).*Key '\\d+\\w*' may not.*")) {
+        problem = "a comma ends a value, so write numbers without one";
+      }
       throw malformed(
           hasExtension("json") ? "JSON" : "HOCON",
           origin == null ? 0 : origin.lineNumber(),
@@ -98,6 +105,11 @@ final class ConfigFile {
     var values = new TreeMap<String, Object>();
     var lists = new TreeMap<String, TreeMap<Integer, String>>();
     for (String name : properties.stringPropertyNames()) {
+      if (LIKE_SYNTAX.matcher(properties.getProperty(name)).find()) {
+        LOG.warn(
+            "option {}: a properties file has no variables, and no comments after a value; the whole text is the value",
+            name);
+      }
       var item = INDEXED.matcher(name);
       if (item.matches()) {
         int index = Integer.parseInt(item.group(item.group(2) == null ? 3 : 2));

@@ -21,8 +21,8 @@ final class OptionLayers {
   /** Sets all four ports in a file, as {@code --port} does. */
   private static final String BASE_PORT = "roster.port";
 
-  private static final String OF_STARTER =
-      "(?i)roster\\.(enabled|ready-?within|use-?data-?source|client\\.addresses)";
+  private static final String OF_SPRING =
+      "(spring|server|management|logging)\\..*|(?i)roster\\.(enabled|ready-?within|use-?data-?source|client\\.addresses)";
 
   private final Config reference;
   private final Set<String> keys;
@@ -63,8 +63,8 @@ final class OptionLayers {
             "an unknown key in "
                 + file
                 + ". "
-                + (name.matches(OF_STARTER)
-                    ? "Only the Spring starter has it."
+                + (name.matches(OF_SPRING)
+                    ? "Only a Spring application has it."
                     : names.advice(name)));
       }
     }

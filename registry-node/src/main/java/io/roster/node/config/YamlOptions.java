@@ -37,7 +37,7 @@ final class YamlOptions {
   static Map<String, Object> read(String text, Map<String, String> environment) {
     var options = new YamlOptions(environment);
     try {
-      for (Node document : new Yaml().composeAll(new StringReader(text))) {
+      for (Node document : new Yaml().composeAll(new StringReader(withPlainSpaces(text)))) {
         if (document instanceof MappingNode section) {
           options.addAll("", section, 0);
         } else if (!document.getTag().equals(Tag.NULL)) {
@@ -50,6 +50,12 @@ final class YamlOptions {
       throw new Malformed(0, String.valueOf(e.getMessage()));
     }
     return options.values;
+  }
+
+  /** Text from a web page has no-break spaces in its indentation and after its keys. */
+  private static String withPlainSpaces(String text) {
+    return text.replaceAll("(?m)(?:^|\\G)( *)\u00A0", "$1 ")
+        .replaceAll("(?m)^( *(?:-|[\\w.-]+:))\u00A0", "$1 ");
   }
 
   private void addAll(String prefix, MappingNode section, int depth) {

@@ -120,6 +120,25 @@ class ConfigFileTest {
   }
 
   @Test
+  void yaml_may_have_the_no_break_spaces_of_a_web_page() throws IOException {
+    var options = read("node.yaml", "roster:\n\u00A0 name:\u00A0a\n\u00A0\u00A0weight: 2");
+
+    assertThat(options.name().value()).isEqualTo("a");
+    assertThat(options.weight()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/var/roster # data", "/var/${POD}"})
+  void a_property_keeps_what_looks_like_syntax_and_logs_a_warning(String path) throws IOException {
+    try (var log = new LogLines(ConfigFile.class)) {
+      var options = read("node.properties", "roster.name=a\nroster.data-dir=" + path);
+
+      assertThat(options.dataDirectory()).contains(Path.of(path));
+      assertThat(log.all()).singleElement().asString().startsWith("WARN option roster.data-dir");
+    }
+  }
+
+  @Test
   void a_tilde_is_the_home_directory() throws IOException {
     var options = read("node.conf", "roster { name = a, data-dir = \"~/roster\" }");
 
@@ -152,7 +171,9 @@ class ConfigFileTest {
           yaml       | roster:~  weight: ${WEIGHT}          | line 2: the variable WEIGHT
           yaml       | roster: &all~  cluster: *all         | at most 8 levels
           yaml       | - roster                             | expected lines of KEY: VALUE
-          yaml       | roster.ready-within: 5s              | Only the Spring starter has it
+          yaml       | roster.ready-within: 5s              | Only a Spring application has it
+          yaml       | spring.application.name: shop        | Only a Spring application has it
+          conf       | roster.mailbox-max = 100,000         | write numbers without one
           conf       | roster.cluster.secret = hunter2@x    | line 1: an error at or after a secret
           yaml       | roster.cluster.secret: *hunter2      | line 1: an error at or after a secret
           """)
