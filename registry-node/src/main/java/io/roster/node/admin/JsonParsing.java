@@ -21,6 +21,7 @@ final class JsonParsing {
 
   private static final int DEPTH_MAX = 100;
   private static final Pattern PLACE = Pattern.compile("line \\d+ column \\d+");
+  private static final Pattern TRAILING_COMMA = Pattern.compile(",\\s*+[}\\]]");
 
   /** Word processors and chat programs replace straight quotes with these. */
   private static final String CURLY_QUOTES = "“”„‘’";
@@ -29,21 +30,26 @@ final class JsonParsing {
 
   /** Throws {@link IllegalArgumentException} unless the text is exactly one value. */
   static JsonField parse(String text) {
+    if (text.stripLeading().startsWith("```")) {
+      throw JsonField.error("", "expected JSON, got: a Markdown code fence");
+    }
     try {
       return parse(reader(text, Strictness.STRICT));
     } catch (IOException _) {
-      return parseLeniently(reader(text, Strictness.LENIENT));
+      return parseLeniently(text);
     }
   }
 
-  private static JsonField parseLeniently(JsonReader in) {
+  private static JsonField parseLeniently(String text) {
+    JsonReader in = reader(text, Strictness.LENIENT);
     try {
       return parse(in);
     } catch (IOException e) {
       String found = e instanceof EOFException ? "the end of the text" : "a syntax error";
+      String hint = TRAILING_COMMA.matcher(text).find() ? "; no comma may precede } or ]" : "";
       throw JsonField.error(
           JsonField.cut(in.getPath().replaceAll("^\\$\\.?|\\.$", "")),
-          "expected JSON, got: " + found + " in " + placeOf(in));
+          "expected JSON, got: " + found + " in " + placeOf(in) + hint);
     }
   }
 

@@ -124,7 +124,8 @@ class JsonBindingTest {
           Line      | {"item":"a","count":1,"nite":"x"}     | at nite: expected one of the keys
           Line      | {“item”:“a”,“count”:1}                | expected straight quotes
           Line      | {"item":"a","count":1} {}             | expected one JSON value
-          Line      | {"item":"a","count":1,}               | a syntax error in line 1
+          Line      | {"item":"a","count":1,}               | no comma may precede
+          Line      | {"item" "a"}                          | a syntax error in line 1
           Line      | {"item":"a"                           | the end of the text
           Order     | {lines:[{item:a,count:1.5}]}          | at lines[0].count: expected a whole
           Order     | {lines:[{item:a}]}                    | at lines[0].count: expected the comp
@@ -193,6 +194,13 @@ class JsonBindingTest {
 
     assertThat(colours.getValue(0).getNumber()).isEqualTo(2);
     assertThat(struct.getFieldsOrThrow("a").getBoolValue()).isTrue();
+  }
+
+  @Test
+  void a_code_fence_is_named() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("Line", "```json\n{}\n```"))
+        .withMessageContaining("a Markdown code fence");
   }
 
   @Test
