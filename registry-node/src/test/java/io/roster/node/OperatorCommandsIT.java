@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** JSON arguments, filters and pages, and {@code doctor}, with real nodes. */
 @Timeout(180)
@@ -156,30 +156,29 @@ class OperatorCommandsIT {
     "locks --where node=a --prefix list-, lock"
   })
   void a_list_is_filtered_and_continued(String command, String column) {
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(pages(command, column)).hasSize(3).doesNotHaveDuplicates());
+    eventually(() -> assertThat(pages(command, column)).hasSize(3).doesNotHaveDuplicates());
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "conflicts --only names",
-        "conflicts --only states",
-        "dead-letters",
-        "keys",
-        "members",
-        "moves",
-        "nodes",
-        "rpc",
-        "rpc types",
-        "types"
-      })
-  void the_other_lists_have_filters_too(String command) {
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(run(command + " --filter=nothing --json")).contains("[]"));
-    assertThat(run(command + " --where colour=red")).contains("expected one of the columns");
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      conflicts --only names  | "names":[]
+      conflicts --only states | "states":[]
+      dead-letters            | []
+      keys                    | "nodes":[]
+      members                 | "members":[]
+      moves                   | []
+      nodes                   | []
+      rpc                     | []
+      rpc types               | []
+      types                   | []
+      """)
+  void the_other_lists_have_filters_too(String command, String empty) {
+    eventually(() -> assertThat(run(command + " --filter=nothing --json")).contains(empty));
+    eventually(
+        () -> assertThat(run(command + " --where colour=red")).contains("one of the columns"));
   }
 
   @Test
@@ -192,15 +191,19 @@ class OperatorCommandsIT {
         b.crash();
       }
 
-      await()
-          .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(run(a, "doctor"))
-                      .containsPattern("no dead nodes +WRONG +1 .*: b;")
-                      .endsWith("exit 1"));
-      assertThat(run(a, "doctor --gone b")).containsPattern("no dead nodes +ok .*gone: b");
+      eventually(
+          () ->
+              assertThat(run(a, "doctor"))
+                  .containsPattern("no dead nodes +WRONG +1 .*: b;")
+                  .endsWith("exit 1"));
+      eventually(
+          () ->
+              assertThat(run(a, "doctor --gone b")).containsPattern("no dead nodes +ok .*gone: b"));
     }
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    await().pollDelay(Duration.ZERO).atMost(TIMEOUT).ignoreExceptions().untilAsserted(assertion);
   }
 
   /** Follows the hints of a command, two rows at a time. */
