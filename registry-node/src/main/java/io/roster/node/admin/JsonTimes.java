@@ -1,7 +1,9 @@
 package io.roster.node.admin;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Map.entry;
 
+import io.roster.net.internal.input.Quantities;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +19,7 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.Date;
 import java.util.Locale;
 import java.util.Map;
@@ -49,7 +52,7 @@ final class JsonTimes {
 
   private static final Map<Class<?>, Format> FORMATS =
       Map.ofEntries(
-          format(Duration.class, "a duration such as PT1M30S", Duration::parse),
+          format(Duration.class, "a duration such as 90s or PT1M30S", JsonTimes::duration),
           format(Instant.class, MOMENT, Instant::parse),
           format(Date.class, MOMENT, text -> Date.from(Instant.parse(text))),
           format(OffsetDateTime.class, MOMENT, OffsetDateTime::parse),
@@ -95,6 +98,17 @@ final class JsonTimes {
     } catch (DateTimeException | ArithmeticException | IllegalArgumentException _) {
       throw field.expected(format.what);
     }
+  }
+
+  /** Unlike an option, it needs a unit and is not shortened to the range of nanoseconds. */
+  private static Duration duration(String text) {
+    if (text.matches("[-+]?[Pp].*")) {
+      return Duration.parse(text);
+    }
+    checkArgument(text.matches(".*\\p{L}"));
+    Duration duration = Quantities.duration(text, ChronoUnit.SECONDS);
+    checkArgument(duration.abs().toNanos() < Long.MAX_VALUE);
+    return duration;
   }
 
   /** Returns other text unchanged. */

@@ -101,6 +101,7 @@ class JsonBindingTest {
           LocalDateTime | "2026-03-04 10:15:30"              | 2026-03-04T10:15:30
           LocalDate     | "2026/03/04"                       | 2026-03-04
           Duration      | "PT90S"                            | PT1M30S
+          Duration      | "1m30s"                            | PT1M30S
           """)
   void an_ordinary_form_gives_the_value(String type, String json, String value) {
     assertThat(read(type, json)).hasToString(value);
@@ -151,6 +152,7 @@ class JsonBindingTest {
           LocalDate | "03/04/2026"                          | a date such as
           LocalDate | "2026-02-30"                          | a date such as
           Duration  | 30                                    | a duration
+          Duration  | "999999d"                             | a duration
           """)
   void a_value_that_does_not_fit_is_refused(String type, String json, String error) {
     assertThatIllegalArgumentException()
