@@ -20,11 +20,11 @@
     <module>registry-client</module>
     <module>registry-node</module>
     <module>registry-sql</module>
-    <module>registry-app</module>
     <module>registry-junit</module>
     <module>registry-spring-boot-starter</module>
     <module>registry-testkit</module>
     <module>registry-demo</module>
+    <module>registry-app</module>
     <module>registry-bench</module>
     <module>launcher</module>
     <module>deploy</module>
@@ -66,8 +66,12 @@
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <sqlite.version>3.53.4.0</sqlite.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <!-- The versions inside ECharts. ArchiveNoticesIT compares them with its package.json. -->
+    <tslib.version>2.3.0</tslib.version>
+    <zrender.version>5.3.1</zrender.version>
 
     <!-- Flags that Hazelcast and Netty need on JDK 25; the launcher passes the same. -->
     <roster.jvm.flags>
@@ -333,6 +337,11 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

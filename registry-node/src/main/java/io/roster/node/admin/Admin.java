@@ -37,6 +37,7 @@ public final class Admin implements AutoCloseable {
   private final NodeScans scans;
   private final ClusterPicture picture;
   private final Part part;
+  private final AddressFile addressFile;
   private volatile int port;
   private @Nullable AdminServer server;
   private boolean isClosed;
@@ -45,6 +46,7 @@ public final class Admin implements AutoCloseable {
     this.options = options;
     this.parts = parts;
     this.routes = routes;
+    addressFile = new AddressFile(options);
     expiry =
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
     boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
@@ -58,10 +60,12 @@ public final class Admin implements AutoCloseable {
 
   /** Opens the port. Operators can send the {@code messageTypes}, which are keyed by alias. */
   public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
+    routes.endModules();
     var messages = new JsonMessages(messageTypes, parts.services().types());
     var failures = WorkerFailures.of(parts.system());
     var adapted = new StoreRoutes(routes, parts.fleet());
     StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)));
+    new ProcessRoutes(view).install(routes);
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);
@@ -76,6 +80,7 @@ public final class Admin implements AutoCloseable {
     expiry.watch(part);
     server = AdminServer.start(options, routes);
     port = server.port();
+    addressFile.write(address());
     part.onRestart(
         () -> {
           stopServer();
@@ -124,6 +129,7 @@ public final class Admin implements AutoCloseable {
   public synchronized void close() {
     isClosed = true;
     part.close();
+    addressFile.delete();
     try (metrics) {
       stopServer();
     }

@@ -1,13 +1,16 @@
 package io.roster.node.admin;
 
 import com.google.common.base.Throwables;
+import com.google.common.net.HostAndPort;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
+import io.roster.net.internal.input.UserText;
 import io.roster.node.config.NodeOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,8 +41,8 @@ public final class AdminServer implements AutoCloseable {
   private static final int THREADS_MAX = 16;
   private static final int THREADS_MIN = 2;
 
-  /** A page of a list that has more rows. The header {@code Link} gives the {@code next} path. */
-  record Partial(List<?> rows, String next) {}
+  /** With this header, a request reaches Roster's route even if a module's route matches too. */
+  private static final String OWN_ROUTE = "Roster-Route";
 
   /** A handler for bodies that are not JSON and may be large. It sets its own limits. */
   interface Streaming extends AdminRoutes.Handler {
@@ -141,10 +144,9 @@ public final class AdminServer implements AutoCloseable {
       javalin.stop();
       var problem =
           new BindException(
-              "expected a free port for administration at %s:%s, got: %s"
+              "expected a free port for administration at %s, got: %s"
                   .formatted(
-                      bind.getAddress().getHostAddress(),
-                      bind.getPort(),
+                      HostAndPort.fromParts(bind.getAddress().getHostAddress(), bind.getPort()),
                       Throwables.getRootCause(e).getMessage()));
       problem.initCause(e);
       throw problem;
@@ -168,16 +170,85 @@ public final class AdminServer implements AutoCloseable {
     config.routes.exception(
         EndpointNotFound.class,
         (_, context) -> respond(context, 404, Map.of("error", "no such path: " + context.path())));
-    PageFiles.PATHS.forEach(path -> config.routes.get(path, it -> PageFiles.serve(path, it)));
-    for (var route : routes.entries()) {
-      var method = HandlerType.findOrCreate(route.method());
-      config.routes.addEndpoint(
-          new Endpoint(method, route.path(), context -> answer(context, route.handler())));
+    addRoutes(config, guard, routes);
+  }
+
+  /** Javalin takes the first route that matches, and refuses a second one with the same path. */
+  private static void addRoutes(JavalinConfig config, RequestGuard guard, RouteTable routes) {
+    PageFiles.PATHS.stream()
+        .filter(path -> !routes.isOfModule("GET", path))
+        .forEach(path -> config.routes.get(path, it -> PageFiles.serve(path, it)));
+    List<RouteTable.Entry> own = routes.entries();
+    for (var route : routes.ofModules()) {
+      add(
+          config,
+          route,
+          context -> {
+            if (PageFiles.PATHS.contains(route.path())) {
+              guard.requireToken(context);
+            }
+            answerForModule(context, route, own);
+          });
+    }
+    for (var route : own) {
+      if (routes.isOfModule(route.method(), route.path())) {
+        LOG.info(
+            "admin port: a module has the route {} {}; Roster's own needs the header {}",
+            route.method(),
+            route.path(),
+            OWN_ROUTE);
+      } else {
+        add(config, route, context -> answerOwn(context, route, context.pathParamMap()));
+      }
     }
   }
 
-  private static void answer(Context context, AdminRoutes.Handler handler) {
-    var request = request(context, !(handler instanceof Streaming));
+  private static void add(JavalinConfig config, RouteTable.Entry route, Handler handler) {
+    var method = HandlerType.findOrCreate(route.method());
+    config.routes.addEndpoint(new Endpoint(method, route.path(), handler));
+  }
+
+  private static void answerForModule(
+      Context context, RouteTable.Entry route, List<RouteTable.Entry> own) {
+    if (context.header(OWN_ROUTE) != null) {
+      for (var other : own) {
+        var segments = other.match(context.path());
+        if (other.method().equals(route.method()) && segments.isPresent()) {
+          answerOwn(context, other, segments.get());
+          return;
+        }
+      }
+    }
+    String body = hasBody(context) ? context.body() : "";
+    answer(context, route.handler(), request(context, context.pathParamMap(), body));
+  }
+
+  private static void answerOwn(
+      Context context, RouteTable.Entry route, Map<String, String> segments) {
+    String body = hasBody(context) && !(route.handler() instanceof Streaming) ? text(context) : "";
+    answer(context, route.handler(), request(context, segments, body));
+  }
+
+  /** Health checks need no token, so reading GET bodies would let anyone fill the heap. */
+  private static boolean hasBody(Context context) {
+    return !context.method().equals(HandlerType.GET);
+  }
+
+  /** Javalin would replace the bytes that are not UTF-8. */
+  private static String text(Context context) {
+    String charset = context.characterEncoding();
+    if (charset != null && !charset.equalsIgnoreCase("UTF-8")) {
+      return context.body();
+    }
+    try {
+      return UserText.decode(context.bodyAsBytes(), "the request");
+    } catch (IllegalArgumentException e) {
+      throw new HttpResponseException(400, String.valueOf(e.getMessage()), Map.of());
+    }
+  }
+
+  private static void answer(
+      Context context, AdminRoutes.Handler handler, AdminRoutes.Request request) {
     try {
       var answer =
           handler instanceof Streaming streaming
@@ -186,8 +257,12 @@ public final class AdminServer implements AutoCloseable {
       switch (answer) {
         case Streams _ -> {}
         case AdminRoutes.Answer(int status, Object body) -> respond(context, status, body);
-        case Partial(List<?> rows, String next) ->
-            respond(context.header("Link", "<" + next + ">; rel=\"next\""), 200, rows);
+        case ListPage<?> page -> {
+          page.next()
+              .map(query -> "<%s?%s>; rel=\"next\"".formatted(context.path(), query))
+              .ifPresent(link -> context.header("Link", link));
+          respond(context.header(ListPage.HEADER, "1"), 200, page.body());
+        }
         default -> respond(context, 200, answer);
       }
     } catch (IllegalArgumentException e) {
@@ -202,14 +277,13 @@ public final class AdminServer implements AutoCloseable {
     return Map.of("error", String.valueOf(problem.getMessage()));
   }
 
-  private static AdminRoutes.Request request(Context context, boolean readsBody) {
+  private static AdminRoutes.Request request(
+      Context context, Map<String, String> segments, String body) {
     var query = new LinkedHashMap<String, String>();
     context
         .queryParamMap()
         .forEach((name, values) -> query.put(name, values.isEmpty() ? "" : values.getFirst()));
-    // Health checks need no token, so reading GET bodies would let anyone fill the heap.
-    var body = !readsBody || context.method().equals(HandlerType.GET) ? "" : context.body();
-    return new AdminRoutes.Request(context.pathParamMap(), query, body);
+    return new AdminRoutes.Request(segments, query, body);
   }
 
   private static void respond(Context context, int status, Object body) {

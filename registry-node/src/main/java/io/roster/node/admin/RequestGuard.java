@@ -2,6 +2,7 @@ package io.roster.node.admin;
 
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
+import io.roster.node.config.internal.IpAddresses;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -39,7 +40,13 @@ record RequestGuard(List<String> tokens, boolean tls) {
     if (origin != null && !origin.replaceFirst("^https?://", "").equals(host)) {
       refuse(403, "expected no request from another origin, got: " + origin);
     }
-    if (!tokens.isEmpty() && !isOpen(context.path()) && !carriesToken(context)) {
+    if (!isOpen(context.path())) {
+      requireToken(context);
+    }
+  }
+
+  void requireToken(Context context) {
+    if (!tokens.isEmpty() && !carriesToken(context)) {
       refuse(
           401,
           "expected the node's token as Authorization: Bearer, got: "
@@ -48,7 +55,7 @@ record RequestGuard(List<String> tokens, boolean tls) {
   }
 
   boolean needsTls(boolean encrypted, String from) {
-    return tls && !encrypted && !isLoopback(from);
+    return tls && !encrypted && !isThisMachine(from);
   }
 
   private static boolean isOpen(String path) {
@@ -68,22 +75,23 @@ record RequestGuard(List<String> tokens, boolean tls) {
                 MessageDigest.isEqual(given, ("Bearer " + token).getBytes(StandardCharsets.UTF_8)));
   }
 
-  private static boolean isLoopback(String address) {
+  /** A port that is bound to one address sees local requests come from outside loopback. */
+  private static boolean isThisMachine(String address) {
     try {
-      return InetAddress.getByName(address).isLoopbackAddress();
+      return IpAddresses.isOwn(InetAddress.getByName(address));
     } catch (UnknownHostException e) {
       return false;
     }
   }
 
-  private static boolean namesThisMachine(@Nullable String host) {
+  static boolean namesThisMachine(@Nullable String host) {
     if (host == null) {
       return false;
     }
     try {
       var name = Optional.ofNullable(URI.create("http://" + host).getHost()).orElse("");
       return name.equals("localhost")
-          || name.equals("[::1]")
+          || (name.startsWith("[") && InetAddress.ofLiteral(name).isLoopbackAddress())
           || name.matches("127(\\.\\d{1,3}){3}");
     } catch (IllegalArgumentException e) {
       return false;

@@ -1,8 +1,11 @@
 package io.roster.node.cli;
 
+import io.roster.net.internal.input.Quantities;
+import io.roster.net.internal.input.UserValues;
 import io.roster.node.config.internal.StoreUrl;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -52,10 +55,30 @@ public final class Main implements Runnable {
 
   /** Runs one command and returns its exit code. */
   public static int run(PrintWriter out, PrintWriter err, String... args) {
-    int code = commandLine().setOut(out).setErr(err).execute(args);
+    int code =
+        areDecoded(args, err)
+            ? commandLine().setOut(out).setErr(err).execute(args)
+            : RosterCommand.USAGE;
     out.flush();
     err.flush();
     return code;
+  }
+
+  /**
+   * The JVM replaces the bytes that the locale cannot decode with U+FFFD, which would name another
+   * worker. The error does not quote the argument, which can be a secret.
+   */
+  private static boolean areDecoded(String[] args, PrintWriter err) {
+    for (int i = 0; i < args.length; i++) {
+      if (args[i].indexOf(0xFFFD) >= 0) {
+        err.printf(
+            "roster: expected text in the locale's encoding %s in argument %s, got: other bytes."
+                + " Use UTF-8 and set LC_ALL=C.UTF-8.%n",
+            System.getProperty("native.encoding"), i + 1);
+        return false;
+      }
+    }
+    return true;
   }
 
   public static CommandLine commandLine() {
@@ -69,10 +92,11 @@ public final class Main implements Runnable {
         .map(CommandLine::new)
         .sorted(Comparator.comparing(CommandLine::getCommandName))
         .forEach(command -> line.addSubcommand(withHelp(command)));
-    var whole = number("a whole number", Integer::valueOf);
+    var whole = converter(Quantities::wholeInt);
     return line.registerConverter(Integer.class, whole)
         .registerConverter(int.class, whole)
-        .registerConverter(long.class, number("a whole number", Long::valueOf))
+        .registerConverter(long.class, converter(Quantities::wholeNumber))
+        .registerConverter(Path.class, converter(UserValues::path))
         .registerConverter(double.class, number("a number", Double::valueOf))
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(Main::onBadArguments)
@@ -111,6 +135,16 @@ public final class Main implements Runnable {
         return parse.apply(text);
       } catch (NumberFormatException e) {
         throw new TypeConversionException("expected " + what + ", got: " + text);
+      }
+    };
+  }
+
+  private static <T> ITypeConverter<T> converter(Function<String, T> parse) {
+    return text -> {
+      try {
+        return parse.apply(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
       }
     };
   }

@@ -100,9 +100,9 @@ final class NodeFlags {
         flag("--bind", "ADDRESS", "listen.bind", "Address to listen on. Default: 127.0.0.1."),
         flag(
             "--advertise",
-            "ADDRESS",
+            "ADDRESS[:PORT]",
             "listen.advertise",
-            "Address that other nodes connect to. Default: --bind."),
+            "Address that other nodes connect to, with the published gossip port if it differs. Default: --bind, or the address that reaches the seeds."),
         flag("--gossip-port", "N", "listen.gossip-port", "Gossip port, UDP and TCP. 0: any.")
             .type(Integer.class),
         flag("--link-port", "N", "listen.link-port", "Port for nodes and clients. 0: any.")
@@ -119,7 +119,9 @@ final class NodeFlags {
         flag("--module", "JAR", "modules", "Jar with a RosterModule. Repeatable.").type(List.class),
         flag("--weight", "N", "weight", "Share of the workers. 0: none. Default: 1.")
             .type(Integer.class),
-        flag("--role", "WORD", "roles", "Role for placing workers. Repeatable.").type(List.class));
+        flag("--role", "WORD", "roles", "Role for placing workers. Repeatable.")
+            .type(List.class)
+            .splitRegex(","));
   }
 
   private static OptionSpec.Builder flag(String name, String label, String key, String help) {
