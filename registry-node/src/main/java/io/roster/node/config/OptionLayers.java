@@ -21,6 +21,8 @@ final class OptionLayers {
   /** Sets all four ports in a file, as {@code --port} does. */
   private static final String BASE_PORT = "roster.port";
 
+  private static final String SEEDS = "roster.cluster.seeds";
+
   private static final String OF_SPRING =
       "(spring|server|management|logging)\\..*|(?i)roster\\.(enabled|ready-?within|use-?data-?source|client\\.addresses)";
 
@@ -42,6 +44,7 @@ final class OptionLayers {
     }
     layers.addEnvironment(environment);
     flags.forEach(layers::set);
+    layers.addShortSeeds(environment.getOrDefault("ROSTER_SEEDS", ""));
     new OptionNames(layers.keys).warnOfUnknownVariables(environment, layers::hasValue);
     return layers.merged;
   }
@@ -96,6 +99,13 @@ final class OptionLayers {
         boolean isList = reference.getValue(key).valueType() == ConfigValueType.LIST;
         set(key, isList ? Splitter.on(',').splitToList(value) : value);
       }
+    }
+  }
+
+  /** Without seeds, the node would form a cluster of its own. Any other source of them wins. */
+  private void addShortSeeds(String seeds) {
+    if (!seeds.isBlank() && text(merged.getValue(SEEDS)).isBlank()) {
+      set(SEEDS, Splitter.on(',').splitToList(seeds));
     }
   }
 

@@ -16,7 +16,6 @@ class OptionVariablesTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "ROSTER_SEEDS, Did you mean ROSTER_CLUSTER_SEEDS?",
     "ROSTER_CLUSTER_SEED, Did you mean ROSTER_CLUSTER_SEEDS?",
     "roster_cluster_seeds, Did you mean ROSTER_CLUSTER_SEEDS?",
     "ROSTER_SECRET, Did you mean ROSTER_CLUSTER_SECRET?",
@@ -55,6 +54,18 @@ class OptionVariablesTest {
       assertThat(List.of(options.gossipPort(), options.admin().getPort()))
           .containsExactly(7001, 7201);
       assertThat(log.all()).isEmpty();
+    }
+  }
+
+  @Test
+  void the_short_variable_gives_the_seeds_unless_another_source_does() {
+    try (var log = new LogLines(OptionNames.class)) {
+      assertThat(read(Map.of("ROSTER_SEEDS", "a:1,b:2")).seeds()).hasToString("[a:1, b:2]");
+      assertThat(log.all()).isEmpty();
+
+      assertThat(read(Map.of("ROSTER_SEEDS", "a:1", "ROSTER_CLUSTER_SEEDS", "c:3")).seeds())
+          .hasToString("[c:3]");
+      assertThat(log.all()).singleElement().asString().contains("ignoring the variable");
     }
   }
 
