@@ -92,6 +92,7 @@ class HealthCheckIT {
     "0.0.0.0, 7000, 127.0.0.1:7000",
     "192.0.2.7, '', 192.0.2.7:7201",
     "db-1, '', db-1:7201",
+    "'', tcp://10.0.0.2:80, 127.0.0.1:7201",
     "::, '', [::1]:7201",
     "2001:db8::7, '', [2001:db8::7]:7201",
     "[2001:db8::7], '', [2001:db8::7]:7201",
@@ -115,6 +116,11 @@ class HealthCheckIT {
     assertThat(output(script("admin-address", "ROSTER_NAME=c"))).isEqualTo("c:1");
     assertThat(output(script("admin-address", "ROSTER_NAME=host"))).isEqualTo("b:1");
     assertThat(output(script("admin-address"))).isEqualTo("b:1");
+
+    Files.setLastModifiedTime(
+        Files.writeString(root.resolve("admin-d.address"), "d:2\n"), FileTime.fromMillis(0));
+    assertThat(output(script("admin-address", "ROSTER_ADMIN_PORT=2"))).isEqualTo("d:2");
+    assertThat(output(script("admin-address", "ROSTER_ADMIN_PORT=3"))).isEqualTo("b:1");
   }
 
   private List<String> node(String adminBind) throws IOException {

@@ -8,6 +8,7 @@ import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserValues;
 import io.roster.net.options.Cookie;
+import io.roster.net.options.LinkOptions;
 import io.roster.worker.RosterModule;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,8 @@ final class ClientBeans {
     if (certs.isPresent()) {
       return RosterClient.builder(cluster, certs.get());
     }
-    return RosterClient.builder(cluster, secret(settings).orElse(Cookie.DEVELOPMENT));
+    var secret = Cookie.of(secret(settings).orElse(Cookie.DEVELOPMENT));
+    return RosterClient.builder(LinkOptions.of(cluster, secret));
   }
 
   /** Accepts the units of a node's option. But as elsewhere in Spring, 32MB means 32MiB. */
@@ -71,6 +73,7 @@ final class ClientBeans {
     String file = SECRET + "-file";
     return settings
         .text(SECRET)
+        .map(text -> Secrets.of(SECRET, text))
         .or(() -> settings.parse(file, path -> Secrets.in(file, UserValues.path(path))));
   }
 

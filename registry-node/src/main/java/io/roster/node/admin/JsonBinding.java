@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import com.google.common.base.Defaults;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableCollection;
 import com.google.common.collect.ImmutableMap;
@@ -33,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a value of a declared type from JSON. Gson's own binding cuts numbers and turns what it
@@ -128,25 +130,67 @@ record JsonBinding(Gson gson, LocalCodec<?> codec, Optional<ReplyTo<Object>> rep
     List<RecordComponent> components = List.of(type.getRawType().getRecordComponents());
     Map<String, JsonElement> given = field.members();
     refuseMisspelledKeys(components, field);
-    var values = new ArrayList<Object>();
+    var values = new ArrayList<@Nullable Object>();
+    var nulls = new LinkedHashMap<RecordComponent, IllegalArgumentException>();
     for (RecordComponent component : components) {
       String key = keyOf(component);
       TypeToken<?> declared = type.resolveType(component.getGenericType());
       JsonField value = field.member(key, given.getOrDefault(key, JsonNull.INSTANCE));
       Class<?> raw = declared.getRawType();
-      if (!given.containsKey(key) && !EMPTY.containsKey(raw) && raw != ReplyTo.class) {
-        throw JsonField.error(value.path(), "expected the component " + key + ", got: nothing");
+      if (!value.json().isJsonNull() || EMPTY.containsKey(raw) || raw == ReplyTo.class) {
+        values.add(read(declared.getType(), value));
+        continue;
       }
-      values.add(read(declared.getType(), value));
+      var error =
+          given.containsKey(key)
+              ? value.expected("a value")
+              : JsonField.error(value.path(), "expected the component " + key + ", got: nothing");
+      boolean isOmitted = !given.containsKey(key);
+      boolean hasDefault = !raw.isPrimitive() || (isOmitted && raw == boolean.class);
+      if (!hasDefault || (isOmitted && field.path().isEmpty())) {
+        throw error;
+      }
+      values.add(Defaults.defaultValue(raw));
+      if (!raw.isPrimitive()) {
+        nulls.put(component, error);
+      }
     }
-    Class<?>[] parameters = components.stream().map(it -> it.getType()).toArray(Class<?>[]::new);
-    return create(
-        field,
-        () -> {
-          var constructor = type.getRawType().getDeclaredConstructor(parameters);
-          constructor.setAccessible(true);
-          return constructor.newInstance(values.toArray());
+    return construct(type.getRawType(), values, nulls, field);
+  }
+
+  /**
+   * @param nulls the components that are null, with the error if the constructor leaves them so
+   */
+  private static Object construct(
+      Class<?> type,
+      List<@Nullable Object> values,
+      Map<RecordComponent, IllegalArgumentException> nulls,
+      JsonField field) {
+    Class<?>[] parameters =
+        Stream.of(type.getRecordComponents()).map(it -> it.getType()).toArray(Class<?>[]::new);
+    Object record;
+    try {
+      record =
+          create(
+              field,
+              () -> {
+                var constructor = type.getDeclaredConstructor(parameters);
+                constructor.setAccessible(true);
+                return constructor.newInstance(values.toArray());
+              });
+    } catch (IllegalArgumentException e) {
+      boolean isForNull = Throwables.getRootCause(e) instanceof NullPointerException;
+      throw isForNull ? nulls.values().stream().findFirst().orElse(e) : e;
+    }
+    nulls.forEach(
+        (component, error) -> {
+          var accessor = component.getAccessor();
+          accessor.setAccessible(true);
+          if ((boolean) create(field, () -> accessor.invoke(record) == null)) {
+            throw error;
+          }
         });
+    return record;
   }
 
   /** An unknown key is ignored, unless it may be meant for a component that has no value. */

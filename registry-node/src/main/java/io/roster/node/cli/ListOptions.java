@@ -97,7 +97,7 @@ final class ListOptions {
     Integer wanted = limit;
     while (true) {
       var response = client.getPage(path + query(from, wanted));
-      if (isFiltered() && !response.hasFilters()) {
+      if ((isFiltered() || after != null) && !response.hasFilters()) {
         throw CommandFailure.failed("expected a node that can filter lists, got: an older one");
       }
       JsonElement body = response.body();

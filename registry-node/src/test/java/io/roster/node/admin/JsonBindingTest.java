@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,13 @@ class JsonBindingTest {
   record Line(String item, int count, Optional<String> note) {}
 
   record Box<T>(T content) {}
+
+  record Wish(List<String> tags, boolean isGift) {
+    Wish(@Nullable List<String> tags, boolean isGift) {
+      this.tags = tags == null ? List.of() : tags;
+      this.isGift = isGift;
+    }
+  }
 
   sealed interface Payment {}
 
@@ -70,6 +78,8 @@ class JsonBindingTest {
               Duration.class,
               Line.class,
               Order.class,
+              Wish.class,
+              Wish[].class,
               Timestamp.class)
           .collect(Collectors.toUnmodifiableMap(Class::getSimpleName, type -> type));
 
@@ -130,6 +140,7 @@ class JsonBindingTest {
           Line      | {"item":"a"                           | the end of the text
           Order     | {lines:[{item:a,count:1.5}]}          | at lines[0].count: expected a whole
           Order     | {lines:[{item:a}]}                    | at lines[0].count: expected the comp
+          Order     | {lines:[{count:1}]}                   | at lines[0].item: expected the comp
           Order     | {sizes:{"1":70000}}                   | at sizes.1: expected a whole number
           Order     | {sizes:{"1":1,"01":2}}                | at sizes.01: expected this key once
           Order     | {box:{content:1.9}}                   | at box.content: expected a whole
@@ -171,6 +182,14 @@ class JsonBindingTest {
       })
   void an_optional_may_be_omitted_in_any_spelling_of_the_record(String json) {
     assertThat(read("Line", json)).isEqualTo(new Line("zoë", 2, Optional.empty()));
+  }
+
+  @Test
+  void a_constructor_may_replace_null_and_a_nested_flag_may_be_omitted() {
+    var plain = new Wish(List.of(), false);
+
+    assertThat(read("Wish", "{tags:null,isGift:false}")).isEqualTo(plain);
+    assertThat((Wish[]) read("Wish[]", "[{}]")).containsExactly(plain);
   }
 
   @Test

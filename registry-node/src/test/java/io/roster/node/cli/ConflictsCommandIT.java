@@ -72,6 +72,7 @@ class ConflictsCommandIT {
   @Test
   void a_node_that_ignores_filters_is_reported() {
     assertThat(run("--prefix", "x")).contains("got: an older one").doesNotContain("orders");
+    assertThat(run("--after", "x")).contains("got: an older one").doesNotContain("orders");
   }
 
   private static String run(String... args) {
