@@ -96,7 +96,11 @@ final class NodeJvm implements AutoCloseable {
   }
 
   int exitCode() throws InterruptedException {
-    if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+    return exitCode(TIMEOUT);
+  }
+
+  int exitCode(Duration within) throws InterruptedException {
+    if (!process.waitFor(within.toSeconds(), TimeUnit.SECONDS)) {
       throw new AssertionError("still running: " + out() + err());
     }
     return process.exitValue();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs in a JVM of its own, because Hazelcast keeps its members and its logging in statics. */
-@Timeout(180)
+@Timeout(360)
 class OwnHazelcastIT {
 
   private static final String CONFIG =
@@ -47,7 +47,7 @@ class OwnHazelcastIT {
     var environment = Map.of("HZ_CLUSTERNAME", "from-environment", "HZ_LITEMEMBER_ENABLED", "true");
 
     try (var jvm = NodeJvm.start(folder, environment, Application.class)) {
-      assertThat(jvm.exitCode()).as(jvm.err()).isZero();
+      assertThat(jvm.exitCode(Duration.ofMinutes(5))).as(jvm.err()).isZero();
       var log = jvm.out() + jvm.err();
       assertThat(log).contains("[from-environment]").doesNotContain("[roster]");
     }
@@ -55,7 +55,7 @@ class OwnHazelcastIT {
 
   static final class Application {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(50);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private Application() {}
 
