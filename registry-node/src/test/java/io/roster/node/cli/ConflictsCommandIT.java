@@ -72,7 +72,9 @@ class ConflictsCommandIT {
   @Test
   void a_node_that_ignores_filters_is_reported() {
     assertThat(run("--prefix", "x")).contains("got: an older one").doesNotContain("orders");
-    assertThat(run("--after", "x")).contains("got: an older one").doesNotContain("orders");
+    assertThat(run("--only", "names", "--after", "x"))
+        .contains("got: an older one")
+        .doesNotContain("orders");
   }
 
   private static String run(String... args) {
