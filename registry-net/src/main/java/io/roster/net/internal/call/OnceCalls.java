@@ -34,6 +34,9 @@ public final class OnceCalls {
   /** Part of the refusal of a node on the wrong side of a split. A client tries another node. */
   public static final String CUT_OFF = "is cut off from the nodes that run the workers";
 
+  /** The end of the refusal of a node that stops. A client tries another node. */
+  public static final String CLOSED = "is closed";
+
   /** The start of a client's failure if it cannot get the reply. A repeat would not help. */
   private static final String UNREADABLE = "the call ran, but its reply cannot be";
 
@@ -70,6 +73,10 @@ public final class OnceCalls {
   /** Ends all repeats. */
   public void close() {
     isClosed = true;
+  }
+
+  private static boolean isAboutEntryNode(String refusal) {
+    return refusal.contains(CUT_OFF) || (refusal.startsWith("node ") && refusal.endsWith(CLOSED));
   }
 
   /** One call with all its attempts, of which one at a time runs. */
@@ -186,7 +193,7 @@ public final class OnceCalls {
             mayHaveRun;
         case CallFailure.ServerDown _, CallFailure.ConnectionLost _ -> true;
         case CallFailure.Unknown(String why) -> !why.startsWith(UNREADABLE);
-        case CallFailure.NotSent(String why) -> mayHaveRun || (isClient && why.contains(CUT_OFF));
+        case CallFailure.NotSent(String why) -> mayHaveRun || (isClient && isAboutEntryNode(why));
         default -> false;
       };
     }

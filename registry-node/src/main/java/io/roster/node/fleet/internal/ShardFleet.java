@@ -16,6 +16,7 @@ import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.call.CallerFuture;
+import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.FleetStats;
@@ -465,7 +466,7 @@ public final class ShardFleet implements NodeFleet {
     if (host.memory.isEmpty() && host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
       leaveNodeTable();
     }
-    String reason = "node " + runtime.self + " is closed";
+    String reason = "node " + runtime.self + " " + OnceCalls.CLOSED;
     host.upgrade.ifPresent(upgrade -> upgrade.close(new CallFailure.NotSent(reason)));
     host.store.close();
     runtime.part.close();
