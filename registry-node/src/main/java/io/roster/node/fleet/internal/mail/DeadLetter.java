@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.mail;
 
 import io.roster.net.internal.mail.Packed;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -26,6 +27,16 @@ public record DeadLetter(
 
   /** With so many, a message that fails is repeated instead. */
   static final int COUNT_MAX = 1_000;
+
+  /** The start of a timer's {@code source}. */
+  static final String TIMER = "timer ";
+
+  /** The time for which its timer was set, which is part of {@link StoredTimer#messageId}. */
+  Optional<Instant> dueTime() {
+    return source.startsWith(TIMER)
+        ? Optional.of(Instant.ofEpochMilli(id.getLeastSignificantBits()))
+        : Optional.empty();
+  }
 
   DeadLetter retried() {
     return new DeadLetter(id, source, to, message, reason, attempts, millis, true);

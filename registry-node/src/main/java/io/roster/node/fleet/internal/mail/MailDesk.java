@@ -219,9 +219,11 @@ public final class MailDesk {
   }
 
   public Optional<Instant> dueTime() {
-    return subject() instanceof StoredTimer timer
-        ? Optional.of(Instant.ofEpochMilli(timer.dueMillis()))
-        : Optional.empty();
+    return switch (subject()) {
+      case StoredTimer timer -> Optional.of(Instant.ofEpochMilli(timer.dueMillis()));
+      case DeadLetter letter -> letter.dueTime();
+      case null, default -> Optional.empty();
+    };
   }
 
   public void enqueue(Addressee to, Packed message) {
@@ -462,7 +464,7 @@ public final class MailDesk {
 
   private void fail(StoredTimer timer, String reason, long now) {
     int attempts = timer.failures() + 1;
-    String source = "timer " + timer.key();
+    String source = DeadLetter.TIMER + timer.key();
     var letter =
         new DeadLetter(
             timer.messageId(),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.MailMessage.Decision;
 import io.roster.net.internal.mail.MailMessage.Post;
@@ -15,6 +16,7 @@ import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
 import io.roster.worker.internal.Traits;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -195,6 +197,19 @@ class MailDeskTest {
     IntStream.range(0, MailDesk.SENDS_MAX).forEach(_ -> desk.enqueue(OTHER, TEXT));
 
     assertThatIllegalStateException().isThrownBy(() -> desk.enqueue(OTHER, TEXT));
+  }
+
+  @Test
+  void a_retried_dead_letter_of_a_timer_has_its_due_time() {
+    var timer = new StoredTimer("k", 1, START - 5, 0, TEXT, 100, 0);
+    desk.load(Mail.NONE.withTimers(List.of(timer)));
+    assertThat(desk.takeDue()).isPresent();
+    assertThat(desk.fail("thrown")).isTrue();
+
+    desk.onDecision(new MailMessage.Decision(address(), timer.messageId(), true));
+
+    assertThat(desk.takeDue()).isPresent();
+    assertThat(desk.dueTime()).contains(Instant.ofEpochMilli(START - 5));
   }
 
   @Test
