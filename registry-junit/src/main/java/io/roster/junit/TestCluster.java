@@ -67,7 +67,11 @@ public final class TestCluster implements AutoCloseable {
   private final TestStore store;
   private final ClusterLoop loop = new ClusterLoop();
   private final Topology topology = new Topology(loop);
-  private final TestClock clock = new TestClock(Instant.now(), loop.testTime);
+
+  /** Starts at a whole millisecond, which is the precision of durable timers. */
+  private final TestClock clock =
+      new TestClock(Instant.ofEpochMilli(System.currentTimeMillis()), loop.testTime);
+
   private final IdleWait idle =
       new IdleWait(loop, () -> topology.nodes().stream().map(node -> node.system).toList());
   private final Map<TestNode, RosterNode> handles = new ConcurrentHashMap<>();

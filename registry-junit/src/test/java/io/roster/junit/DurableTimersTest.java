@@ -8,6 +8,7 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.node.internal.export.Exporter;
 import io.roster.node.internal.export.Importer;
+import io.roster.node.toolbox.Toolbox;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.io.ByteArrayInputStream;
@@ -146,6 +147,38 @@ class DurableTimersTest {
   }
 
   @Test
+  void a_start_does_not_put_off_a_delay_or_bring_back_ticks() {
+    try (var cluster = TestCluster.start(1, type)) {
+      Instant start = now(cluster);
+      Message stamp = stamp(start);
+      words.onStart =
+          (worker, _) -> {
+            worker.schedule("delay", Duration.ofMinutes(100), stamp);
+            worker.scheduleEvery("ticks", start.plusSeconds(3_600), Duration.ofHours(1), stamp);
+          };
+      var _ = cluster.node().fleet().start("words/1", type, "");
+
+      cluster.advance(Duration.ofMinutes(150));
+
+      assertThat(words.read(cluster.worker(type, "1"))).containsExactly("PT1H", "PT1H40M", "PT2H");
+    }
+  }
+
+  @Test
+  void a_timer_does_not_fire_before_a_time_between_two_milliseconds() {
+    try (var cluster = TestCluster.start(1, type)) {
+      Instant start = cluster.clock().instant();
+      Message stamp = stamp(start);
+      run(cluster, "1", it -> it.schedule("whole", start.plusSeconds(1), stamp));
+      run(cluster, "1", it -> it.schedule("between", start.plusSeconds(1).plusNanos(1), stamp));
+
+      cluster.advance(Duration.ofSeconds(2));
+
+      assertThat(words.read(cluster.worker(type, "1"))).containsExactly("PT1S", "PT1.001S");
+    }
+  }
+
+  @Test
   void a_declared_worker_has_durable_timers_too() {
     var declared = words.declared;
     try (var cluster = TestCluster.start(2, declared)) {
@@ -227,6 +260,21 @@ class DurableTimersTest {
         cluster.advance(Duration.ofHours(1));
         assertThat(words.read(cluster.worker(type, "2"))).containsExactly("sent");
       }
+    }
+  }
+
+  @Test
+  void a_subscription_through_the_toolbox_gets_the_warning_too() {
+    try (var warnings = new Warnings();
+        var cluster = TestCluster.start(1, type)) {
+      run(
+          cluster,
+          "1",
+          it -> Toolbox.of(it.self().system()).topics().subscribe("news", it.self().pid()));
+
+      cluster.advance(Duration.ofMinutes(3));
+
+      assertThat(warnings.containing("WorkerType.withTopics")).hasSize(1);
     }
   }
 

@@ -98,7 +98,10 @@ public interface WorkerContext extends Workers {
     throw new UnsupportedOperationException("expected the context of a node, got: " + this);
   }
 
-  /** Like {@link #schedule(String, Instant, Object)}, after a delay from {@link #now}. */
+  /**
+   * Like {@link #schedule(String, Instant, Object)}, after a delay from {@link #now}. In {@link
+   * Worker#onStart}, a timer with this key that does not repeat keeps its time.
+   */
   default void schedule(String key, Duration delay, Object message) {
     schedule(key, now().plus(delay), message);
   }
@@ -106,7 +109,8 @@ public interface WorkerContext extends Workers {
   /**
    * Like {@link #schedule(String, Instant, Object)}, at {@code first} and then after each period,
    * until the timer is cancelled. Ticks that were missed are all handled, one after the other;
-   * {@link #dueTime} tells a handler how late it is.
+   * {@link #dueTime} tells a handler how late it is. {@link Worker#onStart} can set the same times
+   * at each start: ticks that were handled do not come again.
    *
    * @param period at least 10 ms
    */

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.temporal.ChronoUnit.MILLIS;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
@@ -103,25 +104,46 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
     desk("schedule").schedule(checked(key), millisOf(time), 0, pack(host.type, message));
   }
 
+  /** A timer starts its idle worker, and would never fire if that start put it off. */
+  @Override
+  public void schedule(String key, Duration delay, Object message) {
+    Instant time =
+        dueOf(key, Duration.ZERO).filter(_ -> host.isStarting()).orElseGet(() -> now().plus(delay));
+    schedule(key, time, message);
+  }
+
   @Override
   public void scheduleEvery(String key, Instant first, Duration period, Object message) {
     checkArgument(
         period.compareTo(PERIOD_MIN) >= 0 && period.compareTo(PERIOD_MAX) <= 0,
         "expected a period from 10 ms to 100 years, got: %s",
         period);
-    desk("schedule")
-        .schedule(checked(key), millisOf(first), period.toMillis(), pack(host.type, message));
+    long firstMillis = millisOf(first);
+    long periodMillis = period.toMillis();
+    // A start that names the first tick again must not bring back those that were handled.
+    long dueMillis =
+        dueOf(key, period)
+            .map(Instant::toEpochMilli)
+            .filter(
+                due ->
+                    host.isStarting()
+                        && due > firstMillis
+                        && (due - firstMillis) % periodMillis == 0)
+            .orElse(firstMillis);
+    desk("schedule").schedule(checked(key), dueMillis, periodMillis, pack(host.type, message));
   }
 
   @Override
   public void scheduleEvery(String key, Duration period, Object message) {
-    Instant first =
-        desk("schedule")
-            .timer(key)
-            .filter(known -> Duration.ofMillis(known.periodMillis()).equals(period))
-            .map(known -> Instant.ofEpochMilli(known.dueMillis()))
-            .orElseGet(() -> now().plus(period));
-    scheduleEvery(key, first, period, message);
+    scheduleEvery(key, dueOf(key, period).orElseGet(() -> now().plus(period)), period, message);
+  }
+
+  /** When the timer with this key and period is next due. One that does not repeat has zero. */
+  private Optional<Instant> dueOf(String key, Duration period) {
+    return desk("schedule")
+        .timer(key)
+        .filter(known -> Duration.ofMillis(known.periodMillis()).equals(period.truncatedTo(MILLIS)))
+        .map(known -> Instant.ofEpochMilli(known.dueMillis()));
   }
 
   @Override
@@ -153,9 +175,10 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
     return key;
   }
 
+  /** Rounds up, so that no timer fires early. */
   private static long millisOf(Instant time) {
     checkArgument(!time.isAfter(TIME_MAX), "expected a time before the year 10000, got: %s", time);
-    return time.isAfter(Instant.EPOCH) ? time.toEpochMilli() : 0;
+    return time.isAfter(Instant.EPOCH) ? time.plusNanos(999_999).toEpochMilli() : 0;
   }
 
   private Packed pack(WorkerType<?, ?, ?> receiver, Object message) {

@@ -219,6 +219,11 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     return system.self().equals(pid) && (current != null || isStarting);
   }
 
+  /** Whether {@code init}, {@code onStart} or the factory runs. Confined to the process. */
+  final boolean isStarting() {
+    return isStarting;
+  }
+
   /** Whether the worker must not restart after this exit. */
   boolean isFinal(ExitReason reason) {
     return switch (type.restart()) {

@@ -29,6 +29,7 @@ import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.names.internal.WorkerNames;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
@@ -625,6 +626,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     }
     if (!hosted.timerMessages().isEmpty()) {
       office.onFleetingTimer(type);
+    }
+    if (PublicationTap.of(system).isSubscriber(pid())) {
+      office.onFleetingSubscription(type);
     }
     return true;
   }
