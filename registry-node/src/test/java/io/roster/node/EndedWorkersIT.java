@@ -59,6 +59,7 @@ class EndedWorkersIT {
             RosterNode.start(
                 NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withDataDirectory(other),
                 type)) {
+      assertThat(a.awaitReady(TIMEOUT) && b.awaitReady(TIMEOUT)).isTrue();
       for (int i = 0; i < 10; i++) {
         var name = new ProcessName("job" + i);
         var _ = a.fleet().start(name, "job", ARGUMENT).orElseThrow();
