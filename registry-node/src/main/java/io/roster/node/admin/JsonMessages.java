@@ -4,6 +4,8 @@ import com.google.common.primitives.Primitives;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.codec.LocalCodec;
@@ -76,6 +78,20 @@ record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
 
   JsonElement write(Object answer) {
     return gson().toJsonTree(answer);
+  }
+
+  /** Like {@link #write}, but names variants, and shows NaN and infinity as text. */
+  JsonElement writeState(Object state) {
+    JsonSerializer<Number> numbers =
+        (number, _, _) ->
+            Double.isFinite(number.doubleValue())
+                ? new JsonPrimitive(number)
+                : new JsonPrimitive(number.toString());
+    var builder = gson().newBuilder().registerTypeAdapterFactory(new JsonVariants());
+    for (var type : List.of(double.class, Double.class, float.class, Float.class)) {
+      builder.registerTypeAdapter(type, numbers);
+    }
+    return builder.create().toJsonTree(state);
   }
 
   private Gson gson() {

@@ -89,7 +89,7 @@ record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
     var notes = new ArrayList<>(worker.problems());
     JsonElement state = JsonNull.INSTANCE;
     try {
-      state = inspector.stateOf(worker).map(messages::write).orElse(state);
+      state = inspector.stateOf(worker).map(messages::writeState).orElse(state);
     } catch (CodecException | RuntimeException e) {
       notes.add("its state cannot be shown: " + cut(e.getMessage()));
     }

@@ -193,6 +193,17 @@ class JsonBindingTest {
   }
 
   @Test
+  void a_state_is_shown_with_the_names_of_its_variants_and_with_any_number() {
+    record Till(List<Payment> payments, Payment last, double mean, List<Float> sums) {}
+    var till = new Till(List.of(new Cash()), new Card("4"), Double.NaN, List.of(1.5f, 1 / 0f));
+
+    assertThat(messages.writeState(till).toString().replace('"', '\''))
+        .isEqualTo(
+            "{'payments':[{'Cash':{}}],'last':{'Card':{'number':'4'}},"
+                + "'mean':'NaN','sums':[1.5,'Infinity']}");
+  }
+
+  @Test
   void nested_values_have_their_declared_types() {
     String json =
         "{lines:[{item:a,count:1}],sizes:[[1,2]],box:{content:3},payment:{Card:{number:'42'}}}";
