@@ -23,8 +23,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What a client and an operator see of a worker that fails on another node. */
+@Timeout(120)
 final class WorkerFailuresIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -84,6 +86,20 @@ final class WorkerFailuresIT {
               });
       assertThat(get(owner, "/metrics"))
           .containsPattern("roster_worker_failures_total\\{.*type=\"room\".*} 3");
+      assertThat(get(entry, "/metrics") + get(owner, "/metrics"))
+          .containsPattern("roster_worker_caller_failures_total\\{.*type=\"room\".*} [1-3]");
+      for (var node : List.of(entry, owner)) {
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(
+                () ->
+                    assertThat(get(node, "/worker-types/room"))
+                        .contains("\"busiest\":[{\"name\":\"room/lobby\"", "empty post")
+                        .contains("\"room/lobby\",\"failedCalls\":3,\"failures\":3")
+                        .contains("\"callerMs\":{", "\"stateBytes\":{", "\"silentNodes\":[]"));
+      }
+      await().atMost(TIMEOUT).until(() -> get(entry, "/picture").contains("\"storeWriteMs\":{"));
+      assertThat(get(entry, "/worker-types/hall")).contains("expected a worker type", "hall");
 
       isBroken.set(true);
       assertThat(post(room, "")).isInstanceOf(CallResult.Failed.class);

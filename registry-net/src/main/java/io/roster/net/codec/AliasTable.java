@@ -115,7 +115,7 @@ final class AliasTable {
     for (Class<?> type : List.of(DayOfWeek.class, Month.class, Collection.class, Queue.class)) {
       types.put(type.getSimpleName(), type);
     }
-    types.put("OnceCall", OnceCall.class).put("OnceFailure", OnceCall.Failed.class);
+    types.put("OnceCall", OnceCall.class).put(OnceCall.Failed.ALIAS, OnceCall.Failed.class);
     types.put(MailMessage.ALIAS, MailMessage.class);
     return types.buildOrThrow();
   }

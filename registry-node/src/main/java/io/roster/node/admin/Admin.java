@@ -92,6 +92,7 @@ public final class Admin implements AutoCloseable {
     routes.get(
         "/picture", it -> picture.update(it.number("incarnation", 0), it.number("version", 0)));
     var peers = new PeerChannel(parts.transport());
+    new WorkerTypeRoutes(parts, picture, peers).install(routes);
     var peerRoutes = new PeerRoutes(options.name(), peers);
     peerRoutes.install(routes);
     peers.listen(picture::onLoad, peerRoutes::answer);

@@ -56,7 +56,7 @@ final class NodeMetrics implements AutoCloseable {
     return registry;
   }
 
-  /** Its counters and histogram buckets only grow, whereas other registries may reset theirs. */
+  /** Its counters only grow, whereas other registries may reset theirs. */
   MeterRegistry totals() {
     return prometheus;
   }

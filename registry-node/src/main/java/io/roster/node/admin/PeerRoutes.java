@@ -24,9 +24,14 @@ final class PeerRoutes {
   /** The routes that other nodes may use, and how long they wait for them. */
   private static final Map<String, Duration> SHARED =
       Map.of(
-          "POST /drain", Duration.ofMinutes(3),
-          "POST /undrain", Duration.ofSeconds(10),
-          "GET /names/{name}/process", Duration.ofSeconds(3));
+          "POST /drain",
+          Duration.ofMinutes(3),
+          "POST /undrain",
+          Duration.ofSeconds(10),
+          "GET /names/{name}/process",
+          Duration.ofSeconds(3),
+          "GET " + WorkerTypeRoutes.IDS_PATH,
+          WorkerTypeRoutes.IDS_TIMEOUT);
 
   private final NodeName self;
   private final PeerChannel peers;

@@ -1,15 +1,12 @@
 package io.roster.testkit.page;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static java.util.stream.Collectors.joining;
+import static io.roster.testkit.page.Chromium.OUTPUT;
+import static io.roster.testkit.page.Chromium.photograph;
 
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
-import com.microsoft.playwright.options.ColorScheme;
-import com.microsoft.playwright.options.ReducedMotion;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
@@ -21,15 +18,11 @@ import io.roster.testkit.requirement.Requires;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +43,6 @@ class StatusPageIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int CARTS = 180;
   private static final String HEALTHY = "All 3 nodes are up, " + CARTS + " workers running";
-  private static final Path OUTPUT = Path.of("target", "page");
 
   /** Chromium runs on the host of node a. */
   private static final String URL = "http://127.0.0.1:7201/";
@@ -73,7 +65,7 @@ class StatusPageIT {
     token = SecretFile.create(folder, "token");
     try (var hosts = NetnsNetwork.open(3);
         var children = JvmCluster.open(OUTPUT, ReadyLine::is);
-        var playwright = playwright()) {
+        var playwright = Chromium.playwright()) {
       network = hosts;
       jvms = children;
       var nodes = List.of(start(1), start(2), start(3));
@@ -116,9 +108,10 @@ class StatusPageIT {
   private void showsHealthyCluster() {
     awaitHealthy();
     assertThat(page.locator("#latency b")).containsText("median");
+    assertThat(page.locator("#store-latency b")).containsText("write median");
     page.waitForResponse(
         it -> it.url().contains("picture") && !it.text().contains("cart/"), () -> {});
-    photograph("healthy");
+    photograph(page, "healthy");
     var dot = "echarts.getInstanceByDom(ring).getOption().series[1].data[0].value";
     var position = (List<?>) page.evaluate(dot);
     page.click(
@@ -129,11 +122,21 @@ class StatusPageIT {
                 ((Number) position.get(1)).doubleValue()));
     assertThat(page.locator("#subject")).containsText("cart/");
     page.click("#close");
-    for (var tab : page.locator("#tabs button:visible").all().reversed()) {
+    var tabs = page.locator("#groups button");
+    assertThat(tabs).hasCount(4);
+    int lists = 0;
+    for (var tab : tabs.all().reversed()) {
       tab.click();
-      assertThat(page.locator("#count")).not().containsText(Pattern.compile("loading|cannot"));
-      assertThat(page.locator("#table")).not().containsText(Pattern.compile("Lambda|undefined"));
+      assertThat(tab).hasAttribute("aria-pressed", "true");
+      for (var view : page.locator("#views button").all().reversed()) {
+        view.click();
+        assertThat(view).hasAttribute("aria-pressed", "true");
+        assertThat(page.locator("#count")).not().containsText(Pattern.compile("loading|cannot"));
+        assertThat(page.locator("#table")).not().containsText(Pattern.compile("Lambda|undefined"));
+        lists++;
+      }
     }
+    Assertions.assertThat(lists).isEqualTo(16);
   }
 
   private void killsWorkerAfterConfirmation() {
@@ -143,7 +146,7 @@ class StatusPageIT {
     button("#actions", "Kill").click();
     assertThat(page.locator("#question")).hasText("Kill cart/" + BusyShop.HOSTILE_ID + "?");
     assertThat(page.locator("#outcome")).isEmpty();
-    photograph("confirmation");
+    photograph(page, "confirmation");
     page.click("#proceed");
     assertThat(process).not().hasText(before);
     assertThat(page.locator("#moves b")).not().containsText(Pattern.compile("\\D0 restarted"));
@@ -160,7 +163,7 @@ class StatusPageIT {
     page.click("#proceed");
     assertThat(page.locator("#outcome")).containsText("workers moved");
     awaitVerdict("busy", "b is drained, \\d+ workers moved elsewhere");
-    photograph("details");
+    photograph(page, "details");
     button("#actions", "Undrain").click();
     page.click("#proceed");
     page.click("#close");
@@ -171,7 +174,7 @@ class StatusPageIT {
     network.split(List.of(List.of(1, 2), List.of(3)));
     awaitVerdict("bad", "Split: c is cut off from a and b, \\d+ workers restarted on this side.*");
     assertThat(page.locator(".island")).hasCount(2);
-    photograph("split");
+    photograph(page, "split");
     network.heal();
     awaitHealthy();
     assertThat(page.locator(".island")).hasCount(1);
@@ -181,7 +184,7 @@ class StatusPageIT {
     b.kill();
     awaitVerdict("bad", "b is dead, \\d+ workers restarted elsewhere.*");
     assertThat(page.locator(".island")).hasCount(1);
-    photograph("crash");
+    photograph(page, "crash");
     start(2).awaitReady(TIMEOUT);
     awaitHealthy();
   }
@@ -202,7 +205,7 @@ class StatusPageIT {
         "echarts.getInstanceByDom(document.querySelector('#calls > div')).getOption().series";
     Assertions.assertThat(page.evaluate(series + ".filter(it => it?.stack).map(it => it.name)"))
         .isEqualTo(List.of("a", "b", "c"));
-    photograph("history");
+    photograph(page, "history");
   }
 
   /** The verdict is also good before the workers begin to move to a node that has joined. */
@@ -216,30 +219,6 @@ class StatusPageIT {
   private void awaitVerdict(String level, String headline) {
     assertThat(page.locator("#verdict[data-level=" + level + "] h1"))
         .hasText(Pattern.compile("^" + headline + "$"));
-  }
-
-  private void photograph(String scene) {
-    boolean hasDialog = page.locator("#details").isVisible();
-    page.evaluate("scrollTo(0, 0)");
-    for (int width : List.of(420, 1440)) {
-      for (var scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
-        page.setViewportSize(width, 900);
-        page.emulateMedia(
-            new Page.EmulateMediaOptions()
-                .setColorScheme(scheme)
-                .setReducedMotion(ReducedMotion.REDUCE));
-        awaitInPage("document.querySelector('#ring canvas').width === ring.clientWidth");
-        awaitInPage("document.documentElement.scrollWidth <= innerWidth");
-        var name = "%s-%d-%s.png".formatted(scene, width, scheme).toLowerCase(Locale.ROOT);
-        page.screenshot(
-            new Page.ScreenshotOptions().setPath(OUTPUT.resolve(name)).setFullPage(!hasDialog));
-      }
-    }
-  }
-
-  /** Playwright's waitForFunction polls with eval, which the page's security policy forbids. */
-  private void awaitInPage(String condition) {
-    page.waitForCondition(() -> Objects.equals(page.evaluate(condition), true));
   }
 
   private Locator node(String name) {
@@ -266,25 +245,8 @@ class StatusPageIT {
             .withPlace(network.place(host)));
   }
 
-  private static Playwright playwright() {
-    PlaywrightAssertions.setDefaultAssertionTimeout((double) TIMEOUT.toMillis());
-    return Playwright.create(
-        new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-  }
-
   private void openBrowser(Playwright playwright, Path folder) throws IOException {
-    var command = network.place(1).command(List.of("chromium"));
-    var script = folder.resolve("chromium-on-a");
-    Files.writeString(
-        script, command.stream().collect(joining("' '", "#!/bin/sh\nexec '", "' \"$@\"\n")));
-    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-    page =
-        playwright
-            .chromium()
-            .launch(new BrowserType.LaunchOptions().setExecutablePath(script))
-            .newPage();
-    page.setViewportSize(1440, 900);
-    page.setDefaultTimeout((double) TIMEOUT.toMillis());
+    page = Chromium.open(playwright, folder, network.place(1).command(List.of("chromium")));
     page.onPageError(problems::add);
     page.exposeFunction(
         "onVerdict", words -> verdicts.add(LocalTime.now(ZoneOffset.UTC) + " " + words[0]));

@@ -2,23 +2,17 @@ package io.roster.testkit.page;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.testkit.operations.Desk;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
@@ -41,14 +35,14 @@ class StoredWorkerPageIT {
       throws Exception {
     var isBroken = new AtomicBoolean();
     var options = NodeOptions.loopback("a").withAdminToken(TOKEN);
-    var noDownload = Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1");
     try (var node = RosterNode.start(options, Desk.type(isBroken), Desk.MODULE);
-        var playwright = Playwright.create(new Playwright.CreateOptions().setEnv(noDownload))) {
+        var playwright = Chromium.playwright()) {
       Assertions.assertThat(node.awaitReady(TIMEOUT)).isTrue();
       Desk.tell(node, MARKUP, new Desk.Write(MARKUP), new Desk.Plan(1, MARKUP));
       isBroken.set(true);
       Desk.tell(node, MARKUP, new Desk.Forward(MARKUP), new Desk.WriteSoon(MARKUP));
-      Page page = open(playwright, folder);
+      Page page = Chromium.open(playwright, folder, List.of("chromium"));
+      page.setViewportSize(1440, 1100);
       var problems = new ArrayList<String>();
       page.onPageError(problems::add);
 
@@ -75,18 +69,5 @@ class StoredWorkerPageIT {
       assertThat(page.locator("#contents > pre")).containsText("… cut");
       Assertions.assertThat(problems).isEmpty();
     }
-  }
-
-  /** Playwright needs a path, and the script searches for Chromium. */
-  private static Page open(Playwright playwright, Path folder) throws IOException {
-    var script = Files.writeString(folder.resolve("browser"), "#!/bin/sh\nexec chromium \"$@\"\n");
-    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-    var launch = new BrowserType.LaunchOptions().setExecutablePath(script);
-    Page page =
-        playwright.chromium().launch(launch.setTimeout((double) TIMEOUT.toMillis())).newPage();
-    page.setViewportSize(1440, 1100);
-    page.setDefaultTimeout((double) TIMEOUT.toMillis());
-    PlaywrightAssertions.setDefaultAssertionTimeout((double) TIMEOUT.toMillis());
-    return page;
   }
 }

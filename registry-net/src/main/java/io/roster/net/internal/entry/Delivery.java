@@ -47,6 +47,7 @@ final class Delivery {
   private final ClientAcceptor node;
   private final ProcessSystem system;
   private final Operation.Deliver message;
+  private final long startNanos;
   private final long deadlineNanos;
   private final Consumer<Result> respond;
 
@@ -71,7 +72,8 @@ final class Delivery {
     this.system = node.system;
     this.message = message;
     this.respond = respond;
-    this.deadlineNanos = system.ticker().nowNanos() + budget.toNanos();
+    this.startNanos = system.ticker().nowNanos();
+    this.deadlineNanos = startNanos + budget.toNanos();
     this.span =
         traceparent.isEmpty()
             ? () -> ""
@@ -181,7 +183,7 @@ final class Delivery {
     request.whenDone(
         outcome -> {
           switch (CallResult.of(outcome)) {
-            case CallResult.Replied<?> replied -> reply(replied.value());
+            case CallResult.Replied<?> replied -> reply(replied);
             case CallResult.Failed<?>(var failure) ->
                 onFailure(to, failure, !Thread.currentThread().equals(sender.get()));
           }
@@ -210,9 +212,11 @@ final class Delivery {
         : encoded;
   }
 
-  private void reply(@Nullable Object value) {
+  private void reply(CallResult.Replied<?> replied) {
+    Object value = replied.value();
     try {
       var encoded = value instanceof Encoded bytes ? bytes : node.types.encode(value);
+      measure(replied);
       finish(new Result.Reply(encoded.type(), encoded.value()));
     } catch (CodecException e) {
       fail(
@@ -245,7 +249,15 @@ final class Delivery {
   }
 
   private void fail(CallFailure failure) {
+    measure(CallResult.failed(failure));
     finish(new Result.Failure(failure));
+  }
+
+  private void measure(CallResult<?> result) {
+    WorkerRoute byName = route;
+    if (byName != null && message.isCall()) {
+      byName.onCallEnded(system.ticker().nowNanos() - startNanos, result);
+    }
   }
 
   private void finish(Result result) {

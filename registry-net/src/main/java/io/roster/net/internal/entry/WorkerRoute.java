@@ -18,6 +18,9 @@ public interface WorkerRoute {
   /** Sends a request that has a deadline. */
   void call(Request request, Encoded message);
 
+  /** Measures a call that has taken so long on this node. */
+  void onCallEnded(long nanos, CallResult<?> result);
+
   /** Completes when the worker runs or cannot start, so that a cast can report that. */
   CompletableFuture<CallResult<Pid>> wake(Duration budget);
 

@@ -42,5 +42,7 @@ public record OnceCall(
   }
 
   /** Takes the place of a reply. Unlike an exit of the worker's process, it ends the repeats. */
-  public record Failed(boolean hasRun, String detail) {}
+  public record Failed(boolean hasRun, String detail) {
+    public static final String ALIAS = "OnceFailure";
+  }
 }

@@ -9,10 +9,12 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.node.admin.picture.AdminFrame.Load;
 import io.roster.node.admin.picture.NodeStatus.State;
+import io.roster.node.admin.picture.UsageFrame.Usage;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.DeadLetterCount;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
@@ -58,7 +60,8 @@ public final class ClusterPicture {
       long nowMs,
       Verdict verdict,
       ChangeLog.Changes changes,
-      Store store) {}
+      Store store,
+      List<TypePicture.Summary> types) {}
 
   /**
    * The store, and the counts that the page cannot take from a sample of the workers.
@@ -88,6 +91,8 @@ public final class ClusterPicture {
   private final DeathProbes probes;
   private final WorkerFailures failures;
   private final LoadHistory history = new LoadHistory();
+  private final UsageSampler usages;
+  private final TypePicture types;
 
   // Guarded by this.
   private final ChangeLog log = new ChangeLog();
@@ -104,6 +109,9 @@ public final class ClusterPicture {
     self = parts.system().node();
     chronicle = new Chronicle(self.name(), System.currentTimeMillis());
     failures = WorkerFailures.of(parts.system());
+    var meters = NodeMeters.of(parts.system());
+    usages = new UsageSampler(meters);
+    types = new TypePicture(meters, scans, new TypeHistory());
     probes = new DeathProbes(() -> part.execute(this::observe));
   }
 
@@ -111,12 +119,26 @@ public final class ClusterPicture {
     parts.membership().subscribe(_ -> observe());
     var _ = parts.names().watchAll(this::onName);
     failures.watch((worker, last) -> chronicle.onFailure(worker, last.reason(), last.atMillis()));
+    peers.onUsage(this::onUsage);
     sampleLater(sampler, peers);
   }
 
   /** Adds the load of a node to the history. */
   public void onLoad(NodeName node, Load load) {
     history.add(node.value(), load, System.currentTimeMillis());
+  }
+
+  private void onUsage(NodeName node, Usage usage) {
+    long now = System.currentTimeMillis();
+    history.add(node.value(), usage, now);
+    types.history().add(usage, now);
+  }
+
+  /** The history of a worker type, for JSON. Empty if the type is unknown. */
+  public Optional<List<?>> pointsOf(String type) {
+    return types.running().containsKey(type)
+        ? Optional.of(types.history().points(type, System.currentTimeMillis()))
+        : Optional.empty();
   }
 
   public synchronized Verdict verdict() {
@@ -133,7 +155,13 @@ public final class ClusterPicture {
     log.update("events", index(chronicle.events(), it -> it.atMs() + " " + it.text(), it -> it));
     var changes = log.since(incarnation == self.incarnation() ? version : 0);
     return new Update(
-        self.name().value(), self.incarnation(), now, reading.verdict, changes, reading.store);
+        self.name().value(),
+        self.incarnation(),
+        now,
+        reading.verdict,
+        changes,
+        reading.store,
+        types.summaries(now));
   }
 
   /** All nodes sample at the end of a slot, so their loads add up. */
@@ -144,8 +172,11 @@ public final class ClusterPicture {
     Runnable sample =
         () -> {
           sampleLater(sampler, peers); // first, so that sampling continues after a crash
-          var load = sampler.sample(slot);
+          var usage = usages.sample(slot);
+          var load = sampler.sample(slot, usage.allTypes().handled());
+          onUsage(self.name(), usage);
           onLoad(self.name(), load);
+          peers.broadcast(usage);
           if (!load.isEmpty()) {
             peers.broadcast(load);
           }

@@ -1,8 +1,11 @@
 package io.roster.node.admin.picture;
 
 import io.roster.node.admin.picture.AdminFrame.Load;
+import io.roster.node.admin.picture.UsageFrame.Resources;
+import io.roster.node.admin.picture.UsageFrame.Usage;
+import io.roster.node.internal.metrics.Distribution;
 import io.roster.node.internal.metrics.NodeMeters;
-import java.util.Arrays;
+import io.roster.node.internal.metrics.TypeUsage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,11 +20,14 @@ final class LoadHistory {
   /** The loads of other nodes arrive within this time after the end of a slot. */
   private static final long SETTLE_MILLIS = 500;
 
+  private static final long FASTEST_CALL_NANOS = 10_000;
+
   /**
    * One point of the charts. The components are JSON keys.
    *
    * @param messages per second, by node
-   * @param p50 the median duration of calls in milliseconds; null without calls
+   * @param p50 the median duration of calls at the workers, in milliseconds; null without calls
+   * @param calls in this slot, as the callers count them, including the {@code failedCalls}
    */
   record Point(
       long atMs,
@@ -31,77 +37,121 @@ final class LoadHistory {
       long moves,
       long restarts,
       long mailbox,
-      long mailboxMax) {}
+      long mailboxMax,
+      long calls,
+      long failedCalls,
+      @Nullable Percentiles callerMs,
+      @Nullable Percentiles storeWriteMs,
+      @Nullable Percentiles storeReadMs,
+      Map<String, Resources> resources) {}
 
   private static final class Slot {
     final Map<String, Double> messages = new HashMap<>();
-    final long[] calls = new long[NodeMeters.BUCKETS.size() + 1];
+    final Map<String, Resources> resources = new HashMap<>();
+    Distribution handled = Distribution.EMPTY;
+    Distribution calls = Distribution.EMPTY;
+    Distribution storeWrites = Distribution.EMPTY;
+    Distribution storeReads = Distribution.EMPTY;
+    long failedCalls;
     long moves;
     long restarts;
     long mailbox;
     long mailboxMax;
+
+    /** Null if it has to be computed. */
+    @Nullable Point point;
   }
 
   private final TreeMap<Long, Slot> slots = new TreeMap<>();
 
-  synchronized void add(String node, Load load, long nowMillis) {
+  /** The time of arrival is more reliable than the slot of a clock that is far off. */
+  static long timely(long slot, long nowMillis) {
     long ended = nowMillis / SLOT_MILLIS - 1;
-    // The time of arrival is more reliable than a clock that is far off.
-    boolean isTimely = load.slot() >= ended - 1 && load.slot() <= ended + 1;
-    var slot = slots.computeIfAbsent(isTimely ? load.slot() : ended, _ -> new Slot());
+    return slot >= ended - 1 && slot <= ended + 1 ? slot : ended;
+  }
+
+  /** The first slot for which loads may still arrive. */
+  static long firstOpen(long nowMillis) {
+    return (nowMillis - SETTLE_MILLIS) / SLOT_MILLIS;
+  }
+
+  synchronized void add(String node, Usage usage, long nowMillis) {
+    Slot slot = change(usage.slot(), nowMillis);
+    TypeUsage all = usage.allTypes();
+    slot.resources.put(node, usage.resources());
+    slot.handled = slot.handled.plus(all.handled());
+    slot.calls = slot.calls.plus(all.calls());
+    slot.failedCalls += all.failedCalls();
+    slot.storeWrites = slot.storeWrites.plus(usage.storeWrites());
+    slot.storeReads = slot.storeReads.plus(usage.storeReads());
+  }
+
+  synchronized void add(String node, Load load, long nowMillis) {
+    Slot slot = change(load.slot(), nowMillis);
     if (load.messages() > 0) {
       slot.messages.merge(node, load.messages() * 1e3 / SLOT_MILLIS, Double::sum);
     }
-    if (load.calls().size() == slot.calls.length) {
-      Arrays.setAll(slot.calls, i -> slot.calls[i] + load.calls().get(i));
+    if (!slot.resources.containsKey(node)) {
+      slot.handled = slot.handled.plus(durationsOf(load));
     }
     slot.moves += load.moves();
     slot.restarts += load.restarts();
     slot.mailbox += load.mailbox();
     slot.mailboxMax = Math.max(slot.mailboxMax, load.mailboxMax());
-    slots.headMap(ended - SPAN_MILLIS / SLOT_MILLIS, true).clear();
+  }
+
+  private Slot change(long number, long nowMillis) {
+    slots.headMap((nowMillis - SPAN_MILLIS) / SLOT_MILLIS).clear();
+    Slot slot = slots.computeIfAbsent(timely(number, nowMillis), _ -> new Slot());
+    slot.point = null;
+    return slot;
+  }
+
+  /**
+   * For a node of an earlier version, which sends no usage. Its buckets are wide and it reports no
+   * maximum, so each call counts with the start of its bucket.
+   */
+  private static Distribution durationsOf(Load load) {
+    var durations = Distribution.EMPTY;
+    for (int i = 0; i < load.calls().size() && i <= NodeMeters.BUCKETS.size(); i++) {
+      long nanos = i == 0 ? FASTEST_CALL_NANOS : NodeMeters.BUCKETS.get(i - 1).toNanos();
+      durations = durations.plus(Distribution.of(nanos, load.calls().get(i)));
+    }
+    return durations;
   }
 
   /** The complete slots, by the time of their end. */
   synchronized Map<String, Point> points(long nowMillis) {
     var points = new HashMap<String, Point>();
     slots
-        .headMap((nowMillis - SETTLE_MILLIS) / SLOT_MILLIS)
+        .headMap(firstOpen(nowMillis))
         .forEach(
             (number, slot) -> {
               long atMs = (number + 1) * SLOT_MILLIS;
-              points.put(String.valueOf(atMs), point(atMs, slot));
+              if (slot.point == null) {
+                slot.point = point(atMs, slot);
+              }
+              points.put(String.valueOf(atMs), slot.point);
             });
     return points;
   }
 
   private static Point point(long atMs, Slot slot) {
+    Percentiles handled = Percentiles.inMillis(slot.handled);
     return new Point(
         atMs,
         Map.copyOf(slot.messages),
-        quantile(slot.calls, 0.5),
-        quantile(slot.calls, 0.99),
+        handled == null ? null : handled.p50(),
+        handled == null ? null : handled.p99(),
         slot.moves,
         slot.restarts,
         slot.mailbox,
-        slot.mailboxMax);
-  }
-
-  /** Interpolates within a bucket, like Prometheus's {@code histogram_quantile}. */
-  private static @Nullable Double quantile(long[] calls, double quantile) {
-    double rank = quantile * Arrays.stream(calls).sum();
-    if (rank <= 0) {
-      return null;
-    }
-    double lower = 0;
-    for (int i = 0; i < NodeMeters.BUCKETS.size(); i++) {
-      double upper = NodeMeters.BUCKETS.get(i).toNanos() / 1e6;
-      if (rank <= calls[i]) {
-        return Math.round(1e3 * (lower + (upper - lower) * rank / calls[i])) / 1e3;
-      }
-      rank -= calls[i];
-      lower = upper;
-    }
-    return lower;
+        slot.mailboxMax,
+        slot.calls.count(),
+        slot.failedCalls,
+        Percentiles.inMillis(slot.calls),
+        Percentiles.inMillis(slot.storeWrites),
+        Percentiles.inMillis(slot.storeReads),
+        Map.copyOf(slot.resources));
   }
 }

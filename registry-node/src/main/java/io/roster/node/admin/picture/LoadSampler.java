@@ -3,43 +3,41 @@ package io.roster.node.admin.picture;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.roster.node.admin.picture.AdminFrame.Load;
+import io.roster.node.internal.metrics.Distribution;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 
 /** Reads how much this node's meters have grown since the last sample. Not thread-safe. */
 public final class LoadSampler {
 
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Totals(long messages, long[] calls, long moves, long restarts) {}
+  private record Totals(long messages, long moves, long restarts) {}
 
   private final MeterRegistry registry;
   private final NodeScans scans;
-  private Totals last = new Totals(0, new long[NodeMeters.BUCKETS.size() + 1], 0, 0);
+  private Totals last = new Totals(0, 0, 0);
 
-  /** The histogram buckets of {@code registry} must never be reset. */
+  /** The counters of {@code registry} must never be reset. */
   public LoadSampler(MeterRegistry registry, NodeScans scans) {
     this.registry = registry;
     this.scans = scans;
   }
 
-  Load sample(long slot) {
+  /** {@code handled} has the durations of the calls in the slot, at the workers. */
+  Load sample(long slot, Distribution handled) {
     var before = last;
     last =
         new Totals(
             sum(NodeMeters.MESSAGES),
-            calls(),
             sum("roster.worker.moves", "result", "in"),
             sum("roster.worker.restarts"));
-    var calls = new ArrayList<Long>();
-    for (int i = 0; i < last.calls.length; i++) {
-      calls.add(Math.max(0, last.calls[i] - before.calls[i]));
-    }
     var mailboxes = scans.mailboxes();
     return new Load(
         slot,
         last.messages - before.messages,
-        calls,
+        inLoadBuckets(handled),
         last.moves - before.moves,
         last.restarts - before.restarts,
         mailboxes.messages(),
@@ -51,18 +49,16 @@ public final class LoadSampler {
         registry.find(name).tags(tags).counters().stream().mapToDouble(Counter::count).sum();
   }
 
-  private long[] calls() {
-    var calls = new long[NodeMeters.BUCKETS.size() + 1];
-    for (var timer : registry.find(NodeMeters.CALL_DURATION).timers()) {
-      var snapshot = timer.takeSnapshot();
-      var buckets = snapshot.histogramCounts();
-      long below = 0;
-      for (int i = 0; i < buckets.length; i++) {
-        calls[i] += (long) buckets[i].count() - below;
-        below = (long) buckets[i].count();
-      }
-      calls[buckets.length] += Math.max(0, snapshot.count() - below);
+  /** Nodes of earlier versions take the durations from the load, in fewer buckets. */
+  private static List<Long> inLoadBuckets(Distribution nanos) {
+    var calls = new ArrayList<Long>();
+    long below = 0;
+    for (Duration bound : NodeMeters.BUCKETS) {
+      long upTo = nanos.countUpTo(bound.toNanos());
+      calls.add(upTo - below);
+      below = upTo;
     }
+    calls.add(nanos.count() - below);
     return calls;
   }
 }

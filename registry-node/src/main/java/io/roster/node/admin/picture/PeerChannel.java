@@ -1,8 +1,10 @@
 package io.roster.node.admin.picture;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.codec.CodecException;
+import io.roster.net.codec.TypeCodec;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -11,6 +13,7 @@ import io.roster.net.transport.Transport;
 import io.roster.node.admin.picture.AdminFrame.Ask;
 import io.roster.node.admin.picture.AdminFrame.Load;
 import io.roster.node.admin.picture.AdminFrame.Reply;
+import io.roster.node.admin.picture.UsageFrame.Usage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +36,7 @@ public final class PeerChannel {
   private final Transport transport;
   private final AtomicLong ids = new AtomicLong();
   private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+  private volatile BiConsumer<NodeName, Usage> usages = (_, _) -> {};
 
   public PeerChannel(Transport transport) {
     this.transport = transport;
@@ -45,6 +49,9 @@ public final class PeerChannel {
         Feature.ADMIN,
         (from, frame) -> {
           try {
+            if (offerUsage(from.name(), frame.payload())) {
+              return;
+            }
             switch (AdminFrame.decode(frame.payload())) {
               case Load load -> loads.accept(from.name(), load);
               case Ask ask -> Thread.startVirtualThread(() -> send(from.name(), asks.apply(ask)));
@@ -54,6 +61,21 @@ public final class PeerChannel {
             LOG.debug("admin: dropped an invalid frame from {}: {}", from, e.getMessage());
           }
         });
+  }
+
+  /** {@code listener} must not block. */
+  void onUsage(BiConsumer<NodeName, Usage> listener) {
+    usages = listener;
+  }
+
+  /** Returns false for any other frame. */
+  private boolean offerUsage(NodeName from, ByteString payload) {
+    try {
+      usages.accept(from, UsageFrame.decode(payload));
+      return true;
+    } catch (CodecException _) {
+      return false;
+    }
   }
 
   /** Waits for the reply. Empty if there is no link, the link closes or the time is up. */
@@ -74,7 +96,15 @@ public final class PeerChannel {
   }
 
   void broadcast(Load load) {
-    transport.peers().forEach(peer -> send(peer.name(), load));
+    broadcast(encode(AdminFrame.CODEC, load));
+  }
+
+  void broadcast(Usage usage) {
+    broadcast(encode(UsageFrame.CODEC, usage));
+  }
+
+  private void broadcast(Frame frame) {
+    transport.peers().forEach(peer -> send(peer.name(), frame));
   }
 
   private void onReply(NodeName from, Reply reply) {
@@ -91,11 +121,18 @@ public final class PeerChannel {
   }
 
   private boolean send(NodeName peer, AdminFrame message) {
+    return send(peer, encode(AdminFrame.CODEC, message));
+  }
+
+  private boolean send(NodeName peer, Frame frame) {
+    return transport.send(peer, Lane.control(), frame) instanceof Sent.Queued;
+  }
+
+  private static Frame encode(TypeCodec codec, Object message) {
     try {
-      var frame = new Frame(Feature.ADMIN, AdminFrame.CODEC.encode(message));
-      return transport.send(peer, Lane.control(), frame) instanceof Sent.Queued;
+      return new Frame(Feature.ADMIN, codec.encode(message));
     } catch (CodecException e) {
-      throw new IllegalArgumentException("cannot send to " + peer + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException("cannot send to another node: " + e.getMessage(), e);
     }
   }
 }

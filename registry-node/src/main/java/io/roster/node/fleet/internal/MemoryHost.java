@@ -18,6 +18,7 @@ import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Optional;
@@ -270,12 +271,36 @@ final class MemoryHost implements StoreClient {
 
   @Override
   public void load(WorkerStore.Load load, Reply<Row> reply) {
-    store.load(load, reply::onResult, failure -> failLater(reply, failure));
+    long startNanos = System.nanoTime();
+    store.load(
+        load,
+        row -> {
+          NodeMeters meters = host.runtime.meters;
+          meters.storeReads.record(System.nanoTime() - startNanos);
+          StoreMeter.measure(meters, load.lease(), row.state().orElse(ByteString.EMPTY));
+          reply.onResult(row);
+        },
+        failure -> {
+          host.runtime.meters.storeReads.record(System.nanoTime() - startNanos);
+          failLater(reply, failure);
+        });
   }
 
   @Override
   public void commit(Change change, Reply<Change.Result> reply) {
-    store.commit(change, reply::onResult, failure -> failLater(reply, failure));
+    NodeMeters meters = host.runtime.meters;
+    StoreMeter.measure(meters, change.lease(), change.state());
+    long startNanos = System.nanoTime();
+    store.commit(
+        change,
+        result -> {
+          meters.storeWrites.record(System.nanoTime() - startNanos);
+          reply.onResult(result);
+        },
+        failure -> {
+          meters.storeWrites.record(System.nanoTime() - startNanos);
+          failLater(reply, failure);
+        });
   }
 
   private void failLater(Reply<?> reply, StoreException failure) {

@@ -51,6 +51,13 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
   @Override
   public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> build, Duration timeout) {
     long startNanos = System.nanoTime();
+    CallResult<R> result = callAndWait(build, timeout, startNanos);
+    onCallEnded(System.nanoTime() - startNanos, result);
+    return result;
+  }
+
+  private <R> CallResult<R> callAndWait(
+      Function<ReplyTo<R>, ? extends M> build, Duration timeout, long startNanos) {
     for (Duration rest = timeout; ; ) {
       Request request = Request.of(system()).within(rest);
       Pid caller = request.from();
@@ -88,7 +95,9 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
     Optional<CallFailure> refusal = host.pending.add(call);
     if (refusal.isPresent()) {
       request.cancel();
-      return CompletableFuture.completedFuture(CallResult.failed(refusal.get()));
+      CallResult<R> refused = CallResult.failed(refusal.get());
+      onCallEnded(System.nanoTime() - call.startNanos, refused);
+      return CompletableFuture.completedFuture(refused);
     }
     call.attempt(request);
     return call.future.cancelling(() -> call.accept(new CallFailure.Cancelled()));
@@ -136,6 +145,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
 
     private void finish(CallResult<R> result) {
       if (host.pending.remove(this)) {
+        onCallEnded(System.nanoTime() - startNanos, result);
         future.complete(() -> result);
       }
     }
@@ -260,6 +270,11 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
   @Override
   public void call(Request request, Encoded message) {
     host.parcels.call(to, Kind.MESSAGE, request, message);
+  }
+
+  @Override
+  public void onCallEnded(long nanos, CallResult<?> result) {
+    host.callerMeter.onEnded(to, nanos, result);
   }
 
   @Override

@@ -108,7 +108,7 @@ final class RunningWorkers {
   }
 
   private void report(Slot slot, String reason, Kind kind) {
-    runtime.meters.ofType(slot.lease().type()).failures().increment();
+    runtime.meters.ofType(slot.lease().type()).onFailure(slot.name(), reason);
     runtime.failures.add(slot.name(), reason, kind == Kind.CANNOT_START);
     runtime.broadcast(new FleetMessage.Failed(slot.name(), reason, kind));
   }

@@ -341,7 +341,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     if (origin == Origin.OTHERS && !hasServed) {
       hasServed = true;
     }
-    long startNanos = meter.begin(item);
+    long startNanos = meter.begin(name, item);
 
     output.begin(handled + 1);
     isPartlyDone = false;

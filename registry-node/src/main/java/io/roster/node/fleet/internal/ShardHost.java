@@ -97,6 +97,7 @@ final class ShardHost implements ShardNode.Host {
   final ShardDrain drain;
   final Freeze freeze;
   final OnceCalls once;
+  final CallerMeter callerMeter = new CallerMeter(this);
   final PostOffice office = new PostOffice(this);
   final StoredTopics topics = new StoredTopics(this);
   final HeapWatch heap = new HeapWatch();
@@ -140,7 +141,7 @@ final class ShardHost implements ShardNode.Host {
             ? Optional.empty()
             : Optional.of(new MemoryHost(this, options));
     workers = memory.<WorkerStore>map(it -> it.store).orElseGet(setup.database()::orElseThrow);
-    store = new StoreLanes(workers, runtime.part, setup.threads(), this::tickSoon);
+    store = new StoreLanes(workers, runtime.part, setup.threads(), this::tickSoon, runtime.meters);
     names = new NameReports(this);
     running = new RunningWorkers(runtime);
     idLimits = new IdLimits(store);

@@ -8,6 +8,7 @@ import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.internal.metrics.NodeMeters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -71,13 +72,18 @@ final class StoreLanes implements StoreClient {
 
   /** {@code afterReply} runs on the part, after each reply there. */
   StoreLanes(
-      WorkerStore store, Part part, Function<String, Executor> threads, Runnable afterReply) {
+      WorkerStore store,
+      Part part,
+      Function<String, Executor> threads,
+      Runnable afterReply,
+      NodeMeters meters) {
     this.store = store;
     this.part = part;
     this.threads = threads;
     this.afterReply = afterReply;
-    commits = new Lane<>("commit", store::commit, StoreLanes::oneLeasePerShard);
-    loads = new Lane<>("load", store::loadSome, () -> _ -> true);
+    var meter = new StoreMeter(store, meters);
+    commits = new Lane<>("commit", meter::commit, StoreLanes::oneLeasePerShard);
+    loads = new Lane<>("load", meter::loadSome, () -> _ -> true);
     queries = new Lane<>("store", this::query, StoreLanes::onlyOne);
     urgent = new Lane<>("beat", this::query, StoreLanes::onlyOne);
     searches = new Lane<>("search", this::query, StoreLanes::onlyOne);

@@ -1,20 +1,20 @@
 package io.roster.node.internal.metrics;
 
+import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.Signal;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the messages of one worker process and times its calls. Confined to the process. */
 public final class MessageMeter {
 
-  private final NodeMeters.OfType meters;
+  private final TypeMeters meters;
 
   /** When the held calls arrived. Null while there are none, because a node has many workers. */
   private @Nullable IdentityHashMap<Object, Long> heldSinceNanos;
 
-  public MessageMeter(NodeMeters.OfType meters) {
+  public MessageMeter(TypeMeters meters) {
     this.meters = meters;
   }
 
@@ -34,9 +34,9 @@ public final class MessageMeter {
   }
 
   /** Counts a message that is about to be handled, and returns the start time for {@link #end}. */
-  public long begin(Object item) {
+  public long begin(ProcessName worker, Object item) {
     if (item instanceof Signal.Message) {
-      meters.messages().increment();
+      meters.onMessage(worker);
     }
     if (!isCall(item)) {
       return 0;
@@ -48,8 +48,7 @@ public final class MessageMeter {
   /** Records the duration of a call when {@code replies} releases its output. */
   public void end(Object item, long startNanos, Executor replies) {
     if (isCall(item)) {
-      replies.execute(
-          () -> meters.calls().record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS));
+      replies.execute(() -> meters.handled.record(System.nanoTime() - startNanos));
     }
   }
 

@@ -5,18 +5,20 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /** The meters of one node. They record into every registry that is added. Thread-safe. */
 public final class NodeMeters {
 
   public static final String MESSAGES = "roster.worker.messages";
-  public static final String CALL_DURATION = "roster.worker.call.duration";
 
-  /** The upper bounds of the buckets of {@link #CALL_DURATION}. */
+  /** The upper bounds of the buckets of all timers. */
   public static final List<Duration> BUCKETS =
       LongStream.of(
               100,
@@ -38,9 +40,6 @@ public final class NodeMeters {
           .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
           .toList();
 
-  /** The meters of one worker type. */
-  public record OfType(Counter messages, Counter failures, Timer calls) {}
-
   public final CompositeMeterRegistry registry = new CompositeMeterRegistry();
 
   /** The registries that get the meters. Adding one to {@link #registry} would log a warning. */
@@ -51,8 +50,10 @@ public final class NodeMeters {
   public final Counter movesIn;
   public final Counter movesOut;
   public final Counter movesAborted;
+  public final DistributionRecorder storeWrites = new DistributionRecorder();
+  public final DistributionRecorder storeReads = new DistributionRecorder();
 
-  private final Map<String, OfType> types = new ConcurrentHashMap<>();
+  private final Map<String, TypeMeters> types = new ConcurrentHashMap<>();
 
   public NodeMeters(String nodeName) {
     registry.add(outputs);
@@ -69,21 +70,41 @@ public final class NodeMeters {
     return system.extension(NodeMeters.class, () -> new NodeMeters(system.node().name().value()));
   }
 
-  public OfType ofType(String alias) {
-    return types.computeIfAbsent(
-        alias,
-        _ ->
-            new OfType(
-                counter("messages", "Calls and other messages handled by workers", "type", alias),
-                counter("failures", "Failed handlers, processes and starts", "type", alias),
-                Timer.builder(CALL_DURATION)
-                    .description("From taking a call from the mailbox until its state is stored")
-                    .tag("type", alias)
-                    .serviceLevelObjectives(BUCKETS.toArray(Duration[]::new))
-                    .register(registry)));
+  public TypeMeters ofType(String alias) {
+    TypeMeters known = types.get(alias);
+    return known == null ? types.computeIfAbsent(alias, _ -> new TypeMeters(this, alias)) : known;
   }
 
-  private Counter counter(String name, String description, String... tags) {
+  /** The types that this node has registered or called. */
+  public Set<String> types() {
+    return Set.copyOf(types.keySet());
+  }
+
+  /** Returns what has happened since the last slot ended, without the types that did nothing. */
+  public Map<String, TypeUsage> endSlot() {
+    var usage = new HashMap<String, TypeUsage>();
+    types.forEach((alias, meters) -> usage.put(alias, meters.endSlot()));
+    usage.values().removeIf(TypeUsage.NONE::equals);
+    return usage;
+  }
+
+  /** As of the last {@link #endSlot}. */
+  public NotableIds notableIds(String alias, int limit) {
+    TypeMeters meters = types.get(alias);
+    return meters == null ? NotableIds.NONE : meters.notableIds(limit);
+  }
+
+  DistributionRecorder timer(String name, String description, String... tags) {
+    Timer timer =
+        Timer.builder("roster.worker." + name)
+            .description(description)
+            .tags(tags)
+            .serviceLevelObjectives(BUCKETS.toArray(Duration[]::new))
+            .register(registry);
+    return new DistributionRecorder(nanos -> timer.record(nanos, TimeUnit.NANOSECONDS));
+  }
+
+  Counter counter(String name, String description, String... tags) {
     return Counter.builder("roster.worker." + name)
         .description(description)
         .tags(tags)

@@ -55,15 +55,16 @@ export function openNode(name) {
 export function openWorker(name) {
   const path = 'names/' + encodeURIComponent(name);
   const load = async () => {
-    const worker = cluster.workers.get(name);
-    return worker?.state === 'running' ? ask(`nodes/${worker.node}/${path}/process`) : undefined;
+    // The picture may have only a sample of the running workers.
+    const worker = cluster.workers.get(name) ?? (cluster.store.stride > 1 ? { state: 'running', node: (await ask(path)).node } : undefined);
+    return { worker, process: worker?.state === 'running' ? await ask(`nodes/${worker.node}/${path}/process`) : undefined };
   };
-  open('Worker', name, load, process => {
-    const worker = cluster.workers.get(name), isRunning = worker?.state === 'running';
-    if (!worker) return { facts: [['State', cluster.store.stride > 1 ? 'idle, stopped, or no longer in the sample' : 'idle or stopped']] };
+  open('Worker', name, load, ({ worker: found, process } = {}) => {
+    const worker = cluster.workers.get(name) ?? found, isRunning = worker?.state === 'running';
+    if (!worker) return { facts: [['State', 'idle or stopped']] };
     const facts = [
       ['State', WORKER_STATES[worker.state][0]],
-      ['Type', worker.type], [isRunning ? 'Runs on' : 'Belongs on', worker.node || 'no node can run it'],
+      worker.type && ['Type', worker.type], [isRunning ? 'Runs on' : 'Belongs on', worker.node || 'no node can run it'],
       ...process ? [['Mailbox', count(process.mailbox, 'message')], ['Process', process.pid]] : [],
     ];
     const consequence = 'Its process exits at once, and calls in progress fail. The worker restarts with its last stored state, unless it is temporary.';

@@ -1,4 +1,4 @@
-import { WORKER_STATES, ask, byId, cluster, element, fill, number, time } from './shared.js';
+import { WORKER_STATES, ask, byId, cluster, element, fill, follow, linked, number, time } from './shared.js';
 import { openWorker } from './details.js';
 
 const ROWS_MAX = 100, NAMES_MAX = 10_000;
@@ -24,6 +24,14 @@ const LISTS = {
   Functions: ['functions', 'function', 'argument', 'result'],
   'Process types': ['process-types', 'type', 'argument'],
   Processes: ['processes?limit=50000', 'pid:process', 'name', 'kind', 'status', 'mailbox', 'handled'],
+};
+
+/** Each tab, and its lists. */
+const TABS = {
+  Workers: ['Workers', STORED, DEAD, 'Kept states', 'Moves'],
+  Cluster: ['Members', 'Links', 'Checks'],
+  Registry: ['Names', 'Conflicts', 'Groups', 'Topics', 'Locks'],
+  Runtime: ['Processes', 'Process types', 'Functions'],
 };
 
 /** Workers follow the picture. Any other list is loaded when it is opened or reloaded. */
@@ -76,7 +84,18 @@ function workers() {
     .sort((a, b) => rank[a.state] - rank[b.state] || (a.name < b.name ? -1 : 1));
 }
 
+function drawTabs() {
+  const current = Object.keys(TABS).find(tab => TABS[tab].includes(list.title));
+  [...byId('groups').children].forEach(tab => Object.assign(tab, { ariaPressed: tab.textContent === current }));
+  fill(byId('views'), current, () => TABS[current].map(title => opener(title === 'Workers' ? 'Active' : title, title)));
+  [...byId('views').children].forEach(view => Object.assign(view, { ariaPressed: view.value === list.title }));
+}
+
+const opener = (text, title) => element('button', { value: title, onclick: () => (title === list.title ? open(title) : follow('list', title)) }, text);
+
 export function drawList() {
+  const title = Object.hasOwn(LISTS, linked('list')) ? linked('list') : 'Workers';
+  if (title !== list.title) open(title);
   const [path, ...specs] = LISTS[list.title], columns = specs.map(spec => spec.split(':')), wanted = byId('filter').value;
   const matches = row => (list.title === STORED ? row.name.startsWith(wanted) : columns.some(([key]) => String(row[key]).includes(wanted)));
   const matching = (path ? list.rows : workers()).filter(row => !wanted || matches(row));
@@ -84,13 +103,13 @@ export function drawList() {
   const total = describeCount(matching.length);
   byId('count').textContent = path ? `${total} · ${list.note}` : total;
   byId('reload').hidden = !path;
-  [...byId('tabs').children].forEach(tab => Object.assign(tab, { ariaPressed: tab.textContent === list.title }));
+  drawTabs();
   fill(byId('table'), [list.title, rows], () => [
     element('tr', {}, ...columns.map(column => element('th', {}, column.at(-1)))),
     ...rows.map(row => element('tr', {}, ...columns.map(([key]) => cell(key, row[key])))),
   ]);
 }
 
-byId('tabs').append(...Object.keys(LISTS).map(title => element('button', { onclick: () => open(title) }, title)));
+byId('groups').append(...Object.entries(TABS).map(([tab, [first]]) => opener(tab, first)));
 byId('reload').onclick = () => open(list.title);
 byId('filter').oninput = () => (list.title === STORED ? open(STORED) : drawList());

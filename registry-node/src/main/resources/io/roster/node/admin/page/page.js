@@ -1,6 +1,8 @@
-import { ask, byId, cluster, element, fill, nodeColour, number, time } from './shared.js';
+import { ask, byId, cluster, element, fill, linkTo, linked, nodeColour, number, time } from './shared.js';
 import { drawRing } from './ring.js';
 import { drawHistory } from './history.js';
+import { drawTypes } from './types.js';
+import { drawResources } from './resources.js';
 import { drawDetails } from './details.js';
 import { drawList } from './lists.js';
 
@@ -10,10 +12,10 @@ let incarnation = 0, version = 0;
 
 // The links of `roster page` end with #token=…, which browsers do not send. Remove it from the address bar.
 function takeToken() {
-  const given = new URLSearchParams(location.hash.slice(1)).get('token');
+  const given = linked('token');
   if (given === null) return;
   sessionStorage.setItem('token', given);
-  history.replaceState(null, '', location.pathname);
+  history.replaceState(null, '', linkTo('token', null));
 }
 
 function apply(update) {
@@ -21,7 +23,7 @@ function apply(update) {
   ({ incarnation } = update);
   ({ version } = update.changes);
   const isRecounted = JSON.stringify(update.store.runningOn) !== JSON.stringify(cluster.store.runningOn);
-  Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store });
+  Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store, types: update.types ?? [] });
   if (isRecounted || changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
   // The history stays, because a node that has restarted has none.
   if (complete) [cluster.nodes, cluster.workers].forEach(table => table.clear());
@@ -79,8 +81,10 @@ function draw() {
   byId('viewpoint').textContent = `as seen from ${cluster.node}`;
   byId('clock').textContent = time(cluster.nowMs);
   drawStore();
+  drawTypes();
   drawRing();
   drawHistory();
+  drawResources();
   drawEvents();
   drawList();
   drawDetails();
@@ -121,7 +125,16 @@ byId('token').addEventListener('submit', event => {
   event.preventDefault();
   sessionStorage.setItem('token', event.target.querySelector('input').value);
 });
-addEventListener('hashchange', takeToken);
+for (const button of byId('span').children) {
+  button.onclick = () => {
+    [...byId('span').children].forEach(other => { other.ariaPressed = other === button; });
+    draw();
+  };
+}
+addEventListener('hashchange', () => {
+  takeToken();
+  draw();
+});
 addEventListener('resize', draw);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
 takeToken();

@@ -3,9 +3,14 @@ package io.roster.node.admin.picture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.AdminFrame.Load;
+import io.roster.node.admin.picture.UsageFrame.Resources;
+import io.roster.node.admin.picture.UsageFrame.Usage;
+import io.roster.node.internal.metrics.Distribution;
 import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.node.internal.metrics.TypeUsage;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,8 +25,38 @@ class LoadHistoryTest {
 
     assertThat(history.points(20_100)).isEmpty();
     assertThat(history.points(21_000).values())
-        .containsExactly(
-            new LoadHistory.Point(20_000, Map.of("a", 49.0, "b", 1.0), 0.051, 175.0, 2, 4, 14, 5));
+        .singleElement()
+        .extracting("atMs", "messages", "moves", "restarts", "mailbox", "mailboxMax")
+        .containsExactly(20_000L, Map.of("a", 49.0, "b", 1.0), 2L, 4L, 14L, 5L);
+  }
+
+  @Test
+  void no_percentile_exceeds_the_slowest_call() {
+    var nanos = Distribution.of(1_000_000, 50).plus(Distribution.of(4_200_000_000L, 50));
+    var cart = new TypeUsage(100, 0, 3, nanos, nanos, Distribution.EMPTY);
+    var resources = new Resources(1, 2, 3, 4);
+    history.add(
+        "a", new Usage(9, resources, nanos, Distribution.EMPTY, Map.of("cart", cart)), 20_000);
+    history.add("a", load(9, 100, NodeMeters.BUCKETS.size()), 20_000);
+
+    var point = history.points(21_000).values().iterator().next();
+
+    assertThat(point.p99()).isBetween(4_000.0, 4_200.0);
+    assertThat(point.callerMs()).isEqualTo(new Percentiles(1, 4_196, 4_200));
+    assertThat(point.storeWriteMs()).isEqualTo(point.callerMs());
+    assertThat(point.storeReadMs()).isNull();
+    assertThat(List.of(point.calls(), point.failedCalls())).containsExactly(100L, 3L);
+    assertThat(point.resources()).isEqualTo(Map.of("a", resources));
+  }
+
+  @Test
+  void the_calls_of_a_node_without_usages_count_with_the_start_of_their_bucket() {
+    history.add("old", load(9, 100, 10), 20_000);
+
+    assertThat(history.points(21_000).values())
+        .map(LoadHistory.Point::p99)
+        .singleElement()
+        .satisfies(p99 -> assertThat(p99).isBetween(80.0, 100.0));
   }
 
   @Test

@@ -1,0 +1,53 @@
+package io.roster.node.admin.picture;
+
+import com.google.protobuf.ByteString;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.codec.TypeCodec;
+import io.roster.node.internal.metrics.Distribution;
+import io.roster.node.internal.metrics.TypeUsage;
+import java.util.Map;
+
+/**
+ * Shares its feature with {@link AdminFrame}, which is public and so cannot gain a variant. A node
+ * that does not know it drops it.
+ */
+sealed interface UsageFrame {
+
+  TypeCodec CODEC = MessageTypes.standard().codecOf(UsageFrame.class);
+
+  /**
+   * What one node measured in one slot of the history. It precedes the slot's {@code Load}.
+   *
+   * @param types without those that did nothing
+   */
+  record Usage(
+      long slot,
+      Resources resources,
+      Distribution storeWrites,
+      Distribution storeReads,
+      Map<String, TypeUsage> types)
+      implements UsageFrame {
+
+    TypeUsage allTypes() {
+      return types.values().stream().reduce(TypeUsage.NONE, TypeUsage::plus);
+    }
+  }
+
+  /**
+   * The JVM of a node. The components are JSON keys.
+   *
+   * @param heapBytes includes garbage
+   * @param cpuPercent of all its {@code cores}
+   */
+  record Resources(long heapBytes, long heapBytesMax, int cpuPercent, int cores) {}
+
+  static Usage decode(ByteString bytes) throws CodecException {
+    return (Usage)
+        CODEC.decode(
+            bytes,
+            _ -> {
+              throw new IllegalStateException("invariant: admin frames have no reply handles");
+            });
+  }
+}

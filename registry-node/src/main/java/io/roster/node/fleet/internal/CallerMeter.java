@@ -1,0 +1,79 @@
+package io.roster.node.fleet.internal;
+
+import com.google.common.base.Ascii;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
+import io.roster.net.internal.mail.OnceCall;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.internal.metrics.TypeMeters;
+import io.roster.node.internal.text.Words;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Measures the calls to workers that this node and its clients make. Thread-safe. */
+record CallerMeter(ShardHost host) {
+
+  private static final int ERROR_CHARS_MAX = 1_000;
+
+  /** The reply to a client may be {@link Encoded}. */
+  void onEnded(Parcels.Address to, long nanos, CallResult<?> result) {
+    String type = typeOf(to);
+    if (type == null) {
+      return;
+    }
+    TypeMeters meters = host.runtime.meters.ofType(type);
+    meters.calls.record(nanos);
+    if (hasFailed(result)) {
+      meters.onFailedCall(
+          to.worker(), () -> Ascii.truncate(describe(result, nanos), ERROR_CHARS_MAX, "..."));
+    }
+  }
+
+  /** A client can name any type, which must not create meters. */
+  private @Nullable String typeOf(Parcels.Address to) {
+    if (!to.shard().isDeclared()) {
+      return to.shard().name();
+    }
+    return host.runtime.types.containsKey(to.type())
+        ? to.type()
+        : host.node.directory.find(to.shard()).map(Header::type).orElse(null);
+  }
+
+  /** A type that applies calls once reports a failure as a reply. */
+  private static boolean hasFailed(CallResult<?> result) {
+    return switch (result) {
+      case CallResult.Replied<?>(Encoded reply) -> reply.type().equals(OnceCall.Failed.ALIAS);
+      case CallResult.Replied<?> replied -> replied.value() instanceof OnceCall.Failed;
+      case CallResult.Failed<?> _ -> true;
+    };
+  }
+
+  private String describe(CallResult<?> result, long nanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+    return switch (result) {
+      case CallResult.Failed<?>(CallFailure.TimedOut _) -> "timed out after " + millis + " ms";
+      // A client cancels a call when it times out.
+      case CallResult.Failed<?>(CallFailure.Cancelled _) ->
+          "timed out or cancelled after " + millis + " ms";
+      case CallResult.Failed<?>(CallFailure.ServerDown(_, ExitReason reason)) ->
+          WorkerFailures.describe(reason);
+      case CallResult.Failed<?>(CallFailure failure) -> Words.of(failure);
+      case CallResult.Replied<?> replied -> detailOf(replied.value());
+    };
+  }
+
+  private String detailOf(@Nullable Object reply) {
+    try {
+      Object decoded =
+          reply instanceof Encoded bytes
+              ? host.runtime.ports.messages().types().decodeFromClient(bytes, host.runtime.system)
+              : reply;
+      return decoded instanceof OnceCall.Failed(_, String detail) ? detail : "";
+    } catch (CodecException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}
