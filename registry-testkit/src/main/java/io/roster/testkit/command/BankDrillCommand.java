@@ -20,19 +20,20 @@ import picocli.CommandLine.Mixin;
     })
 public final class BankDrillCommand implements RosterCommand {
   @Mixin private final DrillRunner runner = new DrillRunner();
+  @Mixin private final Ipv6Option ipv6 = new Ipv6Option();
   @Mixin private final FaultArguments arguments = new FaultArguments();
 
   @Override
   public Integer call() throws InterruptedException, IOException {
     var options = arguments.options(BankDrill::possibleFaults);
     BankDrill.requirePossible(options);
-    if (options.needsNetwork()) {
+    if (options.needsNetwork() || ipv6.isOn()) {
       runner.requireNamespaces();
     }
     return runner.run(
         (logs, out) -> {
           runner.progress("seed " + options.seed());
-          var verdict = BankDrill.run(options, logs, runner::progress);
+          var verdict = BankDrill.run(options, ipv6.isOn(), logs, runner::progress);
           out.println(verdict.summary());
           verdict.complaints().forEach(complaint -> out.println("complaint: " + complaint));
           return new DrillRunner.Result(verdict.isPass(), verdict.toJson().toString());

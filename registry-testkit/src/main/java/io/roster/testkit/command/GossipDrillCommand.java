@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 public final class GossipDrillCommand implements RosterCommand {
 
   @Mixin private final DrillRunner runner = new DrillRunner();
+  @Mixin private final Ipv6Option ipv6 = new Ipv6Option();
 
   @Option(
       names = "--nodes",
@@ -76,7 +77,7 @@ public final class GossipDrillCommand implements RosterCommand {
     runner.requireNamespaces();
     return runner.run(
         (logs, out) -> {
-          var verdict = GossipDrill.run(options, logs, runner::progress);
+          var verdict = GossipDrill.run(options, ipv6.isOn(), logs, runner::progress);
           print(verdict, out);
           return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
         });

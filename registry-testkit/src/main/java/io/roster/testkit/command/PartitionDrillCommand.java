@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
 public final class PartitionDrillCommand implements RosterCommand {
 
   @Mixin private final DrillRunner runner = new DrillRunner();
+  @Mixin private final Ipv6Option ipv6 = new Ipv6Option();
 
   @Option(
       names = "--nodes",
@@ -108,7 +109,8 @@ public final class PartitionDrillCommand implements RosterCommand {
       throws IOException, InterruptedException {
     var history = new History(Ticker.SYSTEM);
     PartitionVerdict verdict;
-    try (var cluster = AgentDrillCluster.start(new NetnsHosts(nodes, logs), nodes, history)) {
+    try (var cluster =
+        AgentDrillCluster.start(new NetnsHosts(nodes, logs, ipv6.isOn()), nodes, history)) {
       var traffic = new DrillTraffic(cluster, options.split(), runner::progress);
       verdict = new PartitionDrill(options, cluster, history, runner::progress).run(traffic);
     }

@@ -22,18 +22,19 @@ import picocli.CommandLine.Mixin;
 public final class WorkerDrillCommand implements RosterCommand {
 
   @Mixin private final DrillRunner runner = new DrillRunner();
+  @Mixin private final Ipv6Option ipv6 = new Ipv6Option();
   @Mixin private final FaultArguments arguments = new FaultArguments();
 
   @Override
   public Integer call() throws InterruptedException, IOException {
     var options = arguments.options(StoreChoice::possibleFaults);
-    if (options.needsNetwork()) {
+    if (options.needsNetwork() || ipv6.isOn()) {
       runner.requireNamespaces();
     }
     return runner.run(
         (logs, out) -> {
           runner.progress("seed " + options.seed());
-          var verdict = WorkerDrill.run(options, logs, runner::progress);
+          var verdict = WorkerDrill.run(options, ipv6.isOn(), logs, runner::progress);
           out.print(verdict.table().text());
           out.println(verdict.summary());
           verdict.complaints().forEach(complaint -> out.println("complaint: " + complaint));

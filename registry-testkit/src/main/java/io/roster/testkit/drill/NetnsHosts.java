@@ -1,5 +1,6 @@
 package io.roster.testkit.drill;
 
+import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
@@ -23,11 +24,16 @@ public class NetnsHosts implements DrillHosts {
 
   /** Throws {@link IllegalStateException} if namespaces are unavailable. */
   public NetnsHosts(int size, Path logs) {
+    this(size, logs, false);
+  }
+
+  /** With {@code isIpv6}, the hosts have only IPv6. */
+  public NetnsHosts(int size, Path logs, boolean isIpv6) {
     jvms = JvmCluster.open(logs, ReadyLine::is);
     try {
       secret = SecretFile.create(logs, "secret").path();
       clientSecret = SecretFile.create(logs, "client-secret").path();
-      network = NetnsNetwork.open(size);
+      network = NetnsNetwork.open(size, isIpv6);
     } catch (RuntimeException e) {
       jvms.close();
       throw e;
@@ -53,7 +59,8 @@ public class NetnsHosts implements DrillHosts {
 
   @Override
   public JvmNode start(int number, Consumer<String> lines) {
-    var seeds = addresses().stream().map(address -> address + ":" + GOSSIP_PORT).toList();
+    var seeds =
+        addresses().stream().map(address -> new HostPort(address, GOSSIP_PORT).toString()).toList();
     var arguments =
         List.of(
             "--bind=" + network.address(number),

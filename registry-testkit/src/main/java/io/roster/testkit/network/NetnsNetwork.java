@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Hosts {@code 10.77.0.1} to {@code 10.77.0.N} on one bridge. Traffic can be dropped between any
- * two, in either direction. Needs root or a user namespace. Not thread-safe.
+ * Hosts {@code 10.77.0.1} to {@code 10.77.0.N} on one bridge, or {@code fd77::1} and so on without
+ * any IPv4. Traffic can be dropped between any two, in either direction. Needs root or a user
+ * namespace. Not thread-safe.
  *
  * <p>All rules are in the bridge's own namespace, so every cut is atomic and the machine's firewall
  * does not apply. Namespaces are unnamed and cannot collide. A small process holds each one, and
@@ -29,8 +30,10 @@ public final class NetnsNetwork implements AutoCloseable {
   private final ChildProcesses holders;
   private final long bridge;
   private final List<Long> hosts;
+  private final boolean isIpv6;
 
-  private NetnsNetwork(ChildProcesses holders, long bridge, List<Long> hosts) {
+  private NetnsNetwork(ChildProcesses holders, long bridge, List<Long> hosts, boolean isIpv6) {
+    this.isIpv6 = isIpv6;
     this.holders = holders;
     this.bridge = bridge;
     this.hosts = hosts;
@@ -38,6 +41,11 @@ public final class NetnsNetwork implements AutoCloseable {
 
   /** Throws {@link IllegalStateException}, with instructions, if namespaces are unavailable. */
   public static NetnsNetwork open(int hosts) {
+    return open(hosts, false);
+  }
+
+  /** With {@code isIpv6}, the hosts have no IPv4 address, not even 127.0.0.1. */
+  public static NetnsNetwork open(int hosts, boolean isIpv6) {
     if (hosts < 1 || hosts > HOSTS_MAX) {
       throw new IllegalArgumentException(
           "expected 1 to %d hosts, got: %d".formatted(HOSTS_MAX, hosts));
@@ -49,7 +57,7 @@ public final class NetnsNetwork implements AutoCloseable {
             });
     var holders = ChildProcesses.open();
     try {
-      return build(holders, hosts);
+      return build(holders, hosts, isIpv6);
     } catch (IOException e) {
       holders.close();
       throw new UncheckedIOException("cannot create network namespaces: " + e.getMessage(), e);
@@ -59,7 +67,8 @@ public final class NetnsNetwork implements AutoCloseable {
     }
   }
 
-  private static NetnsNetwork build(ChildProcesses holders, int count) throws IOException {
+  private static NetnsNetwork build(ChildProcesses holders, int count, boolean isIpv6)
+      throws IOException {
     var bridge = hold(holders, NetnsSupport.unshareFirst());
     var unshare = new ArrayList<>(NetnsSupport.enter(bridge));
     unshare.addAll(List.of(NetnsSupport.tool("unshare"), "--net", "--"));
@@ -67,7 +76,7 @@ public final class NetnsNetwork implements AutoCloseable {
     for (int host = 1; host <= count; host++) {
       hosts.add(hold(holders, unshare));
     }
-    var network = new NetnsNetwork(holders, bridge, List.copyOf(hosts));
+    var network = new NetnsNetwork(holders, bridge, List.copyOf(hosts), isIpv6);
     network.wire();
     network.cut(List.of());
     return network;
@@ -90,7 +99,7 @@ public final class NetnsNetwork implements AutoCloseable {
   }
 
   private void wire() throws IOException {
-    var ip = new StringBuilder("link add br0 type bridge\nlink set br0 up\n");
+    var ip = new StringBuilder("link add br0 type bridge mcast_snooping 0\nlink set br0 up\n");
     for (int host = 1; host <= hosts.size(); host++) {
       ip.append(
           """
@@ -101,11 +110,19 @@ public final class NetnsNetwork implements AutoCloseable {
     }
     run(place(bridge), List.of(NetnsSupport.tool("ip"), "-batch", "-"), ip.toString());
     for (int host = 1; host <= hosts.size(); host++) {
-      run(
-          place(host),
-          List.of(NetnsSupport.tool("ip"), "-batch", "-"),
-          "addr add %s/24 dev e0\nlink set e0 up\nlink set lo up\n".formatted(address(host)));
+      ip(host, "link set e0 up\nlink set lo up");
+      // Without nodad, the address could not be bound for the first seconds.
+      var commands =
+          isIpv6
+              ? "addr add %s/64 dev e0 nodad\naddr del 127.0.0.1/8 dev lo"
+              : "addr add %s/24 dev e0";
+      ip(host, commands.formatted(address(host)));
     }
+  }
+
+  /** Runs commands of {@code ip} on a host, one per line. */
+  void ip(int host, String commands) {
+    run(place(host), List.of(NetnsSupport.tool("ip"), "-batch", "-"), commands + "\n");
   }
 
   public int size() {
@@ -113,11 +130,16 @@ public final class NetnsNetwork implements AutoCloseable {
   }
 
   public String address(int host) {
-    return "10.77.0." + checked(host);
+    return (isIpv6 ? "fd77::" : "10.77.0.") + checked(host);
   }
 
   public Place place(int host) {
-    return place(hosts.get(checked(host) - 1).longValue());
+    return place(holder(host));
+  }
+
+  /** The process ID that identifies the host's namespace. */
+  long holder(int host) {
+    return hosts.get(checked(host) - 1);
   }
 
   /** Drops all traffic in these directions. Replaces the previous cut. */
@@ -130,7 +152,8 @@ public final class NetnsNetwork implements AutoCloseable {
     drop(
         directions,
         List.of(
-            "ip protocol tcp tcp dport " + port + " ", "ip protocol tcp tcp sport " + port + " "));
+            "meta l4proto tcp tcp dport " + port + " ",
+            "meta l4proto tcp tcp sport " + port + " "));
   }
 
   private void drop(Collection<Direction> directions, List<String> packets) {
@@ -197,7 +220,7 @@ public final class NetnsNetwork implements AutoCloseable {
     return new Place(NetnsSupport.enter(holder));
   }
 
-  private static void run(Place place, List<String> command, String input) {
+  static void run(Place place, List<String> command, String input) {
     try {
       var builder = new ProcessBuilder(place.command(command));
       builder.redirectErrorStream(true);

@@ -52,8 +52,15 @@ public final class GossipDrill {
    */
   public static GossipVerdict run(GossipDrillOptions options, Path logs, Consumer<String> progress)
       throws IOException, InterruptedException {
+    return run(options, false, logs, progress);
+  }
+
+  /** With {@code isIpv6}, the namespaces have only IPv6. */
+  public static GossipVerdict run(
+      GossipDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
+      throws IOException, InterruptedException {
     progress.accept("starting %d nodes".formatted(options.nodes()));
-    try (var hosts = new NetnsHosts(options.nodes(), logs)) {
+    try (var hosts = new NetnsHosts(options.nodes(), logs, isIpv6)) {
       return new GossipDrill(options, hosts, progress).rounds();
     }
   }

@@ -62,11 +62,18 @@ public final class BankDrill {
    */
   public static BankVerdict run(WorkerDrillOptions options, Path logs, Consumer<String> progress)
       throws InterruptedException {
+    return run(options, false, logs, progress);
+  }
+
+  /** With {@code isIpv6}, the nodes run in network namespaces that have only IPv6. */
+  public static BankVerdict run(
+      WorkerDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
+      throws InterruptedException {
     var contents = new WorkerCluster.Contents(List.of(), true);
     return BankChecker.check(
         DrillStage.run(
             options,
-            logs,
+            new DrillStage.Site(logs, isIpv6),
             contents,
             progress,
             stage -> new BankDrill(options, stage, progress).run()));

@@ -22,6 +22,9 @@ final class DrillStage {
   private final Nemesis nemesis;
   private int faults;
 
+  /** Where a drill runs. With {@code isIpv6}, always in namespaces, which have only IPv6. */
+  record Site(Path logs, boolean isIpv6) {}
+
   /** A drill, from the start of the nodes to its result. */
   @FunctionalInterface
   interface Play<T> {
@@ -55,17 +58,17 @@ final class DrillStage {
   /** Starts the nodes, runs the drill, and stops everything. */
   static <T> T run(
       WorkerDrillOptions options,
-      Path logs,
+      Site site,
       WorkerCluster.Contents contents,
       Consumer<String> progress,
       Play<T> play)
       throws InterruptedException {
     Optional<NetnsNetwork> network =
-        options.needsNetwork()
-            ? Optional.of(NetnsNetwork.open(options.clientHosts().getLast()))
+        options.needsNetwork() || site.isIpv6()
+            ? Optional.of(NetnsNetwork.open(options.clientHosts().getLast(), site.isIpv6()))
             : Optional.empty();
-    try (var database = DrillDatabase.open(options, network, logs);
-        var cluster = new WorkerCluster(logs, contents, network, database.url())) {
+    try (var database = DrillDatabase.open(options, network, site.logs());
+        var cluster = new WorkerCluster(site.logs(), contents, network, database.url())) {
       var stage = new DrillStage(options, cluster, database, progress);
       stage.startNodes();
       return play.run(stage);

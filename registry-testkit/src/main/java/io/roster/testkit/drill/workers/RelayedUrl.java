@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.workers;
 
+import com.google.common.net.HostAndPort;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -43,6 +44,6 @@ final class RelayedUrl {
   }
 
   String through(String relay) {
-    return "jdbc:postgresql://%s:%d%s".formatted(relay, port, rest);
+    return "jdbc:postgresql://" + HostAndPort.fromParts(relay, port) + rest;
   }
 }

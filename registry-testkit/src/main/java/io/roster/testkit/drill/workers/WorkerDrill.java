@@ -40,11 +40,18 @@ public final class WorkerDrill {
    */
   public static WorkerVerdict run(WorkerDrillOptions options, Path logs, Consumer<String> progress)
       throws InterruptedException {
+    return run(options, false, logs, progress);
+  }
+
+  /** With {@code isIpv6}, the nodes run in network namespaces that have only IPv6. */
+  public static WorkerVerdict run(
+      WorkerDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
+      throws InterruptedException {
     var contents = new WorkerCluster.Contents(JournalModule.names(JOURNALS), false);
     return WorkerChecker.check(
         DrillStage.run(
             options,
-            logs,
+            new DrillStage.Site(logs, isIpv6),
             contents,
             progress,
             stage -> new WorkerDrill(options, stage, progress).run()));

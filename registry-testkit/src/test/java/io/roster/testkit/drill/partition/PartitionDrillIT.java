@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Requires(Requirement.NETNS)
 @Timeout(600)
@@ -30,9 +32,11 @@ class PartitionDrillIT {
   @TempDir Path logs;
   private final History history = new History(Ticker.SYSTEM);
 
-  @Test
-  void after_a_split_every_name_has_one_owner_and_every_loser_is_notified() throws Exception {
-    var verdict = drill(NetnsNetwork::heal);
+  @ParameterizedTest(name = "IPv6: {0}")
+  @ValueSource(booleans = {false, true})
+  void after_a_split_every_name_has_one_owner_and_every_loser_is_notified(boolean isIpv6)
+      throws Exception {
+    var verdict = drill(isIpv6, NetnsNetwork::heal);
 
     assertThat(verdict.complaints()).isEmpty();
     assertThat(verdict.conflicts()).isGreaterThanOrEqualTo(10);
@@ -47,7 +51,7 @@ class PartitionDrillIT {
   @Test
   void the_drill_fails_if_links_stay_blocked() throws Exception {
     var verdict =
-        drill(network -> network.cutPort(NetnsNetwork.directions(SPLIT.sides()), LINK_PORT));
+        drill(false, network -> network.cutPort(NetnsNetwork.directions(SPLIT.sides()), LINK_PORT));
 
     assertThat(verdict.isPass()).isFalse();
     assertThat(verdict.replicasEqual()).isFalse();
@@ -74,9 +78,10 @@ class PartitionDrillIT {
     }
   }
 
-  private PartitionVerdict drill(Consumer<NetnsNetwork> healing) throws InterruptedException {
+  private PartitionVerdict drill(boolean isIpv6, Consumer<NetnsNetwork> healing)
+      throws InterruptedException {
     var hosts =
-        new NetnsHosts(3, logs) {
+        new NetnsHosts(3, logs, isIpv6) {
           @Override
           public void heal() {
             healing.accept(network());
