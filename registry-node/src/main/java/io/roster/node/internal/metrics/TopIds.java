@@ -23,11 +23,13 @@ final class TopIds {
    * Sample and hold: an event admits its worker with some probability, and all later events of that
    * worker are counted. So a count is never too high, and a frequent worker is soon admitted. The
    * probability is one at the start of a slot and falls with the admissions, which spreads them
-   * over a slot with any number of events. Each slot ends by dropping all but the highest rates.
+   * over a slot with any number of events. Each slot ends by dropping all but the highest counts
+   * and rates.
    */
 
   static final int KEPT_MAX = 256;
   static final int ADMISSIONS_MAX = 256;
+  private static final int KEPT_BY_COUNT = 64;
   private static final int CERTAIN_ADMISSIONS = 128;
   private static final int ADMISSIONS_PER_HALVING = 8;
   private static final int STEPS = 30;
@@ -112,8 +114,10 @@ final class TopIds {
     // The first event of a new tally may be on its way.
     held.values().removeIf(tally -> tally.total == 0 && tally.ageSlots > 1);
     held.entrySet().stream()
+        .sorted(Comparator.comparingLong(entry -> -entry.getValue().total))
+        .skip(KEPT_BY_COUNT)
         .sorted(Comparator.comparingDouble(entry -> -entry.getValue().rate()))
-        .skip(KEPT_MAX)
+        .skip(KEPT_MAX - KEPT_BY_COUNT)
         .forEach(entry -> held.remove(entry.getKey()));
     admissions.set(0);
   }

@@ -57,7 +57,7 @@ export function openWorker(name) {
   const load = async () => {
     // The picture may have only a sample of the running workers.
     const worker = cluster.workers.get(name) ?? (cluster.store.stride > 1 ? { state: 'running', node: (await ask(path)).node } : undefined);
-    return { worker, process: worker?.state === 'running' ? await ask(`nodes/${worker.node}/${path}/process`) : undefined };
+    return { worker, process: worker?.state === 'running' ? await ask(`nodes/${worker.node}/${path}/process`).catch(() => undefined) : undefined };
   };
   open('Worker', name, load, ({ worker: found, process } = {}) => {
     const worker = cluster.workers.get(name) ?? found, isRunning = worker?.state === 'running';

@@ -49,6 +49,25 @@ class TopIdsTest {
   }
 
   @Test
+  void a_burst_of_single_events_does_not_displace_the_id_with_the_most() {
+    for (int slot = 0; slot < 20; slot++) {
+      if (slot % 4 == 0) {
+        ids.add(HOT);
+      }
+      ids.endSlot();
+    }
+
+    for (int i = 0; i < 400; i++) {
+      ids.add(new ProcessName("cart/" + i));
+      if (i % 100 == 99) {
+        ids.endSlot();
+      }
+    }
+
+    assertThat(ids.top(1)).map(TopIds.Counted::worker).containsExactly(HOT);
+  }
+
+  @Test
   void measuring_a_call_allocates_nothing() {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     var durations = new DistributionRecorder();
