@@ -60,7 +60,7 @@ final class PemFiles {
 
   /** All certificates in {@code file}, in order; at least one. The file may also be in DER. */
   static List<X509Certificate> certificates(Path file) throws IOException {
-    byte[] bytes = UserText.bytes(file, FILE_BYTES_MAX);
+    byte[] bytes = read(file);
     var blocks = PemBlock.all(bytes);
     var encoded =
         blocks.stream()
@@ -116,7 +116,7 @@ final class PemFiles {
   }
 
   private static PemBlock keyBlock(Path file) throws IOException {
-    byte[] bytes = UserText.bytes(file, FILE_BYTES_MAX);
+    byte[] bytes = read(file);
     var keys =
         PemBlock.all(bytes).stream().filter(block -> KEY_LABELS.contains(block.label())).toList();
     String found =
@@ -199,5 +199,13 @@ final class PemFiles {
     signature.initVerify(owner);
     signature.update(probe);
     return signature.verify(signed);
+  }
+
+  /** An {@link IOException} makes a running node try again, although the file has not changed. */
+  private static byte[] read(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a folder");
+    }
+    return UserText.bytes(file, FILE_BYTES_MAX);
   }
 }
