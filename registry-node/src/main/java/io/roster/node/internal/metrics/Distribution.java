@@ -75,7 +75,7 @@ public record Distribution(Map<Integer, Long> counts, long max) {
     return new Distribution(sum, Math.max(max, other.max));
   }
 
-  /** Lies in the bucket of the exact quantile, and never above {@link #max}. Zero if empty. */
+  /** Returns an estimate from the bucket of the quantile, at most {@link #max}; zero if empty. */
   public long quantile(double share) {
     long rank = (long) Math.ceil(share * count());
     for (var entry : counts.entrySet()) {
