@@ -247,6 +247,8 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
    * @throws IllegalStateException if the stop is refused
    */
   void stop(Kind kind) {
+    // After a purge, an import inserts the id. It would find the old row, which would then go.
+    Duration patience = kind == Kind.PURGE ? STOP_TIMEOUT : STOP_WAIT;
     long startNanos = System.nanoTime();
     while (true) {
       Request request = Request.of(system()).expiringAfter(STOP_TIMEOUT);
@@ -256,7 +258,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
       var done = new CompletableFuture<Outcome>();
       request.whenDone(done::complete);
       host.parcels.call(to, kind, request, Parcels.NO_BODY);
-      Duration rest = isOwn ? Duration.ZERO : STOP_WAIT.minusNanos(System.nanoTime() - startNanos);
+      Duration rest = isOwn ? Duration.ZERO : patience.minusNanos(System.nanoTime() - startNanos);
       Outcome outcome = Waits.await(done, rest, new Outcome.Replied(null));
       if (!(outcome instanceof Outcome.Refused(SendResult.ConnectionLost _))) {
         if (CallResult.of(outcome) instanceof CallResult.Failed<?>(CallFailure failure)) {
