@@ -80,23 +80,35 @@ public final class Fuzz<T> {
 
   void run(Duration timeout) {
     var all = new FutureTask<>(this::runAll, null);
-    Thread.ofPlatform().daemon().name("fuzz").start(all);
+    var thread = Thread.ofPlatform().daemon().name("fuzz").start(all);
     long before = -1;
+    long cpuBefore = 0;
     while (true) {
       try {
         all.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (TimeoutException e) {
-        if (number == before) {
+        long cpu = THREADS.getThreadCpuTime(thread.threadId());
+        if (number != before) {
+          before = number;
+          cpuBefore = cpu;
+        } else if (isWaiting(thread) || cpu - cpuBefore >= timeout.toNanos() / 2) {
           throw fault(inputs.input(number), "does not return", e);
         }
-        before = number;
       } catch (ExecutionException e) {
         throw e.getCause() instanceof AssertionError fault ? fault : new AssertionError(e);
       } catch (InterruptedException e) {
         throw new AssertionError("interrupted at input " + number + " of seed " + SEED, e);
       }
     }
+  }
+
+  /** A thread that only lacks a processor, for example at a low priority, is runnable. */
+  private static boolean isWaiting(Thread thread) {
+    return switch (thread.getState()) {
+      case BLOCKED, WAITING, TIMED_WAITING -> true;
+      case NEW, RUNNABLE, TERMINATED -> false;
+    };
   }
 
   private void runAll() {

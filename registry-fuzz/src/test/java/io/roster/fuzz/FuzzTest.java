@@ -86,4 +86,21 @@ class FuzzTest {
         .hasMessageContaining("does not return");
     never.countDown();
   }
+
+  @Test
+  void a_decoder_that_loops_is_a_fault() {
+    var never = new CountDownLatch(1);
+    Fuzz.Decoder<Boolean> decoder =
+        input -> {
+          while (never.getCount() > 0) {
+            Thread.onSpinWait();
+          }
+          return true;
+        };
+
+    assertThatThrownBy(() -> new Fuzz<>(FRAME, decoder, null, List.of()).run(Duration.ofMillis(50)))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("does not return");
+    never.countDown();
+  }
 }
