@@ -92,7 +92,13 @@ class HazelcastRecordStoreIT {
 
   /** Retries after store failures, as a worker does. */
   private static RecordAnswer retry(HazelcastArbiter arbiter, RecordOperation operation) {
+    return retry(arbiter, operation, Duration.ofMillis(100));
+  }
+
+  private static RecordAnswer retry(
+      HazelcastArbiter arbiter, RecordOperation operation, Duration firstAfter) {
     return await()
+        .pollDelay(firstAfter)
         .atMost(TIMEOUT)
         .until(
             () -> ask(arbiter, operation),
@@ -245,8 +251,14 @@ class HazelcastRecordStoreIT {
 
   @Test
   void a_member_failure_loses_no_record() {
-    var opened = names(200).stream().map(name -> open(arbiters.get(0), name)).toList();
-    opened.forEach(record -> retry(arbiters.get(0), write(record, "a")));
+    var opened = new ArrayList<WorkerRecord>();
+    for (var name : names(200)) {
+      var open = new Open(name, 1, true, Optional.empty(), 0, epoch(1));
+      var record = ((RecordAnswer.Opened) retry(arbiters.get(0), open, Duration.ZERO)).record();
+      retry(arbiters.get(0), write(record, "a"), Duration.ZERO);
+      opened.add(record);
+    }
+    awaitPartitions(3);
 
     arbiters.get(2).failMember();
 

@@ -1,8 +1,8 @@
 package io.roster.testkit.drill.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.roster.core.time.Ticker;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.Split;
 import io.roster.testkit.network.NetnsNetwork;
@@ -11,13 +11,12 @@ import io.roster.testkit.requirement.Requires;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Requires(Requirement.NETNS)
 @Timeout(600)
@@ -30,13 +29,16 @@ class PartitionDrillIT {
       new PartitionOptions(SPLIT, 40, Duration.ofSeconds(6));
 
   @TempDir Path logs;
-  private final History history = new History(Ticker.SYSTEM);
 
-  @ParameterizedTest(name = "IPv6: {0}")
-  @ValueSource(booleans = {false, true})
-  void after_a_split_every_name_has_one_owner_and_every_loser_is_notified(boolean isIpv6)
-      throws Exception {
-    var verdict = drill(isIpv6, NetnsNetwork::heal);
+  /** From then on, the drill's clock runs ten times as fast. That of the nodes does not. */
+  private volatile OptionalLong hurriedSince = OptionalLong.empty();
+
+  private final History history = new History(this::nowNanos);
+
+  /** Uses IPv6. {@code ContainerClusterIT} runs the same drill with IPv4. */
+  @Test
+  void after_a_split_every_name_has_one_owner_and_every_loser_is_notified() throws Exception {
+    var verdict = drill(true, NetnsNetwork::heal);
 
     assertThat(verdict.complaints()).isEmpty();
     assertThat(verdict.conflicts()).isGreaterThanOrEqualTo(10);
@@ -51,7 +53,13 @@ class PartitionDrillIT {
   @Test
   void the_drill_fails_if_links_stay_blocked() throws Exception {
     var verdict =
-        drill(false, network -> network.cutPort(NetnsNetwork.directions(SPLIT.sides()), LINK_PORT));
+        drill(
+            false,
+            network -> {
+              network.cutPort(NetnsNetwork.directions(SPLIT.sides()), LINK_PORT);
+              await().atMost(Duration.ofMinutes(2)).until(this::seenAgain);
+              hurriedSince = OptionalLong.of(System.nanoTime());
+            });
 
     assertThat(verdict.isPass()).isFalse();
     assertThat(verdict.replicasEqual()).isFalse();
@@ -90,6 +98,12 @@ class PartitionDrillIT {
     try (var cluster = AgentDrillCluster.start(hosts, 3, history)) {
       return new PartitionDrill(SHORT, cluster, history, System.err::println).run();
     }
+  }
+
+  private long nowNanos() {
+    var since = hurriedSince;
+    long now = System.nanoTime();
+    return now + 9 * (now - since.orElse(now));
   }
 
   private boolean seenAgain() {
