@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.node.cli.Main;
 import io.roster.node.cli.RosterCommand;
+import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
@@ -97,6 +98,7 @@ class StoreCommandIT {
     arguments.addAll(List.of("--logs=" + logs, "--quick", "--json"));
     arguments.add("--jvm-option=-XX:TieredStopAtLevel=1");
     arguments.add("--jvm-option=-XX:-AlwaysPreTouch");
+    JvmLaunch.classCache().forEach(option -> arguments.add("--jvm-option=" + option));
 
     assertThat(run(arguments)).as(err::toString).isEqualTo(RosterCommand.OK);
 

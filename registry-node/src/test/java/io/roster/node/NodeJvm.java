@@ -48,10 +48,16 @@ final class NodeJvm implements AutoCloseable {
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.startsWith("--"))
         .forEach(command::add);
-    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
+    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     // A test can put service files into the folder.
-    command.add(System.getProperty("java.class.path") + File.pathSeparator + folder);
-    command.add(main.getName());
+    String classPath = System.getProperty("java.class.path") + File.pathSeparator + folder;
+    // From .ci/class-cache. The class path must begin with the jars of the cache.
+    String cache = System.getProperty("nodes.classCache", "");
+    if (!cache.isEmpty()) {
+      command.addAll(List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off,cds*=off"));
+      classPath = read(Path.of(cache + ".jars")).strip() + File.pathSeparator + classPath;
+    }
+    command.addAll(List.of("-cp", classPath, main.getName()));
     command.addAll(List.of(arguments));
     var out = Files.createTempFile(folder, "jvm", ".out");
     var err = Files.createTempFile(folder, "jvm", ".err");

@@ -1,7 +1,11 @@
 package io.roster.testkit.cluster;
 
 import io.roster.node.cli.Main;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +35,26 @@ public record JvmLaunch(
   public static JvmLaunch node(String name, List<String> arguments) {
     var all = new ArrayList<>(List.of("node", "--json", "--name=" + name));
     all.addAll(arguments);
-    return of(name, Main.class.getName(), all).withSmallJvm(256);
+    return of(name, Main.class.getName(), all).withSmallJvm(256).withJvmOptions(classCache());
+  }
+
+  /**
+   * The options that start a node from the AOT cache in the property {@code nodes.classCache}, if
+   * it is set. {@code .ci/class-cache} creates the cache and the list of its jars, with which the
+   * class path must begin.
+   */
+  public static List<String> classCache() {
+    String cache = System.getProperty("nodes.classCache", "");
+    if (cache.isEmpty()) {
+      return List.of();
+    }
+    try {
+      String jars = Files.readString(Path.of(cache + ".jars")).strip();
+      String classPath = jars + File.pathSeparator + System.getProperty("java.class.path");
+      return List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off,cds*=off", "-cp", classPath);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the list of jars of " + cache, e);
+    }
   }
 
   /** Limits the heap, and uses one GC thread and one compiler because many JVMs share few cores. */

@@ -165,7 +165,9 @@ final class WorkerCluster implements AutoCloseable {
       return List.of("-XX:AOTCacheOutput=" + output);
     }
     String file = System.getProperty("roster.drill.aot");
-    return file == null ? List.of() : List.of("-XX:AOTCache=" + file, "-Xlog:aot=off,cds=off");
+    return file == null
+        ? JvmLaunch.classCache()
+        : List.of("-XX:AOTCache=" + file, "-Xlog:aot=off,cds=off");
   }
 
   private void on(AgentLine line) {
