@@ -99,6 +99,8 @@
     <!-- Two JVMs run the tests of a module. Short runs are faster without the optimizing compiler. -->
     <roster.test.forks>2</roster.test.forks>
     <roster.test.jit>-XX:TieredStopAtLevel=1</roster.test.jit>
+    <!-- The seconds after which Surefire kills a JVM. -->
+    <surefire.timeout>1200</surefire.timeout>
     <!-- The heap limit leaves room for the nodes that some tests start. -->
     <roster.test.flags>-Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml -Xmx1536m -XX:+EnableDynamicAgentLoading -Xshare:auto ${roster.test.jit}</roster.test.flags>
     <!-- Each skipped test writes a line here: see Requires in registry-testkit. -->
@@ -515,7 +517,7 @@
           <configuration>
             <argLine>${roster.jvm.flags} ${roster.test.flags}</argLine>
             <forkCount>${roster.test.forks}</forkCount>
-            <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
                 junit.jupiter.displayname.generator.default = org.junit.jupiter.api.DisplayNameGenerator$ReplaceUnderscores

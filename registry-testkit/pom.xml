@@ -111,6 +111,11 @@
     <profile>
       <!-- Playwright's Node.js has 200 MB, so only the build that runs StatusPageIT downloads it. -->
       <id>slow</id>
+      <activation>
+        <property>
+          <name>env.WITH_PLAYWRIGHT_DRIVER</name>
+        </property>
+      </activation>
       <dependencies>
         <dependency>
           <groupId>com.microsoft.playwright</groupId>
