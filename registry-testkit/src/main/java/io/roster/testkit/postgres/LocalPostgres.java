@@ -3,6 +3,7 @@ package io.roster.testkit.postgres;
 import static java.nio.file.StandardOpenOption.APPEND;
 
 import io.roster.testkit.cluster.ChildProcesses;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -157,14 +158,17 @@ public final class LocalPostgres implements AutoCloseable {
     return Optional.ofNullable(postmaster).map(Process::toHandle);
   }
 
+  /** Sends SIGSTOP to the postmaster and its children. Closing the result resumes them. */
+  public synchronized Closeable pause() {
+    var stopped = Signals.stopWithChildren(process().orElseThrow());
+    return () -> Signals.send("CONT", stopped.reversed());
+  }
+
   /** Sends SIGKILL to the postmaster and its children. Does nothing if it is not running. */
   public synchronized void kill() {
     if (postmaster != null) {
-      // A backend that started after the listing would survive, and could block the restart.
-      signal(postmaster, "STOP");
-      List<ProcessHandle> backends = postmaster.descendants().toList();
-      postmaster.destroyForcibly();
-      backends.forEach(ProcessHandle::destroyForcibly);
+      // A backend that survived could block the restart.
+      Signals.stopWithChildren(postmaster.toHandle()).forEach(ProcessHandle::destroyForcibly);
       var _ = exits(postmaster, WAIT_SECONDS * 1000);
       postmaster = null;
     }
@@ -235,17 +239,6 @@ public final class LocalPostgres implements AutoCloseable {
         "cannot start PostgreSQL: %s: %s".formatted(what, String.join(" ", end)));
   }
 
-  private static void signal(Process process, String name) {
-    try {
-      if (process.isAlive()) {
-        var kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid());
-        var _ = exits(kill.start(), WAIT_SECONDS * 1000);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot signal PostgreSQL: " + e.getMessage(), e);
-    }
-  }
-
   private static boolean exits(Process process, int millis) {
     try {
       return process.waitFor(millis, TimeUnit.MILLISECONDS);
@@ -261,7 +254,7 @@ public final class LocalPostgres implements AutoCloseable {
     try (children) {
       if (postmaster != null) {
         // An immediate shutdown. Unlike SIGKILL, it frees the shared memory.
-        signal(postmaster, "QUIT");
+        Signals.send("QUIT", List.of(postmaster.toHandle()));
         var _ = exits(postmaster, 10_000);
         kill();
       }

@@ -12,7 +12,6 @@ import io.roster.node.internal.Databases;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
-import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -28,7 +27,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -117,17 +115,10 @@ class PostgresStoreIT extends SqlStoreContract {
 
   @Test
   void a_call_fails_if_the_server_stops_reading() throws Exception {
-    var postmaster = server.process().orElseThrow();
-    // First, or it could start a backend that is not in the list.
-    signal("STOP " + postmaster.pid());
-    var backends = postmaster.children().map(it -> " " + it.pid()).collect(Collectors.joining());
-    try {
-      signal("STOP" + backends);
+    try (var _ = server.pause()) {
       // More than the sockets' buffers hold.
       assertThat(failureOf(() -> commit(put(lease, "x", 0, "s".repeat(12 << 20))))).isNotNull();
       assertThat(failureOf(() -> store.nodes().beat(presence(A, 1)))).isNotNull();
-    } finally {
-      signal("CONT" + backends + " " + postmaster.pid());
     }
     await()
         .atMost(PATIENCE)
@@ -298,10 +289,6 @@ class PostgresStoreIT extends SqlStoreContract {
       row.next();
       return row.getLong(1);
     }
-  }
-
-  private static void signal(String signalAndPids) throws IOException, InterruptedException {
-    new ProcessBuilder("sh", "-c", "kill -" + signalAndPids).start().waitFor();
   }
 
   private static String uniqueName() {
