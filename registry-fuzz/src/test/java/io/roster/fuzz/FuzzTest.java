@@ -81,9 +81,7 @@ class FuzzTest {
           return true;
         };
 
-    assertThatThrownBy(() -> new Fuzz<>(FRAME, decoder, null, List.of()).run(Duration.ofMillis(50)))
-        .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("does not return");
+    assertDoesNotReturn(decoder);
     never.countDown();
   }
 
@@ -98,9 +96,13 @@ class FuzzTest {
           return true;
         };
 
+    assertDoesNotReturn(decoder);
+    never.countDown();
+  }
+
+  private static void assertDoesNotReturn(Fuzz.Decoder<?> decoder) {
     assertThatThrownBy(() -> new Fuzz<>(FRAME, decoder, null, List.of()).run(Duration.ofMillis(50)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("does not return");
-    never.countDown();
   }
 }
