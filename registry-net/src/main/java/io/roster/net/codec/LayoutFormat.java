@@ -15,7 +15,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The stored bytes of a layout, as {@code docs/PROTOCOL.md} specifies them. */
+/** The stored bytes of a layout, as {@code docs/internals/protocol.md} specifies them. */
 @SuppressWarnings("EnumOrdinal") // the format uses ordinals
 final class LayoutFormat {
 
