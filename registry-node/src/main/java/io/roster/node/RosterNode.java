@@ -30,6 +30,7 @@ import io.roster.node.internal.links.Admission;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.quorum.Quorum;
 import io.roster.worker.RosterModule;
 import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
@@ -304,6 +305,11 @@ public final class RosterNode implements Workers, AutoCloseable {
 
   public Locks locks() {
     return services.toolbox().locks();
+  }
+
+  /** Whether this node is on the side that decides. See {@link NodeOptions#withQuorum}. */
+  public Quorum quorum() {
+    return Quorum.of(system());
   }
 
   /** Worker states that could not be merged after a split. */

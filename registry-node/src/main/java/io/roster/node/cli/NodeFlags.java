@@ -31,6 +31,13 @@ final class NodeFlags {
         flag("--discover-srv", "NAME", "discovery.srv", "DNS names whose SRV records list seeds.")
             .type(List.class)
             .splitRegex(","),
+        flag(
+                "--quorum",
+                "NAME",
+                "quorum.voters",
+                "Voting nodes, such as a,b,c. Only a side with a majority of them decides. Default: no quorum.")
+            .type(List.class)
+            .splitRegex(","),
         flag("--dns-server", "HOST:PORT", "discovery.dns-server", "DNS server for seeds."),
         flag(
             "--preset",

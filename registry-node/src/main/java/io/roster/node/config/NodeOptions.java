@@ -30,6 +30,7 @@ import javax.sql.DataSource;
  */
 public final class NodeOptions {
   private static final int PORT_STEP = 100;
+  private static final int VOTERS_MAX = 15;
   static final int BASE_PORT_MAX = 65_535 - 3 * PORT_STEP;
 
   private final NodeName name;
@@ -71,6 +72,7 @@ public final class NodeOptions {
     Limits limits = Limits.DEFAULT;
     int messageBytesMax = 16 << 20;
     NamesOptions names = NamesOptions.DEFAULT;
+    SortedSet<NodeName> voters = ImmutableSortedSet.of();
 
     int published(int port) {
       return publishedPort == 0 ? port : port + publishedPort - gossipPort;
@@ -355,6 +357,30 @@ public final class NodeOptions {
     return with(next -> next.names = names);
   }
 
+  /**
+   * Lets only the side of a split with a majority of these nodes own names and locks. Other nodes
+   * may join, but do not vote. Use the same voters on all nodes. None turns the quorum off.
+   *
+   * @param voters up to 15 node names; usually three or five
+   */
+  public NodeOptions withQuorum(String... voters) {
+    checkArgument(
+        voters.length != 1 || !voters[0].matches("[0-9]+"),
+        "expected the names of the voting nodes, such as a,b,c, got: the number %s",
+        String.join(",", voters));
+    checkArgument(
+        voters.length <= VOTERS_MAX,
+        "expected at most %s voters, got: %s",
+        VOTERS_MAX,
+        voters.length);
+    var names = ImmutableSortedSet.copyOf(Stream.of(voters).map(NodeName::new).toList());
+    checkArgument(
+        names.size() == voters.length,
+        "expected each voter once, got: %s",
+        String.join(",", voters));
+    return with(next -> next.voters = names);
+  }
+
   private NodeOptions with(Consumer<Values> change) {
     var next = values.copy();
     change.accept(next);
@@ -495,5 +521,10 @@ public final class NodeOptions {
 
   public NamesOptions names() {
     return values.names;
+  }
+
+  /** Empty if the quorum is off. */
+  public SortedSet<NodeName> quorumVoters() {
+    return values.voters;
   }
 }

@@ -108,6 +108,11 @@ public final class OptionsReader {
     options = options.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax));
     options = size("roster.message-max", options::withMessageBytesMax);
     options = number("roster.store-shards", options::withStoreShards);
+    NodeOptions withoutQuorum = options;
+    options =
+        words(
+            "roster.quorum.voters",
+            voters -> withoutQuorum.withQuorum(voters.toArray(String[]::new)));
     return withAddresses(withStore(options));
   }
 

@@ -1,0 +1,90 @@
+package io.roster.node.quorum;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.process.ProcessSystem;
+import io.roster.node.quorum.internal.Leases;
+import java.time.Duration;
+import java.util.SortedSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Whether this node is on the side of the cluster that decides. Thread-safe.
+ *
+ * <p>A node holds the quorum while a majority of the voters renew its lease. Without it, the node
+ * refuses registrations and locks, and their owners exit with {@code QuorumLost}.
+ */
+public final class Quorum {
+  private final Leases leases;
+
+  /** Called on a thread of the node, one change at a time. Must not block. */
+  @FunctionalInterface
+  public interface Listener {
+    void onChange(boolean isHeld);
+  }
+
+  @FunctionalInterface
+  public interface Subscription extends AutoCloseable {
+    /** Stops the calls. One that is being delivered may still arrive. */
+    @Override
+    void close();
+  }
+
+  private Quorum(Leases leases) {
+    this.leases = leases;
+  }
+
+  /** The quorum of the node that runs {@code system}. */
+  public static Quorum of(ProcessSystem system) {
+    return new Quorum(Leases.of(system));
+  }
+
+  /** Whether the node was started with voters. */
+  public boolean isEnabled() {
+    return leases.isEnabled();
+  }
+
+  /** Whether this node may own names and locks now. Always true if the quorum is not enabled. */
+  public boolean isHeld() {
+    return leases.isHeld();
+  }
+
+  /** Waits until this node holds the quorum. Returns false on timeout. */
+  public boolean await(Duration timeout) throws InterruptedException {
+    var held = new CountDownLatch(1);
+    Runnable check =
+        () -> {
+          if (isHeld()) {
+            held.countDown();
+          }
+        };
+    try (Subscription _ = leases.onChange(check)::run) {
+      check.run();
+      return held.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /** The configured voters. Empty if the quorum is not enabled. */
+  public SortedSet<NodeName> voters() {
+    return leases.voters();
+  }
+
+  /** The voters that have recently renewed this node's lease. May include this node. */
+  public SortedSet<NodeName> reachableVoters() {
+    return leases.status().reachableVoters();
+  }
+
+  /** Subscribes to future changes of {@link #isHeld}. */
+  public Subscription watch(Listener listener) {
+    var wasHeld = new AtomicBoolean(leases.status().isHeld());
+    Runnable onChange =
+        () -> {
+          boolean isHeld = leases.status().isHeld();
+          if (wasHeld.getAndSet(isHeld) != isHeld) {
+            listener.onChange(isHeld);
+          }
+        };
+    return leases.onChange(onChange)::run;
+  }
+}

@@ -1,0 +1,27 @@
+package io.roster.node.quorum.internal.protocol;
+
+import com.google.common.collect.ImmutableSortedSet;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import java.util.SortedSet;
+
+/**
+ * What a node knows about the leases.
+ *
+ * @param reachableVoters the voters that have recently renewed this node's lease
+ * @param otherHolders the other nodes that may hold a lease, or may still be stopping what ran
+ *     under one. Of any two nodes that hold the quorum, at least one lists the other
+ * @param disagreeing the linked nodes that have other voters, or none
+ */
+public record LeaseStatus(
+    boolean isHeld,
+    SortedSet<NodeName> reachableVoters,
+    SortedSet<NodeId> otherHolders,
+    SortedSet<NodeName> disagreeing) {
+
+  /** The status of a node that has heard from nobody. */
+  public static LeaseStatus alone(boolean isHeld) {
+    return new LeaseStatus(
+        isHeld, ImmutableSortedSet.of(), ImmutableSortedSet.of(), ImmutableSortedSet.of());
+  }
+}
