@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 /**
  * The faults of the demo, one after the other under load. The replies to the senders tell where
  * each room runs, and so when a fault is over.
+ *
+ * <p>No node joins under load, because a JVM can take a minute to start on saturated cores.
  */
 final class Demo {
 

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * It must not hang or allocate memory out of proportion to the input.
  *
  * <p>{@code -Dfuzz.inputs=N} sets the number of inputs, and {@code -Dfuzz.seed=S} the seed.
+ *
+ * <p>Inputs come from a seed, so every build runs the same ones; a coverage-guided fuzzer such as
+ * Jazzer needs an agent and depends on timing. Rare branches are reached only by mutating a sample
+ * that comes close, so each new message needs a sample.
  */
 public final class Fuzz<T> {
 

@@ -48,6 +48,15 @@ import java.util.stream.Stream;
  */
 public final class TestCluster implements AutoCloseable {
 
+  /*
+   * There are two clocks. Processes have the test's, which only advance() moves, so users' timers
+   * fire when the test chooses. Parts have one that follows real time and moves ahead while the
+   * cluster settles; otherwise Roster's retries would never end. So code in a part must take its
+   * time from the Part, and code that acts for a process from the ProcessSystem. SETTLE_MIN must
+   * cover the longest delay of any protocol. Blocking waits keep real time, because a waiting test
+   * cannot move the clock.
+   */
+
   private static final Duration SHORT_STEP = Duration.ofMillis(100);
   private static final Duration LONG_STEP = Duration.ofSeconds(1);
 

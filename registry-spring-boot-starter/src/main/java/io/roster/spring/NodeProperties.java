@@ -11,6 +11,9 @@ import org.springframework.boot.context.properties.bind.Bindable;
 
 /**
  * Passes properties to the reader of {@code roster node}, so both have the same keys and checks.
+ *
+ * <p>A {@code @ConfigurationProperties} class would repeat every key, default and check of {@code
+ * reference.conf}.
  */
 final class NodeProperties {
 

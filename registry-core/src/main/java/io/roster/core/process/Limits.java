@@ -10,6 +10,13 @@ package io.roster.core.process;
  */
 public record Limits(int mailboxMax, int processesMax) {
 
+  /*
+   * A waiting message takes 24 bytes and its own size, so the default of 100,000 small ones is
+   * about 10 MB. With a million, a few slow servers could fill the heap. With 10,000, a loop of
+   * casts would lose messages, because few programs check the result of a cast. A process's own
+   * messages are exempt because its timers and multi-step jobs would stall without them.
+   */
+
   public static final Limits DEFAULT = new Limits(100_000, 10_000_000);
 
   public Limits {

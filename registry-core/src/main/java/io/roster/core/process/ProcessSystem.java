@@ -34,7 +34,7 @@ public interface ProcessSystem extends AutoCloseable {
   }
 
   static Builder builder(NodeId node) {
-    // A service, so that this package does not depend on its implementation (ADR 180).
+    // A service, so that this package does not depend on its implementation.
     return ServiceLoader.load(Builder.class, Builder.class.getClassLoader())
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("missing META-INF/services of registry-core"))

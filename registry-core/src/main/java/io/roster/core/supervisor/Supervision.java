@@ -25,6 +25,12 @@ import java.util.Optional;
  */
 record Supervision(
     SupervisorConfig config, ProcessContext self, Children children, Stopper stopper) {
+
+  /*
+   * A child that registers a global name waits for the network in init. So init does not run on the
+   * supervisor's thread, where it would delay its siblings. A child stays linked while it stops, or
+   * killing the supervisor would orphan it.
+   */
   /** A standby child polls its name, because the holder may release it without exiting. */
   private static final Duration STANDBY_POLL = Duration.ofSeconds(1);
 

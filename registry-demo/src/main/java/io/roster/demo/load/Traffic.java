@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 /**
  * All senders of the demo, each on a virtual thread. Those of the load post generated lines until
  * {@link #finish}. Those of the input post each of its lines once.
+ *
+ * <p>The load is generated because an input file is sent within milliseconds, and every fault needs
+ * traffic.
  */
 public final class Traffic implements AutoCloseable {
 

@@ -48,9 +48,12 @@ import org.slf4j.LoggerFactory;
  * <p>Only unsent requests move to a new connection. Sent requests fail with {@code Unknown}. When a
  * node announces that it is leaving, the client connects to another node and keeps the old
  * connection until it has all replies. Meanwhile it holds new messages to the recipients that have
- * not replied, so that no later message overtakes an earlier one (ADR 205).
+ * not replied, so that no later message overtakes an earlier one.
  *
  * <p>All mutable state is guarded by the lock.
+ *
+ * <p>Waiting for all replies before reconnecting would let one slow call delay all others. The hold
+ * ends after two seconds, because a server may defer a reply on purpose.
  */
 final class ClientConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);

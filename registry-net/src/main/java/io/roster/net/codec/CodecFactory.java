@@ -24,7 +24,41 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Builds codecs from Java types by reflection. Not thread-safe. */
+/**
+ * Builds codecs from Java types by reflection. Not thread-safe.
+ *
+ * <p>The protobuf form of each type:
+ *
+ * <pre>
+ * record                   a message; components numbered by Field, or from 1 as declared
+ * sealed interface         { string variant = 1; bytes message = 2; }
+ * Object, type variables   { string alias = 1; bytes message = 2; }
+ * byte, short, int, long   sint64
+ * char, boolean            uint32, bool
+ * float, double, String    float, double, string
+ * enum                     its ordinal
+ * collection, Optional     a repeated or optional field; if nested, field 1 of a message
+ * map                      repeated entries { key = 1; value = 2; }
+ * array of objects         a message with the elements as field 1
+ * array of primitives      bytes, little-endian, with a fixed width for each element
+ * BigInteger               bytes in two's complement
+ * BigDecimal               { unscaled value = 1; scale = 2; }
+ * UUID                     16 bytes
+ * LocalDate, LocalTime     sint64: the epoch day, the nanosecond of the day
+ * Year, ZoneOffset, Date   sint64: the year, the seconds, the epoch millisecond
+ * Instant, Duration        as google.protobuf.Timestamp and Duration
+ * other dates and times    a message of their parts, in the order of ISO 8601
+ * ZoneId, Currency,        string
+ *   URI, Locale
+ * OptionalInt and so on    a message with an optional field 1
+ * Pid, Ref, Alias, NodeId  as in identity.proto
+ * ReplyTo                  the reply alias
+ * a generated message      itself
+ * a class with a codec     its form
+ * </pre>
+ *
+ * <p>Default values are not written. {@link Mark}s add what protobuf cannot express.
+ */
 final class CodecFactory {
 
   private static final int NUMBER_MAX = (1 << 29) - 1;

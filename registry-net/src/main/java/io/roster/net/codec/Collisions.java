@@ -6,7 +6,11 @@ import java.util.Collection;
 
 /**
  * Rejects hash flooding. Inserting keys with equal hash codes takes quadratic time unless they are
- * {@link Comparable} (ADR 161).
+ * {@link Comparable}.
+ *
+ * <p>A message of 16 MiB could block a link's thread for hours. A lower limit on elements would
+ * also refuse harmless messages, and a custom hash table would not be the declared type. Among a
+ * million pairs of small numbers, at most 180 share a hash code, which is below the limit.
  */
 final class Collisions {
 

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the current type would misread a state with the stored layout. It accepts changes
  * that fail only for some values, such as {@code long} to {@code int} or a removed variant, because
  * the decoder refuses those values.
+ *
+ * <p>It compares types at every depth, so it also refuses a change in a part that this state does
+ * not use. Names are compared by 16-bit hashes. A moved name is missed with a chance of at most 1
+ * in 32,768, and two variants with the same hash are not checked. A new name is mistaken for one
+ * that has disappeared from the same type with a chance of 1 in 65,536 for each pair. A component
+ * that is both moved and renamed counts as renamed if the types fit.
  */
 final class LayoutComparison {
 

@@ -15,7 +15,29 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The stored bytes of a layout, as {@code docs/internals/protocol.md} specifies them. */
+/**
+ * The stored bytes of a layout.
+ *
+ * <p>The first byte is the format, 1. Definitions follow, beginning with the state's own. Each
+ * record, enum and sealed interface is defined once, by a varint {@code count << 3 | kind} and
+ * {@code count} members:
+ *
+ * <pre>
+ * kind  defines                                        each member
+ * 0     a wrapper, an array or a map entry             content
+ * 1     a record with the numbers 1 to count           hash, content
+ * 2     another record                                 number (varint), hash, content
+ * 3     an enum                                        hash
+ * 4     a sealed interface, variants sorted by name    hash, content
+ * 7     a state of the built-in type number count      no members
+ * </pre>
+ *
+ * <p>A hash is the low 16 bits of the CRC-32 of the name in UTF-8, big-endian. A content is one
+ * byte, {@code presence << 6 | type}. The presence is 0 if the default value is not written, 1 for
+ * any other single or optional value, and 2 for a repeated one. The type is an ordinal of {@link
+ * BuiltInType}, or 63 followed by the index of a definition as a varint. {@code record
+ * Account(String owner, long balance)} is {@code 01 11 e67c 05 1ffe 02}.
+ */
 @SuppressWarnings("EnumOrdinal") // the format uses ordinals
 final class LayoutFormat {
 

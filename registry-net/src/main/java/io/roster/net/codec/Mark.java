@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
  * A varint field that describes another field of the same message. The low bits hold the content,
  * and the high bits hold the number of the described field. A reader that does not know a mark
  * skips it and still gets all values.
+ *
+ * <p>A collection without traits is immutable in a message and mutable in a state.
  */
 enum Mark {
   /** The {@link CollectionTraits#code} of a collection. */

@@ -11,7 +11,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a sealed interface: the variant's name in field 1, its content in field 2. */
+/**
+ * Encodes a sealed interface: the variant's name in field 1, its content in field 2.
+ *
+ * <p>Variants are not numbered, because the JDK does not specify the order of permitted subclasses.
+ * The name is a key in a local table and is never loaded as a class.
+ */
 final class SealedCodec implements MessageBody {
 
   private static final int NAME = 1;

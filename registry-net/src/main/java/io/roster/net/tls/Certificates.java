@@ -38,6 +38,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class Certificates {
 
+  /*
+   * Sessions are never resumed, because that would skip the check of a certificate that is no
+   * longer trusted. Host names are not compared, because the addresses of nodes change. Identifying
+   * nodes by subject would need that convention in every authority. OpenSSL would be another native
+   * dependency, and of no use to Hazelcast and Jetty.
+   */
+
   public static final String CERTIFICATE = "tls.crt";
 
   public static final String KEY = "tls.key";

@@ -17,7 +17,13 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/** The socket of the admin port: HTTP, and HTTPS on the same port if there are certificates. */
+/**
+ * The socket of the admin port: HTTP, and HTTPS on the same port if there are certificates.
+ *
+ * <p>Plain HTTP stays open to this machine for clients that cannot check the certificate: health
+ * checks, browsers and commands. A local proxy counts as this machine. The port asks for no client
+ * certificate, so that probes and monitoring can use it.
+ */
 final class AdminConnector {
 
   /** Above this limit the oldest connections are closed, so idle ones cannot block new ones. */

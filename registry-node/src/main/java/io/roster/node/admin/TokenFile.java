@@ -22,6 +22,12 @@ import java.util.stream.Stream;
  *
  * <p>An attacker may have created the folder or file, so symbolic links and other owners are
  * refused.
+ *
+ * <p>The home directory is preferred, because cleaners delete old files from {@code /tmp}. The
+ * token is generated at each start and is never the configured one: after a crash the file stays,
+ * and another user could listen on the port for a command that sends it. Machines that share a home
+ * directory and a loopback port overwrite each other's file, and need a configured token. A Unix
+ * socket with peer credentials would not work for a browser.
  */
 public final class TokenFile implements AutoCloseable {
 

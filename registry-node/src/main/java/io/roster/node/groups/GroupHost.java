@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * Runs the {@link GroupMachine} under this object's lock. Inputs run on the caller's thread, so a
  * join is visible when it returns and remote changes stay in order with link events. Flushes run on
  * the part "groups".
+ *
+ * <p>A queue would also break two other rules: an exited process leaves its groups before its
+ * monitors fire, and changes for an old link are never sent over the next one.
  */
 final class GroupHost implements Scheduler {
 

@@ -42,6 +42,11 @@ import java.util.function.Consumer;
  */
 public final class Topics {
 
+  /*
+   * Every publication goes to every node, although most may discard it. Sending only to nodes with
+   * subscribers would lose messages that are published just after a subscription.
+   */
+
   private final ProcessSystem system;
   private final Transport transport;
   private final MessageTypes types;

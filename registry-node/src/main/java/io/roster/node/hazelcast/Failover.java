@@ -30,6 +30,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports failures that gossip detects to Hazelcast, to shorten its timeouts. {@link #silent},
  * {@link #recovered} and {@link #nodeFailed} are confined to the arbiter thread.
+ *
+ * <p>Gossip knows of a failure within 1.5 s. Hazelcast alone takes 3 to 15 s, in consecutive waits
+ * that are not configurable: for heartbeats, after a failed migration, for lost backups and
+ * replies, for TCP's retransmissions, and before a removed member may join again. In return for
+ * shorter waits, an operation that takes over 0.25 s just after a failure is retried, which adds
+ * load.
+ *
+ * <p>Hazelcast's own search for other clusters runs on a timer, which is off: gossip detects a heal
+ * sooner, and two searches would merge twice.
  */
 final class Failover {
 

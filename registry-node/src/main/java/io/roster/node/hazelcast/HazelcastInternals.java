@@ -43,6 +43,9 @@ import java.util.regex.Pattern;
 /**
  * Access to the internal API of Hazelcast 5.7.0. Identifies members by node id, because their UUIDs
  * change with every merge.
+ *
+ * <p>{@code HazelcastSplitIT} and {@code HazelcastRecordStoreIT} fail if another version behaves
+ * differently.
  */
 record HazelcastInternals(HazelcastInstance instance) {
 

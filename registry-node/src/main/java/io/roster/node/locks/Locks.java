@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Locks {
 
+  /*
+   * A lock is a global name, held by a small process on behalf of its owner. Ending that process
+   * releases the lock and cancels a pending registration, so a timeout leaks nothing. The higher
+   * token wins whatever resolver names use, because a fenced resource would refuse the other.
+   */
+
   private static final String OWNER = "owner";
   private static final int OWNER_CHARS_MAX = 200;
 

@@ -14,6 +14,9 @@ import java.util.function.Consumer;
 /**
  * Executes {@code claim ID NAME}, {@code remove ID}, {@code replica N} and {@code alive N}, and
  * reports membership changes as {@code up NODE} and {@code down NODE}. Thread-safe.
+ *
+ * <p>Commands arrive on standard input, which cuts do not affect. With a management network, a
+ * wrong bind address could let nodes bypass the cut.
  */
 final class DrillAgent {
 

@@ -8,6 +8,9 @@ import java.util.Map;
 /**
  * The data of one chart, which {@code charts.js} draws. Two numeric axes give lines, categories on
  * the x axis give bars, and categories on the y axis give a timeline.
+ *
+ * <p>The page embeds ECharts, so a report is one file that works offline. uPlot is smaller, but has
+ * no category axis.
  */
 public record Chart(
     Axis x, Axis y, Map<String, List<List<Object>>> series, Map<String, Double> marks) {

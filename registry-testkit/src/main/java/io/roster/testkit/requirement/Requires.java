@@ -13,6 +13,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>If a requirement is missing, the test is skipped, and the reason is printed both then and at
  * the end of the build. The test fails instead if the environment variable {@code ROSTER_REQUIRE}
  * (for example {@code netns,docker}) lists that requirement.
+ *
+ * <p>A JUnit assumption would skip it silently, and a misconfigured CI machine would pass without
+ * testing anything.
  */
 @Documented
 @Target({ElementType.TYPE, ElementType.METHOD})

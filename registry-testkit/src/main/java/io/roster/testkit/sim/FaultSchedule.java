@@ -10,6 +10,9 @@ import java.util.random.RandomGenerator;
 /**
  * The faults of one run. They are chosen before the run, so that a failing schedule can be shrunk.
  *
+ * <p>Shrinking costs one run for each fault and accepts any failure, so its result may differ from
+ * the original one. A change to the simulator changes which run a seed produces.
+ *
  * @param <K> the kinds of fault that the simulated protocol knows, usually an enum
  */
 public record FaultSchedule<K>(List<FaultSchedule.Fault<K>> faults) {

@@ -17,7 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Under random faults, the invariants hold at each step and all views converge afterwards. */
+/**
+ * Under random faults, the invariants hold at each step and all views converge afterwards.
+ *
+ * <p>Clock drift is not simulated, nor is input that never reaches the machine: {@code
+ * EnvelopeTest}, {@code HostileInputIT} and {@code HostileMemberIT} cover that input.
+ */
 @Tag("slow")
 class GossipScheduleTest {
 

@@ -18,10 +18,14 @@ import org.slf4j.LoggerFactory;
 public final class Carriers implements Executor {
 
   /*
-   * Waking another core costs more than most messages, so there is no work stealing (ADR 105).
+   * Waking another core costs more than most messages, so there is no work stealing.
    * Tasks from other threads, and tasks that overflow a carrier's queue, go to a shared queue. The
    * Balancer moves tasks that wait too long. A producer adds to the shared queue and then checks
    * for idle carriers; a carrier becomes idle and then checks the queue. So no wake-up is lost.
+   *
+   * Waking a carrier whenever several threads wait would cut the speed of a server with 100 callers
+   * to a third. Lowering the JDK's parallelism instead would affect all virtual threads of the JVM.
+   * Virtual threads that a process creates use these carriers too.
    */
 
   private static final int NEGLECTED_CHECKS_MAX = 50;

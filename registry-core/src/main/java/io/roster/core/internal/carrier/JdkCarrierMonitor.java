@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Adds carriers to the JDK's scheduler when CPU-bound handlers occupy all of them; see {@link
  * ScalingRule}. All process systems of a JVM share one monitor. Thread-safe.
  *
+ * <p>An idle monitor checks every 250 ms, so the first delay can reach 0.3 s. Waking it whenever a
+ * thread starts would slow every start. It may override a parallelism that the application has set.
+ * CPU-bound handlers have starved a process for 30 s despite it; the cause is unknown.
+ *
  * @see <a href="https://www.erlang.org/doc/system/system_limits">Erlang's schedulers, which preempt
  *     instead</a>
  */

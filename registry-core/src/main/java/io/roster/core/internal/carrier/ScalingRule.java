@@ -6,6 +6,11 @@ import java.time.Duration;
  * Decides the number of carriers. Doubles it when a probe task cannot run because all carriers are
  * busy, and resets it after a quiet period.
  *
+ * <p>Virtual threads are not preempted, but the operating system preempts carriers. Starting with
+ * more carriers would make calls several times slower on a busy machine. There are at most eight
+ * times the initial number, so more CPU-bound handlers than that still starve other processes. A
+ * late check is ignored, because it means that the machine is overloaded.
+ *
  * @param quiet the number of consecutive checks in which the probe had run
  */
 record ScalingRule(int min, int max, int current, int quiet) {

@@ -27,6 +27,9 @@ final class RemoteLinks {
    * So both ends agree once all signals have arrived. This requires each end to update its state
    * and send atomically, or an acknowledgement could overtake its next Link. Striped locks ensure
    * that. Only the locks of cells and transport queues are taken inside them.
+   *
+   * A router must queue signals: one that delivers on the sender's thread can deadlock if both
+   * nodes link at once.
    */
 
   private static final int LOCKS = 64;

@@ -41,10 +41,16 @@ import org.jspecify.annotations.Nullable;
 public final class Request {
 
   /*
-   * A local request is itself the mailbox item, so a typical call takes no lock (ADR 10). When a
+   * A local request is itself the mailbox item, so a typical call takes no lock. When a
    * server exits, its queued and current requests fail. A request that is still pending after its
    * handler returns becomes a watcher of the server. Only remote requests need an alias and a
    * monitor. The first outcome wins.
+   *
+   * OTP creates a monitor and an alias for every call. Here that would take the server's lock
+   * twice, and callers would contend for it.
+   *
+   * A server drops a request whose caller has given up. Otherwise it would work through expired
+   * calls after an overload, while every new caller times out too.
    */
 
   public sealed interface Outcome {

@@ -14,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The service that {@link ProcessSystem#builder} loads. */
+/**
+ * The service that {@link ProcessSystem#builder} loads.
+ *
+ * <p>A direct reference would create a package cycle, and a factory elsewhere would cost every
+ * program another import. So a shaded jar must keep {@code META-INF/services}. Internal code casts
+ * {@link ProcessSystem} to its only implementation, so applications cannot wrap it.
+ */
 public final class RuntimeBuilder implements ProcessSystem.Builder {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.roster.reports");

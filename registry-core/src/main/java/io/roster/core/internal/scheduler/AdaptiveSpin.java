@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Spins briefly before a thread parks, to save a wake-up on another core. Used only with the JDK's
  * scheduler. Spinning is useless if the other thread needs this core, so it becomes rare after a
  * few failures. Used by one thread at a time.
+ *
+ * <p>Longer spins slow a server with many callers. The gain depends on the latency between cores,
+ * so compare only results that were measured at the same latency.
  */
 public final class AdaptiveSpin {
 

@@ -18,6 +18,8 @@ public final class Alarm {
    * the other. Scheduling a timer takes a lock, which can consume the thread's park permit. After
    * scheduling, park() therefore returns so that the caller checks its condition again. The alarm
    * holds no lock of its own, because that could block the shared timer thread.
+   *
+   * A timer for each wait would cut the rate of calls to a quarter.
    */
 
   private final Timers timers;

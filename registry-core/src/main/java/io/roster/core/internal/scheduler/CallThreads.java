@@ -12,6 +12,9 @@ final class CallThreads implements AutoCloseable {
    * stay on one core. The queue of VirtualThreadPool is shared by all cores, and its cache misses
    * can cost more than the call. The caller's thread id selects a slot. A slot holds null before
    * its first use, the thread while that is idle, and BUSY while it runs.
+   *
+   * Running the handler on the caller's own thread would save both wake-ups, but a handler that
+   * blocks would prevent the caller's timeout and exit.
    */
 
   /** A power of two. */

@@ -23,6 +23,10 @@ final class VirtualThreadPool implements AutoCloseable {
    * JDK's shared queue; runBehindOthers uses this to let the local queue drain. Idle threads are
    * kept in several stacks to reduce contention. Each push allocates a node, which prevents the
    * ABA problem.
+   *
+   * Threads are reused because creating one often costs more than the work. A watchdog for a
+   * stalled queue would add its interval as latency, and the JDK has no public API for a queue per
+   * carrier. Every waiting plain process retains the pool's stack frames, so they must stay small.
    */
 
   /** The maximum number of idle threads per stack. */

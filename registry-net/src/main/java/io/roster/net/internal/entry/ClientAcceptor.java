@@ -21,7 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>A request whose target is known is forwarded on the connection's I/O thread. Everything else
  * runs in the part {@code clients}: announcements, requests that waited for a name, and cleanup
- * after a disconnect (ADR 184).
+ * after a disconnect.
+ *
+ * <p>Passing every request through the part would add a context switch and limit all clients to one
+ * core.
  */
 public final class ClientAcceptor {
   private static final ByteString LEAVING = announcement(new Result.Leaving());

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster as this node sees it. The history is recorded all the time; workers are scanned only
  * for a reader. Thread-safe.
+ *
+ * <p>The page polls with the version that it has. Server-sent events would need state for each
+ * reader, and {@code EventSource} cannot send the token as a header.
  */
 public final class ClusterPicture {
 

@@ -11,7 +11,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The load of all nodes in the last 15 minutes. Thread-safe. */
+/**
+ * The load of all nodes in the last 15 minutes. Thread-safe.
+ *
+ * <p>Peers send their load all the time. Fetching it for a reader would lose the history of a node
+ * that has crashed.
+ */
 final class LoadHistory {
 
   static final long SLOT_MILLIS = 2_000;

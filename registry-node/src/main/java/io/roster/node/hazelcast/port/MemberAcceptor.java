@@ -16,6 +16,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Hazelcast's own acceptor is open to attack: it leaks refused connections, runs handshakes on a
  * few shared threads, and stops the member when one accept fails.
+ *
+ * <p>A proxy in front of a port on loopback would leave that port open to other users of the
+ * machine. Running Hazelcast over Roster's links would take about 1,000 lines against its internal
+ * interfaces.
  */
 final class MemberAcceptor {
 

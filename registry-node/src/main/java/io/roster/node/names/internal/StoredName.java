@@ -8,6 +8,10 @@ import java.util.Comparator;
 /**
  * The store's record of one name. Records are totally ordered, so merges give the same result in
  * any order. If a merge drops a valid claim, its owner writes it back with a higher epoch.
+ *
+ * <p>The order is by epoch, then held before released, then by claim. Ordering by age, as owners
+ * do, would form a cycle: a tombstone beats its claim, a later claim beats the tombstone, and the
+ * older claim beats the later one.
  */
 public sealed interface StoredName {
 

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs cells on several threads within a time budget. Every cell gets an equal share until it has
  * run all its seeds. Runs that do not fit are skipped.
+ *
+ * <p>A fixed plan would be too slow for a laptop or too small for a server. The number of seeds
+ * therefore depends on the machine, but the result of each seed does not. A started run always
+ * finishes, so a sweep can exceed its budget.
  */
 public final class SweepRun {
 

@@ -9,7 +9,12 @@ import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 
-/** Authenticates and decrypts messages, and rejects replays. Not thread-safe. */
+/**
+ * Authenticates and decrypts messages, and rejects replays. Not thread-safe.
+ *
+ * <p>It accepts each counter of a salt once. A node that has just started knows no earlier counters
+ * and may accept a replayed datagram once, but the order of rumors makes its content obsolete.
+ */
 public final class Decryptor {
 
   public sealed interface Result {}

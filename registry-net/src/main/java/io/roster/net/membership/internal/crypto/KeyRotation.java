@@ -22,6 +22,9 @@ import java.util.concurrent.Future;
  *
  * <p>A step that could disconnect members is refused before any member changes its keys. A step
  * that fails partway can be repeated.
+ *
+ * <p>Commands travel over gossip streams, because links are encrypted only with TLS and rumors are
+ * not acknowledged. Any key holder can change the keys, but it could already forge any gossip.
  */
 public final class KeyRotation {
 

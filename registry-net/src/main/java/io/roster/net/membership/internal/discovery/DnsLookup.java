@@ -32,7 +32,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Queries DNS servers without a cache. A lookup blocks for up to six seconds. Thread-safe. */
+/**
+ * Queries DNS servers without a cache. A lookup blocks for up to six seconds. Thread-safe.
+ *
+ * <p>The JDK's resolver caches results and has no SRV records, and its JNDI provider follows URLs
+ * in names.
+ */
 final class DnsLookup implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -11,7 +11,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 
-/** This node's own entry. Refutes accusations, and stops the machine if it is superseded. */
+/**
+ * This node's own entry. Refutes accusations, and stops the machine if it is superseded.
+ *
+ * <p>A refutation omits metadata older than five seconds, so a packet holds forty instead of eight.
+ * A node that lacks the metadata syncs with the sender.
+ */
 final class LocalMember {
 
   private static final long NEW_NANOS = Duration.ofSeconds(5).toNanos();

@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Probes members: first directly, then through helpers and over a stream. Routine probes follow the
  * probe order. Extra checks verify accusations.
+ *
+ * <p>A second probe in each interval brings the first suspicion forward; a shorter interval would
+ * leave no time for indirect probes. Pings are repeated, because otherwise each lost one triggers
+ * more probes, and traffic grows several hundred times at 30 % loss. Repeats to a suspect stop at
+ * the probe timeout, because all members probe it. A probe that began with a stream opens a second
+ * one at that timeout, because TCP repeats a lost SYN only after a second.
  */
 final class Prober {
 

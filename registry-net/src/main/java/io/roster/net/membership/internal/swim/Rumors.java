@@ -10,7 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The rumors to send: the newest one per name. Sends the least-sent first, then the oldest. */
+/**
+ * The rumors to send: the newest one per name. Sends the least-sent first, then the oldest.
+ *
+ * <p>Accusations do not carry their age, because late receivers would then leave no time for a
+ * refutation.
+ */
 final class Rumors {
 
   /** No rumor is shorter. */

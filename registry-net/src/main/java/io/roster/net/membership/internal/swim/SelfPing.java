@@ -6,6 +6,9 @@ import java.time.Duration;
 /**
  * Pings this node through its own socket. While the ping is overdue, failed probes prove nothing.
  * The check is ignored if no ping has ever returned, or if one is overdue by 30 seconds.
+ *
+ * <p>Lifeguard alone does not help if a node's own fault outlasts the longest suspicion timeout.
+ * Splits are still detected, because a host always reaches itself.
  */
 final class SelfPing {
 

@@ -14,7 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The running suspicions and their timeouts. */
+/**
+ * The running suspicions and their timeouts.
+ *
+ * <p>A suspect whose host accepts connections is paused rather than dead, and gets at least 1.9 s,
+ * which each late ack restarts. From its third pause in a row, with less than four seconds between
+ * them, it gets four times its longest pause. If this node's own timers are late, four times that
+ * delay is added, because both may share a machine. The total never exceeds the timeout of an
+ * unconfirmed suspicion.
+ */
 final class Suspicions {
 
   /**

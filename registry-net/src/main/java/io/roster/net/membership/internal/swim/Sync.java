@@ -16,7 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Syncs views over streams (push-pull): digests, then versions, then the differing entries. */
+/**
+ * Syncs views over streams (push-pull): digests, then versions, then the differing entries.
+ *
+ * <p>The extra sync after joins waits until they have ended, because it would otherwise send whole
+ * views while rumors still spread. It uses two members, because one may have missed the same rumor.
+ */
 final class Sync {
 
   private static final int SYNCS_MAX = 4;

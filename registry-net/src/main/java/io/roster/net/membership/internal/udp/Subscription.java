@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls one listener in event order on its own thread, so that it can delay nothing else. It is a
  * platform thread because busy user code can starve virtual ones. The thread exits when idle.
+ *
+ * <p>The queue of a listener that never returns grows with each change of the members.
  */
 final class Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);

@@ -31,6 +31,9 @@ import org.slf4j.event.Level;
  *
  * <p>There is at most one link per node name. The next one starts only after the previous one has
  * stopped delivering frames, so {@code Up} and {@code Down} alternate.
+ *
+ * <p>The simulation of this machine does not cover TLS, framing or the order of frames in a switch
+ * from a relay. {@code TlsIT} and {@code RelayIT} do.
  */
 public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
 

@@ -39,6 +39,14 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
    * (`taker`), because the data is in its CPU cache. It then does the I/O between turns until it
    * is idle. No task is lost: a carrier that waits for I/O is woken, and one that releases the
    * loop returns to it before it sleeps. If it stays busy, the watchdog wakes another carrier.
+   *
+   * With ordinary event loops, a remote call wakes six threads and takes two to four round trips. A
+   * loop for each carrier would be faster on many cores, but a busy handler would block its
+   * carrier's connections. Netty's ManualIoEventLoop does not fit, because its thread can be set
+   * only once.
+   *
+   * Only authenticated data lanes use this loop, so names and hand-overs never wait for a carrier.
+   * Frame listeners share their thread with processes and must not block.
    */
 
   private static final Logger LOG = LoggerFactory.getLogger(CarrierLoop.class);

@@ -29,8 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link LinkMachine} on its own thread (ADR 182) and performs its effects. Only that
- * thread writes the maps; any thread may read them.
+ * Runs the {@link LinkMachine} on its own thread and performs its effects. Only that thread writes
+ * the maps; any thread may read them.
+ *
+ * <p>Busy processes cannot delay this thread's heartbeats. It is not an I/O loop, because link
+ * listeners run on it and can take long: they fire all monitors of a lost node. A slow listener
+ * delays heartbeats and link events, but no frames.
  */
 final class LinkHost {
 

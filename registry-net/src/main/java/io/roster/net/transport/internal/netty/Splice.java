@@ -14,6 +14,10 @@ import io.roster.net.tls.Certificates;
 /**
  * Copies bytes from one connection of a relay to the other. It reads only while the other is
  * writable, so a relay buffers little. Both share one event loop.
+ *
+ * <p>Forwarding frames over the relay's own links would need a second implementation of ordering,
+ * flow control and link events, and a slow target would fill the buffers of the relay's own
+ * traffic.
  */
 final class Splice extends ChannelInboundHandlerAdapter {
 
