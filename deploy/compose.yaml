@@ -1,4 +1,4 @@
-# The example shop on three nodes and PostgreSQL, with shoppers that keep it busy. docs/OPERATIONS.md lists the steps.
+# The example shop on three nodes and PostgreSQL, with shoppers that keep it busy. docs/guides/deployment.md lists the steps.
 #
 #   docker compose -f deploy/compose.yaml up --build --wait
 #   docker compose -f deploy/compose.yaml run --rm page

@@ -6,7 +6,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger [%thread] %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Warns whenever a node leaves: OPERATIONS.md says so, and to switch it off. -->
+  <!-- Warns whenever a node leaves: docs/guides/embedding.md says so. -->
   <logger name="com.hazelcast" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
