@@ -12,6 +12,9 @@ import io.roster.testkit.drill.partition.PartitionDrill;
 import io.roster.testkit.drill.partition.PartitionOptions;
 import io.roster.testkit.drill.partition.PartitionReport;
 import io.roster.testkit.drill.partition.PartitionVerdict;
+import io.roster.testkit.drill.quorum.QuorumDrill;
+import io.roster.testkit.drill.quorum.QuorumDrillOptions;
+import io.roster.testkit.network.NetnsNetwork;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -30,6 +33,8 @@ import picocli.CommandLine.Option;
       "Exit code 0 only if all nodes agree on one owner per name, every loser was notified once,"
           + " and no released name reappears.",
       "Calls, names, groups, a lock and a topic are used and checked throughout.",
+      "With --quorum, all nodes compete for names, locks and workers instead. None may ever have"
+          + " two owners, and only a side with a majority of the voters may go on.",
       "Needs Linux network namespaces: root, or a user who may create namespaces."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -41,9 +46,16 @@ public final class PartitionDrillCommand implements RosterCommand {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      defaultValue = "5",
-      description = "Number of nodes. Default: ${DEFAULT-VALUE}.")
-  private int nodes;
+      description =
+          "Number of nodes. Default: 5; with --quorum, the sum of --split, or else the voters"
+              + " and at least 3.")
+  private @Nullable Integer nodes;
+
+  @Option(
+      names = "--quorum",
+      paramLabel = "N",
+      description = "Run with a quorum. The first N nodes are the voters.")
+  private @Nullable Integer quorum;
 
   @Option(
       names = "--split",
@@ -92,11 +104,32 @@ public final class PartitionDrillCommand implements RosterCommand {
   public Integer call() throws InterruptedException, IOException {
     var options = new PartitionOptions(oneWay ? split().oneWay() : split(), names, hold, flap);
     ReportFile.check(report);
+    var withQuorum = quorum == null ? null : new QuorumDrillOptions(options, quorum);
     runner.requireNamespaces();
-    return runner.run((logs, out) -> run(options, logs, out));
+    return runner.run(
+        (logs, out) -> withQuorum == null ? run(options, logs, out) : run(withQuorum, logs, out));
+  }
+
+  private int nodes() {
+    if (nodes != null) {
+      return nodes;
+    }
+    if (quorum == null) {
+      return 5;
+    }
+    long wanted =
+        split == null
+            ? Math.max(quorum, 3)
+            : Split.parseSizes(split).stream().mapToLong(Integer::longValue).sum();
+    if (wanted > NetnsNetwork.HOSTS_MAX) {
+      throw CommandFailure.usage(
+          "expected at most %d nodes, got: %d".formatted(NetnsNetwork.HOSTS_MAX, wanted));
+    }
+    return (int) wanted;
   }
 
   private Split split() {
+    int nodes = nodes();
     if (cut != null && split != null) {
       throw CommandFailure.usage("expected --split or --cut, got: both");
     }
@@ -107,6 +140,7 @@ public final class PartitionDrillCommand implements RosterCommand {
 
   private DrillRunner.Result run(PartitionOptions options, Path logs, PrintWriter out)
       throws IOException, InterruptedException {
+    int nodes = nodes();
     var history = new History(Ticker.SYSTEM);
     PartitionVerdict verdict;
     try (var cluster =
@@ -119,5 +153,18 @@ public final class PartitionDrillCommand implements RosterCommand {
     }
     out.println(verdict.summary());
     return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
+  }
+
+  private DrillRunner.Result run(QuorumDrillOptions options, Path logs, PrintWriter out)
+      throws IOException, InterruptedException {
+    try (var hosts = new NetnsHosts(nodes(), logs, ipv6.isOn())) {
+      var drill = new QuorumDrill(options, hosts, runner::progress);
+      var verdict = drill.run();
+      if (report != null) {
+        Files.writeString(report, drill.report(verdict));
+      }
+      out.println(verdict.summary());
+      return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
+    }
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Nodes {@code n1} to {@code nN}, each in its own JVM and network namespace. All are seeds. */
 public class NetnsHosts implements DrillHosts {
@@ -59,6 +60,12 @@ public class NetnsHosts implements DrillHosts {
 
   @Override
   public JvmNode start(int number, Consumer<String> lines) {
+    var launch = launch(number, List.of());
+    return start(number, launch.withJvmOptions(List.of(DrillModule.ENABLE)), lines);
+  }
+
+  /** The command line of a node without an agent, with further arguments. */
+  public JvmLaunch launch(int number, List<String> more) {
     var seeds =
         addresses().stream().map(address -> new HostPort(address, GOSSIP_PORT).toString()).toList();
     var arguments =
@@ -69,8 +76,7 @@ public class NetnsHosts implements DrillHosts {
             "--secret-file=" + secret,
             "--client-secret-file=" + clientSecret,
             "--unencrypted");
-    var launch = JvmLaunch.node("n" + number, arguments);
-    return start(number, launch.withJvmOptions(List.of(DrillModule.ENABLE)), lines);
+    return JvmLaunch.node("n" + number, Stream.concat(arguments.stream(), more.stream()).toList());
   }
 
   /** Starts any JVM on a host. */

@@ -94,9 +94,14 @@ public record Split(List<List<Integer>> sides, List<Direction> dropped) {
             .collect(Collectors.joining(", "));
   }
 
-  /** Parses the sizes of the sides, such as {@code 3,2}. They must add up to {@code nodes}. */
+  /** Parses the sizes of the sides, such as {@code 3,2} or {@code 3|2}. */
+  public static List<Integer> parseSizes(String text) {
+    return Arrays.stream(text.split("[,|]", -1)).map(size -> parseSize(size, text)).toList();
+  }
+
+  /** Parses the sizes of the sides. They must add up to {@code nodes}. */
   public static Split parse(String text, int nodes) {
-    var sizes = Arrays.stream(text.split(",", -1)).map(size -> parseSize(size, text)).toList();
+    var sizes = parseSizes(text);
     int sum = sizes.stream().mapToInt(Integer::intValue).sum();
     if (sizes.size() < 2 || sum != nodes) {
       throw new IllegalArgumentException(

@@ -25,7 +25,7 @@ public final class NetnsNetwork implements AutoCloseable {
   /** Traffic from one host to another. Host numbers start at 1. */
   public record Direction(int from, int to) {}
 
-  private static final int HOSTS_MAX = 250;
+  public static final int HOSTS_MAX = 250;
 
   private final ChildProcesses holders;
   private final long bridge;
