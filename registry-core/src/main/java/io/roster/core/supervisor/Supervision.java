@@ -31,6 +31,7 @@ record Supervision(
    * supervisor's thread, where it would delay its siblings. A child stays linked while it stops, or
    * killing the supervisor would orphan it.
    */
+
   /** A standby child polls its name, because the holder may release it without exiting. */
   private static final Duration STANDBY_POLL = Duration.ofSeconds(1);
 
