@@ -36,9 +36,6 @@ import org.slf4j.LoggerFactory;
  * replies, for TCP's retransmissions, and before a removed member may join again. In return for
  * shorter waits, an operation that takes over 0.25 s just after a failure is retried, which adds
  * load.
- *
- * <p>Hazelcast's own search for other clusters runs on a timer, which is off: gossip detects a heal
- * sooner, and two searches would merge twice.
  */
 final class Failover {
 
