@@ -18,9 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -62,36 +59,6 @@ public final class Part implements Scheduler, AutoCloseable {
   /** The scheduler that replaces the threads of a node's parts, if any. */
   private record Shared(Optional<Scheduler> scheduler) {}
 
-  private record OwnThread(ScheduledThreadPoolExecutor executor) implements Scheduler {
-
-    static OwnThread named(String name) {
-      var threads = Thread.ofPlatform().daemon().name(name).factory();
-      var executor =
-          new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
-      executor.setRemoveOnCancelPolicy(true);
-      // Now, so that the thread inherits the class loader of the thread that starts the node.
-      executor.prestartCoreThread();
-      return new OwnThread(executor);
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      executor.execute(task);
-    }
-
-    @Override
-    public Scheduled after(Duration delay, Runnable task) {
-      var timer =
-          executor.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
-      return () -> timer.cancel(false);
-    }
-
-    @Override
-    public long nowNanos() {
-      return System.nanoTime();
-    }
-  }
-
   private Part(ProcessSystem system, String name) {
     this.system = system;
     this.name = "roster." + name;
@@ -99,7 +66,7 @@ public final class Part implements Scheduler, AutoCloseable {
         system
             .extension(Shared.class, () -> new Shared(Optional.empty()))
             .scheduler()
-            .orElseGet(() -> OwnThread.named(name + "@" + system.node().name()));
+            .orElseGet(() -> new PartThread(name + "@" + system.node().name()));
   }
 
   /**
@@ -139,12 +106,12 @@ public final class Part implements Scheduler, AutoCloseable {
 
   /** The number of waiting tasks and timers. */
   public int queued() {
-    return scheduler instanceof OwnThread(var executor) ? executor.getQueue().size() : 0;
+    return scheduler instanceof PartThread thread ? thread.queued() : 0;
   }
 
   /** Timers on the clock of {@link #nowNanos} that do not wait for this part's tasks. */
   public Timers timers() {
-    return scheduler instanceof OwnThread ? system.timers() : scheduler;
+    return scheduler instanceof PartThread ? system.timers() : scheduler;
   }
 
   @Override
@@ -215,8 +182,8 @@ public final class Part implements Scheduler, AutoCloseable {
   public void close() {
     isClosed = true;
     restarts.add(Pid.outside(system.node())); // a shared thread may be waiting for a restart
-    if (scheduler instanceof OwnThread(var executor)) {
-      executor.shutdownNow();
+    if (scheduler instanceof PartThread thread) {
+      thread.close();
     }
   }
 
