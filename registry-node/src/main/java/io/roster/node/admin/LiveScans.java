@@ -49,7 +49,7 @@ final class LiveScans implements NodeScans {
     int ratio = 50;
     workers = new CachedScan<>(this::count, Ticker.SYSTEM, ratio);
     sample = new CachedScan<>(() -> select(workers.get()), Ticker.SYSTEM, ratio);
-    names = new CachedScan<>(() -> parts.names().claims().size(), Ticker.SYSTEM, ratio);
+    names = new CachedScan<>(() -> Math.toIntExact(parts.names().count("")), Ticker.SYSTEM, ratio);
   }
 
   @Override

@@ -123,7 +123,9 @@ record LiveView(
     var up =
         parts.membership().members().stream().filter(Member::isUp).map(Member::id).collect(toSet());
     var names =
-        parts.names().claims().stream()
+        parts
+            .names()
+            .streamClaims()
             .filter(claim -> !up.contains(claim.owner().node()))
             .sorted(Comparator.comparing(Claim::name))
             .map(LiveView::row)

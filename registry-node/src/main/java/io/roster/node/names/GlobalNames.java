@@ -194,7 +194,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** Same as {@link #whereis(ProcessName)}. */
   public Optional<Pid> whereis(String name) {
-    return whereis(new ProcessName(name));
+    return part.replica.whereis(name);
   }
 
   @Override
@@ -225,11 +225,25 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** Like {@link #claims}, without copying them. */
   public Stream<Claim> streamClaims() {
-    return part.replica.claims().filter(claim -> !Claim.isLock(claim.name()));
+    return streamClaims("");
+  }
+
+  /**
+   * The claims whose name starts with {@code prefix}, unordered. The stream reads the live table:
+   * it copies nothing, delays no registration, and takes time in proportion to all names. It has
+   * each name that stays registered meanwhile exactly once.
+   */
+  public Stream<Claim> streamClaims(String prefix) {
+    return part.replica.claims(prefix).filter(claim -> !Claim.isLock(claim.name()));
+  }
+
+  /** Counts {@link #streamClaims(String)}. The empty prefix counts all names. */
+  public long count(String prefix) {
+    return prefix.startsWith(Claim.LOCK_PREFIX) ? 0 : part.replica.count(prefix);
   }
 
   public List<Claim> lockClaims() {
-    return part.replica.registered().filter(claim -> Claim.isLock(claim.name())).toList();
+    return part.replica.table.claims(Claim.LOCK_PREFIX).toList();
   }
 
   /**
@@ -265,6 +279,17 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Subscribes to future changes of all names. */
   public NameEvent.Subscription watchAll(NameEvent.Listener listener) {
     return part.watches.addToAll(listener);
+  }
+
+  /** Subscribes to future changes of the names that start with {@code prefix}, except locks. */
+  public NameEvent.Subscription watchPrefix(String prefix, NameEvent.Listener listener) {
+    Objects.requireNonNull(prefix, "prefix");
+    return watchAll(
+        event -> {
+          if (event.name().value().startsWith(prefix) && !Claim.isLock(event.name())) {
+            listener.on(event);
+          }
+        });
   }
 
   /** Waits until {@code name} has an owner. Returns empty on timeout or interruption. */

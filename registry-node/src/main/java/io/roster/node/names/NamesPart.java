@@ -70,6 +70,7 @@ final class NamesPart {
   private final NameStore store;
   private final NodeId self;
   private final Part part;
+  private final NameTable table;
   private final Host<NamesInput, NamesEffect> host;
   private final HybridClock clock = HybridClock.system();
   private final ExitHook exitHook = this::processExited;
@@ -94,10 +95,10 @@ final class NamesPart {
     this.store = store;
     this.options = options;
     self = transport.self();
-    replica = new Replica(WorkerNames.of(system));
     part = Part.start(system, "names");
-    host =
-        new Host<>(new NameTable(self, options.resolver(), part.nowNanos()), part, this::perform);
+    table = new NameTable(self, options.resolver(), part.nowNanos());
+    replica = new Replica(table.table(), WorkerNames.of(system));
+    host = new Host<>(table, part, this::perform);
   }
 
   void start() {
@@ -138,18 +139,21 @@ final class NamesPart {
     if (!pid.node().equals(self)) {
       return registerRemotely(name, pid, checked, mode);
     }
-    replica.attach(pid);
     if (!system.onExit(pid, exitHook)) {
-      replica.processExited(pid);
       return completedFuture(new Registration.NotAlive(name, pid));
     }
     var call = registrations.add(self, new Registration.Unknown(name, "the node is stopping"));
     long deadline = part.nowNanos() + options.registerTimeout().toNanos();
-    host.send(new NamesInput.Register(call.id, name, pid, checked, mode, clock.next(), deadline));
-    if (!replica.isAttached(pid)) {
-      // The exit may have been queued before the registration.
-      host.send(new NamesInput.Exited(pid));
-    }
+    var input = new NamesInput.Register(call.id, name, pid, checked, mode, clock.next(), deadline);
+    part.execute(
+        () -> {
+          // Checks again, because the table may have handled the exit meanwhile.
+          if (system.onExit(pid, exitHook)) {
+            host.handle(input);
+          } else {
+            registrations.complete(call.id, new Registration.NotAlive(name, pid));
+          }
+        });
     return call.result;
   }
 
@@ -192,8 +196,19 @@ final class NamesPart {
   }
 
   private void release(Pid pid) {
-    replica.processExited(pid);
-    host.send(new NamesInput.Exited(pid));
+    replica.table.hide(pid);
+    handleThen(new NamesInput.Exited(pid), () -> replica.table.unhide(pid));
+  }
+
+  private void handleThen(NamesInput input, Runnable next) {
+    part.execute(
+        () -> {
+          try {
+            host.handle(input);
+          } finally {
+            next.run();
+          }
+        });
   }
 
   private void onWorker(WorkerNames.Event event) {
@@ -209,12 +224,11 @@ final class NamesPart {
       return;
     }
     if (event instanceof MemberEvent.Up) {
-      replica.nodeUp(node);
       host.send(new NamesInput.MemberUp(node));
     } else if (event instanceof MemberEvent.Down) {
       // Queued before lookups change, so a caller that finds a name free can register it.
-      host.send(new NamesInput.MemberDown(node));
-      replica.nodeDown(node);
+      handleThen(new NamesInput.MemberDown(node), () -> replica.table.unhide(node));
+      replica.table.hide(node);
       registrations.nodeDown(node);
       removals.nodeDown(node);
     }
@@ -260,7 +274,16 @@ final class NamesPart {
   private <T> void serve(
       NodeId from, Pid pid, Supplier<CompletableFuture<T>> call, Function<T, NamesMessage> reply) {
     if (pid.node().equals(self)) {
-      var _ = call.get().thenAccept(result -> sendIfUp(from, reply.apply(result)));
+      Consumer<T> send =
+          result -> {
+            Runnable task = () -> sendIfUp(from, reply.apply(result));
+            if (closed) {
+              task.run();
+            } else {
+              handleThen(new NamesInput.Flush(), task);
+            }
+          };
+      var _ = call.get().thenAccept(send);
     }
   }
 
@@ -298,7 +321,6 @@ final class NamesPart {
       }
       case NamesEffect.Publish(var name, var before, var now) -> {
         now.ifPresent(claim -> clock.observe(claim.since()));
-        replica.publish(name, now, self);
         watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
       }
       case NamesEffect.Submit(long ticket, var operation) ->

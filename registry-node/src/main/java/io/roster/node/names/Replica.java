@@ -1,100 +1,54 @@
 package io.roster.node.names;
 
-import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.ClaimTable;
 import io.roster.node.names.internal.WorkerNames;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The winning claims, for lookups from any thread. Only the names thread publishes. Any thread can
- * mark a process or node as gone, which hides all its names at once.
- */
+/** Lookups from any thread. A worker's name counts where no process has registered it. */
 final class Replica {
-  private final Map<ProcessName, Entry> entries = new ConcurrentHashMap<>();
-  private final Map<NodeId, AtomicBoolean> nodes = new ConcurrentHashMap<>();
 
-  /** Local processes, from their first registration until they exit. */
-  private final Map<Pid, AtomicBoolean> processes = new ConcurrentHashMap<>();
-
-  /** They count where no process has registered the name. */
+  final ClaimTable table;
   final WorkerNames workers;
 
-  Replica(WorkerNames workers) {
+  Replica(ClaimTable table, WorkerNames workers) {
+    this.table = table;
     this.workers = workers;
   }
 
-  private record Entry(Claim claim, Optional<Pid> owner, AtomicBoolean alive) {}
-
   Optional<Pid> whereis(ProcessName name) {
-    var entry = entries.get(name);
-    return entry != null && entry.alive.get() ? entry.owner : workers.whereis(name);
+    Pid owner = table.owner(name.value());
+    return owner != null ? Optional.of(owner) : workers.whereis(name);
+  }
+
+  /** Only a name that is not found needs to be checked. */
+  Optional<Pid> whereis(String name) {
+    Pid owner = table.owner(name);
+    return owner != null ? Optional.of(owner) : workers.whereis(new ProcessName(name));
   }
 
   Optional<Claim> claim(ProcessName name) {
-    var entry = entries.get(name);
-    return entry != null && entry.alive.get() ? Optional.of(entry.claim) : workers.claim(name);
+    return table.claim(name.value()).or(() -> workers.claim(name));
   }
 
   boolean isRegistered(ProcessName name) {
-    var entry = entries.get(name);
-    return entry != null && entry.alive.get();
+    return table.owner(name.value()) != null;
   }
 
-  Stream<Claim> registered() {
-    return entries.values().stream().filter(entry -> entry.alive.get()).map(Entry::claim);
-  }
-
-  Stream<Claim> claims() {
+  Stream<Claim> claims(String prefix) {
     return Stream.concat(
-        registered(),
-        workers
-            .names()
-            .filter(name -> !isRegistered(name))
-            .flatMap(name -> workers.claim(name).stream()));
+        table.claims(prefix), workerNames(prefix).flatMap(name -> workers.claim(name).stream()));
   }
 
-  void publish(ProcessName name, Optional<Claim> claim, NodeId self) {
-    var owner = claim.map(Claim::owner);
-    // The process or node may have gone while the claim was queued.
-    var alive =
-        owner.map(pid -> pid.node().equals(self) ? processes.get(pid) : nodes.get(pid.node()));
-    if (alive.isPresent()) {
-      entries.put(name, new Entry(claim.orElseThrow(), owner, alive.get()));
-    } else {
-      entries.remove(name);
-    }
+  long count(String prefix) {
+    return table.count(prefix)
+        + workerNames(prefix).filter(name -> workers.whereis(name).isPresent()).count();
   }
 
-  void attach(Pid pid) {
-    processes.putIfAbsent(pid, new AtomicBoolean(true));
-  }
-
-  boolean isAttached(Pid pid) {
-    return processes.containsKey(pid);
-  }
-
-  void processExited(Pid pid) {
-    hide(processes.remove(pid));
-  }
-
-  void nodeUp(NodeId node) {
-    nodes.putIfAbsent(node, new AtomicBoolean(true));
-  }
-
-  void nodeDown(NodeId node) {
-    hide(nodes.remove(node));
-  }
-
-  private static void hide(@Nullable AtomicBoolean alive) {
-    if (alive != null) {
-      alive.set(false);
-    }
+  private Stream<ProcessName> workerNames(String prefix) {
+    return workers.names().filter(name -> name.value().startsWith(prefix) && !isRegistered(name));
   }
 }

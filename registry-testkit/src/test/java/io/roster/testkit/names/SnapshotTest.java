@@ -29,7 +29,7 @@ class SnapshotTest {
   private void runUntilHalfSent() {
     int before = cluster.messages;
     cluster.runUntil("half sent", () -> cluster.messages > before + 20);
-    assertThat(cluster.on("b").published).isEmpty();
+    assertThat(cluster.on("b").published).hasSizeBetween(1, NAMES - 1);
   }
 
   private long runUntilReplicated() {
@@ -56,7 +56,8 @@ class SnapshotTest {
   @Test
   void a_name_released_during_the_snapshot_never_appears() {
     runUntilHalfSent();
-    var name = new ProcessName("n0");
+    // The last one to be sent: a part that is on its way is older than the release.
+    var name = a.table.table().claims("").toList().getLast().name();
     cluster.simulation.invariant(
         "released", () -> assertThat(cluster.on("b").published.get(name)).isNull());
 

@@ -1,16 +1,19 @@
 package io.roster.node.names.internal;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +40,18 @@ final class ClaimIndex {
 
   private static final long REPLACED_NANOS = 2_000_000_000L;
 
-  private final Map<ProcessName, List<Claim>> claims = new HashMap<>();
+  /** Told after each change of a row. */
+  interface Listener {
+    /** {@code hasRivals} is false if the name has not had a conflict or a replaced claim. */
+    void changed(ProcessName name, Optional<Claim> before, Optional<Claim> now, boolean hasRivals);
+  }
+
+  final ClaimTable table = new ClaimTable();
+
+  /** Nodes that are gone, but still have claims in the table. */
+  private final Set<NodeId> departed = new HashSet<>();
+
+  private final Listener listener;
 
   /**
    * Recently replaced claims. They stay hidden even if the successor ends before their node has
@@ -52,12 +66,27 @@ final class ClaimIndex {
 
   private record Replaced(ProcessName name, long untilNanos) {}
 
-  ClaimIndex(Resolver resolver) {
+  ClaimIndex(Resolver resolver, Listener listener) {
+    this.listener = listener;
     this.resolver = resolver;
   }
 
   List<Claim> of(ProcessName name) {
-    return claims.getOrDefault(name, List.of());
+    return live(table.row(name.value()));
+  }
+
+  private List<Claim> live(@Nullable ClaimRow row) {
+    if (row == null) {
+      return List.of();
+    }
+    return departed.isEmpty()
+        ? row.claims()
+        : row.claims().stream().filter(claim -> !isDeparted(claim.owner().node())).toList();
+  }
+
+  Optional<Claim> of(ProcessName name, NodeId node) {
+    ClaimRow row = table.row(name.value());
+    return row == null ? Optional.empty() : row.claimOf(node);
   }
 
   Optional<Claim> winner(ProcessName name) {
@@ -93,6 +122,9 @@ final class ClaimIndex {
   private Optional<Claim> resolve(List<Claim> candidates) {
     if (Claim.isLock(candidates.getFirst().name())) {
       return defaultWinner(candidates);
+    }
+    if (resolver.equals(Resolver.KEEP_OLDER)) {
+      return Optional.of(Collections.min(candidates, Claim.OLDER_FIRST));
     }
     var claims = candidates.stream().sorted(Claim.OLDER_FIRST).toList();
     try {
@@ -153,36 +185,87 @@ final class ClaimIndex {
     claim
         .replaces()
         .ifPresent(id -> replaced.put(id, new Replaced(claim.name(), nowNanos + REPLACED_NANOS)));
-    var current = of(claim.name());
-    if (current.isEmpty()) {
-      claims.put(claim.name(), List.of(claim));
+    ClaimRow row = table.row(claim.name().value());
+    if (row == null) {
+      set(claim.name(), null, List.of(claim));
       return;
     }
-    var next = new ArrayList<>(current);
+    var next = new ArrayList<>(live(row));
     next.removeIf(other -> other.owner().node().equals(claim.owner().node()));
     next.add(claim);
-    claims.put(claim.name(), List.copyOf(next));
+    set(claim.name(), row, next);
   }
 
   void remove(Claim claim) {
-    var current = of(claim.name());
-    var next = current.stream().filter(other -> !other.id().equals(claim.id())).toList();
-    if (next.isEmpty()) {
-      claims.remove(claim.name());
-    } else {
-      claims.put(claim.name(), next);
+    ClaimRow row = table.row(claim.name().value());
+    var next = new ArrayList<>(live(row));
+    next.removeIf(other -> other.id().equals(claim.id()));
+    set(claim.name(), row, next);
+  }
+
+  /** Picks the winner again. */
+  void refresh(ProcessName name) {
+    ClaimRow row = table.row(name.value());
+    set(name, row, live(row));
+  }
+
+  private void set(ProcessName name, @Nullable ClaimRow before, List<Claim> claims) {
+    Optional<Claim> winner = winner(claims);
+    ClaimRow row = claims.isEmpty() ? null : ClaimRow.of(claims, winner);
+    table.set(name.value(), row);
+    boolean hasRivals = before instanceof ClaimRow.Full || row instanceof ClaimRow.Full;
+    listener.changed(name, before == null ? Optional.empty() : before.winner(), winner, hasRivals);
+  }
+
+  /** From now on, the claims of this node do not count. */
+  void depart(NodeId node) {
+    if (departed.add(node)) {
+      table.hide(node);
     }
   }
 
+  boolean isDeparted(NodeId node) {
+    return departed.contains(node);
+  }
+
+  boolean hasDeparted() {
+    return !departed.isEmpty();
+  }
+
+  /** Removes and returns the claims of departed nodes in a row, which may be out of date. */
+  List<Claim> removeDeparted(ClaimRow row) {
+    if (row instanceof ClaimRow.Packed packed && !isDeparted(packed.node())) {
+      return List.of();
+    }
+    var gone = new ArrayList<>(row.claims());
+    gone.removeIf(claim -> !isDeparted(claim.owner().node()));
+    if (!gone.isEmpty()) {
+      refresh(gone.getFirst().name());
+    }
+    return gone;
+  }
+
+  /** Call it when the table has no more claims of departed nodes. */
+  void forgetDeparted() {
+    departed.forEach(table::unhide);
+    departed.clear();
+  }
+
   private List<Claim> candidates(List<Claim> claims) {
-    return replaced.isEmpty() && claims.size() < 2
-        ? claims
-        : claims.stream()
-            .filter(claim -> !isReplaced(claim) && !isSucceeded(claim, claims))
-            .toList();
+    if (replaced.isEmpty() && claims.size() < 2) {
+      return claims;
+    }
+    var candidates = new ArrayList<>(claims);
+    candidates.removeIf(claim -> isReplaced(claim) || isSucceeded(claim, claims));
+    return candidates;
   }
 
   private static boolean isSucceeded(Claim claim, List<Claim> claims) {
-    return claims.stream().anyMatch(other -> other.isSuccessorOf(claim) || other.isFencing(claim));
+    for (Claim other : claims) {
+      if (other.isSuccessorOf(claim) || other.isFencing(claim)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

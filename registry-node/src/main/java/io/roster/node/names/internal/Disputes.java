@@ -8,10 +8,12 @@ import io.roster.node.names.internal.NamesMessage.Dispute;
 import io.roster.node.names.internal.NamesMessage.Verdict;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -29,14 +31,20 @@ final class Disputes {
   private static final long RETIRE_NANOS = 500_000_000L;
   private static final int LOSSES_MAX = 10_000;
 
+  /** More open contests would wait longer than it takes to repeat them. */
+  private static final int CONTESTED_MAX = 2_000;
+
   /** Much longer than a large heal or the reply of a slow node takes. */
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
   private final TableState state;
   private final StoreSync store;
 
-  /** When each losing local claim was last contested. */
-  private final Map<ProcessName, Long> contested = new HashMap<>();
+  /** When each losing local claim was contested, oldest first. */
+  private final SequencedMap<ProcessName, Long> contested = new LinkedHashMap<>();
+
+  /** Losing local claims that wait for room in {@link #contested}. */
+  private final SequencedSet<ProcessName> waiting = new LinkedHashSet<>();
 
   /** When to drop each local claim that was replaced. */
   private final Map<ProcessName, Long> retiringNanos = new HashMap<>();
@@ -52,11 +60,15 @@ final class Disputes {
   }
 
   boolean isIdle() {
-    return contested.isEmpty() && retiringNanos.isEmpty();
+    return contested.isEmpty() && waiting.isEmpty() && retiringNanos.isEmpty();
   }
 
   /** Checks the local claim for a conflict after the claims to {@code name} have changed. */
   void review(ProcessName name) {
+    review(name, false);
+  }
+
+  private void review(ProcessName name, boolean hasWaited) {
     var mine = state.own.claim(name);
     var claims = state.index.of(name);
     if (mine.isPresent() && isReplaced(mine.get(), claims)) {
@@ -77,13 +89,24 @@ final class Disputes {
       return;
     }
     var rival = winner.orElseGet(() -> rivalOf(mine.get(), claims));
-    var last = contested.get(name);
-    if (last == null && rival.since() == mine.get().since()) {
-      // Same tenure: this claim was probably replaced, and its successor has not arrived yet.
-      contested.put(name, state.nowNanos);
-    } else if (last == null || state.nowNanos - last >= RETRY_NANOS) {
-      contested.put(name, state.nowNanos);
+    if (contested.containsKey(name)) {
+      return;
+    }
+    if (contested.size() >= CONTESTED_MAX) {
+      waiting.add(name);
+      return;
+    }
+    contested.put(name, state.nowNanos);
+    // Same tenure: this claim was probably replaced, and its successor has not arrived yet.
+    if (hasWaited || rival.since() != mine.get().since()) {
       state.outbox.contest(rival.owner().node(), new Dispute(mine.get(), rival.id()));
+    }
+  }
+
+  /** Contests the claims that have waited for room. */
+  void proceed() {
+    while (!waiting.isEmpty() && contested.size() < CONTESTED_MAX) {
+      review(waiting.removeFirst(), true);
     }
   }
 
@@ -106,7 +129,10 @@ final class Disputes {
         restartTimeout(name);
       }
     }
-    List.copyOf(contested.keySet()).forEach(name -> review(name));
+    while (!contested.isEmpty()
+        && state.nowNanos - contested.firstEntry().getValue() >= RETRY_NANOS) {
+      waiting.add(contested.pollFirstEntry().getKey());
+    }
     for (var entry : List.copyOf(retiringNanos.entrySet())) {
       if (state.nowNanos - entry.getValue() >= 0) {
         retiringNanos.remove(entry.getKey());
@@ -204,7 +230,7 @@ final class Disputes {
       losses.pollFirstEntry();
     }
     state.lose(lost, winner);
-    store.release(lost.name(), lost.id());
+    store.releaseLater(lost.name(), lost.id());
   }
 
   private void retire(Claim claim) {

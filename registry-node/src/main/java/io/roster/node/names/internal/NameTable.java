@@ -8,6 +8,7 @@ import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesMessage.Registered;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -28,13 +29,14 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private static final long TICK_NANOS = 100_000_000L;
   private static final long REPAIR_NANOS = 200_000_000L;
   private static final long DIGEST_NANOS = 1_000_000_000L;
-  private static final long WRITE_BACK_NANOS = 60_000_000_000L;
   private static final int BATCH_INPUTS_MAX = 2_000;
 
   private final TableState state;
   private final StoreSync store;
   private final Registrations registrations;
   private final Disputes disputes;
+  private final Sweep sweep;
+  private final DeltaPace pace;
 
   /** Filters for claims that the store may have lost, to write back at {@link #repairNanos}. */
   private final List<Predicate<ProcessName>> repairs = new ArrayList<>();
@@ -42,17 +44,18 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private long repairNanos;
   private long lastTickNanos;
   private long lastDigestNanos;
-  private long lastWriteBackNanos;
   private int batchInputs;
 
   public NameTable(NodeId self, Resolver resolver, long nowNanos) {
     state = new TableState(self, resolver);
+    state.nowNanos = nowNanos;
     store = new StoreSync(state);
+    sweep = new Sweep(state, store);
+    pace = new DeltaPace(nowNanos);
     registrations = new Registrations(state, store);
     disputes = new Disputes(state, store);
     lastTickNanos = nowNanos;
     lastDigestNanos = nowNanos;
-    lastWriteBackNanos = nowNanos;
   }
 
   @Override
@@ -61,7 +64,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     apply(input);
     // A snapshot must be sent before any later change.
     boolean isWant = input instanceof NamesInput.Received(_, NamesMessage.Want _);
-    return effects(isWant || ++batchInputs >= BATCH_INPUTS_MAX);
+    return effects(
+        isWant || input instanceof NamesInput.Flush || ++batchInputs >= BATCH_INPUTS_MAX);
   }
 
   @Override
@@ -71,16 +75,31 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       lastTickNanos = nowNanos;
       runTimers(nowNanos);
     }
+    sweep.step();
+    store.stepRepair();
     return effects(true);
   }
 
   @Override
   public long wakeNanos() {
-    if (state.own.hasUnsent() || state.outbox.needsFlush()) {
+    if (state.outbox.needsFlush() || !sweep.isIdle() || store.canRepair()) {
       return state.nowNanos;
+    }
+    if (state.own.hasUnsent()) {
+      return pace.dueNanos(state.nowNanos);
     }
     long next = lastTickNanos + TICK_NANOS;
     return isIdle() ? Math.max(next, lastDigestNanos + DIGEST_NANOS) : next;
+  }
+
+  /** The claims, for lookups from any thread. */
+  public ClaimTable table() {
+    return state.index.table;
+  }
+
+  /** Whether a large snapshot or many conflicts are being worked through. */
+  public boolean isBusy() {
+    return state.isBusy();
   }
 
   /** All known claims to {@code name}, including those that lose. */
@@ -90,17 +109,30 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
 
   /** Whether no registration, conflict or write-back is pending. */
   public boolean isIdle() {
-    return repairs.isEmpty() && registrations.isIdle() && disputes.isIdle() && store.isIdle();
+    return repairs.isEmpty()
+        && sweep.isIdle()
+        && !state.isBusy()
+        && registrations.isIdle()
+        && disputes.isIdle()
+        && store.isIdle();
   }
 
   private List<NamesEffect> effects(boolean flush) {
     while (!state.changed.isEmpty()) {
       disputes.review(state.changed.removeFirst());
     }
+    disputes.proceed();
     store.proceed();
     if (flush) {
       batchInputs = 0;
-      state.outbox.flush(state.own.takeUnsent(), state.peers.reachable());
+      boolean isDue =
+          state.outbox.needsChanges() || pace.dueNanos(state.nowNanos) == state.nowNanos;
+      if (isDue && state.own.hasUnsent()) {
+        pace.sent(state.nowNanos);
+        state.outbox.flush(state.own.takeUnsent(), state.peers.reachable());
+      } else {
+        state.outbox.flush(List.of(), List.of());
+      }
     }
     return state.outbox.take();
   }
@@ -120,12 +152,14 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       // Non-members are ignored. They get a digest when they join.
       case NamesInput.Received(var from, var message) ->
           state.peers.stream(from).ifPresent(stream -> received(from, stream, message));
+      case NamesInput.Flush() -> state.outbox.hurry();
       case NamesInput.LinkUp(var peer) -> {
         state.peers.linked(peer);
         startSync(peer);
       }
       case NamesInput.LinkDown(var peer) -> state.peers.unlinked(peer);
       case NamesInput.MemberUp(var node) -> {
+        sweep.finish(node);
         state.peers.up(node, new PeerStream(node, state, disputes::peerLost));
         state.forgetReplaced(node);
         registrations.memberUp(node);
@@ -148,11 +182,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   }
 
   private void memberDown(NodeId node, PeerStream stream) {
-    var share = state.peers.cleanupShare();
-    for (var claim : stream.clear()) {
-      if (share.test(claim.name())) {
-        store.release(claim.name(), claim.id());
-      }
+    if (stream.hasClaims()) {
+      sweep.start(node);
     }
     registrations.memberDown(node);
   }
@@ -181,10 +212,15 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         state.outbox.send(from, new NamesMessage.Verified(all, valid));
       }
       case NamesMessage.Verified(var all, var valid) -> verified(stream, all, valid);
-      case NamesMessage.Contest(var all) -> all.forEach(one -> disputes.contested(from, one));
-      case NamesMessage.Verdicts(var all) -> all.forEach(one -> disputes.decided(stream, one));
+      case NamesMessage.Contest(var all) -> inBulk(all, one -> disputes.contested(from, one));
+      case NamesMessage.Verdicts(var all) -> inBulk(all, one -> disputes.decided(stream, one));
       default -> throw new IllegalArgumentException("expected a table message, got: " + message);
     }
+  }
+
+  private <T> void inBulk(List<T> all, Consumer<T> action) {
+    state.countBulk(all.size());
+    all.forEach(action);
   }
 
   private void verified(PeerStream stream, List<Registered> registered, List<Boolean> valid) {
@@ -208,13 +244,9 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       var digest = state.own.digest(false);
       state.outbox.send(state.peers.reachable(), digest);
     }
-    if (nowNanos - lastWriteBackNanos >= WRITE_BACK_NANOS) {
-      lastWriteBackNanos = nowNanos;
-      store.writeBackAll(_ -> true);
-      state.outbox.effect(new NamesEffect.Scan());
-    }
+    store.stepRoutine();
     if (!repairs.isEmpty() && nowNanos - repairNanos >= 0) {
-      repairs.forEach(store::writeBackAll);
+      store.repair(repairs);
       repairs.clear();
     }
   }

@@ -12,7 +12,7 @@ public sealed interface NamesEffect {
   /** Sends a message on the control lane. It is dropped if a link is down or full. */
   record Send(List<NodeId> to, NamesMessage message) implements NamesEffect {}
 
-  /** Changes the result of lookups. */
+  /** Reports that the result of lookups has changed. */
   record Publish(ProcessName name, Optional<Claim> before, Optional<Claim> now)
       implements NamesEffect {}
 

@@ -26,6 +26,9 @@ public sealed interface NamesInput {
 
   record Received(NodeId from, NamesMessage message) implements NamesInput {}
 
+  /** Sends the changes now, because a message that refers to them follows. */
+  record Flush() implements NamesInput {}
+
   record LinkUp(NodeId peer) implements NamesInput {}
 
   record LinkDown(NodeId peer) implements NamesInput {}

@@ -23,12 +23,13 @@ final class Outbox {
   private final Map<NodeId, List<Dispute>> disputes = new LinkedHashMap<>();
   private final Map<NodeId, List<Verdict>> verdicts = new LinkedHashMap<>();
   private final List<NamesEffect> messages = new ArrayList<>();
+  private boolean followsChanges;
 
   void effect(NamesEffect effect) {
     ready.add(effect);
   }
 
-  /** Adds an effect that runs after peers have been sent the changes. */
+  /** Adds an effect that runs at the end of the next flush. */
   void afterwards(NamesEffect effect) {
     last.add(effect);
   }
@@ -54,11 +55,21 @@ final class Outbox {
   }
 
   boolean needsFlush() {
-    return !(last.isEmpty()
-        && messages.isEmpty()
-        && verifications.isEmpty()
-        && verdicts.isEmpty()
-        && disputes.isEmpty());
+    return !last.isEmpty() || needsChanges();
+  }
+
+  /** Whether an effect waits that must follow the changes. Only local callers need not. */
+  boolean needsChanges() {
+    return followsChanges
+        || !(messages.isEmpty()
+            && verifications.isEmpty()
+            && verdicts.isEmpty()
+            && disputes.isEmpty());
+  }
+
+  /** Makes the next flush include the changes. */
+  void hurry() {
+    followsChanges = true;
   }
 
   /** Makes the changes and all deferred effects available to {@link #take}. */
@@ -71,6 +82,7 @@ final class Outbox {
     ready.addAll(last);
     messages.clear();
     last.clear();
+    followsChanges = false;
   }
 
   List<NamesEffect> take() {

@@ -1,7 +1,7 @@
 package io.roster.node.names.internal;
 
-import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Lists;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
@@ -9,11 +9,14 @@ import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Change;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** The claims of local processes and the numbered log of their changes, which peers replicate. */
 final class OwnStream {
@@ -23,35 +26,51 @@ final class OwnStream {
 
   private static final int LOG_MAX = 16_384;
 
-  private final Map<ProcessName, Claim> claims = new HashMap<>();
-  private final SetMultimap<Pid, ProcessName> namesByOwner = LinkedHashMultimap.create();
+  private final NodeId self;
+  private final ClaimTable table;
+
+  /** Most processes have one name, which takes a small immutable set. */
+  private final Map<Pid, Set<String>> namesByOwner = new HashMap<>();
+
   private final ArrayDeque<Change> log = new ArrayDeque<>();
   private final List<Change> unsent = new ArrayList<>();
   private long sequence;
   private long hash;
 
+  /** Each change must be reported here before it is made in {@code table}. */
+  OwnStream(NodeId self, ClaimTable table) {
+    this.self = self;
+    this.table = table;
+  }
+
   Optional<Claim> claim(ProcessName name) {
-    return Optional.ofNullable(claims.get(name));
+    ClaimRow row = table.row(name.value());
+    return row == null ? Optional.empty() : row.claimOf(self);
   }
 
   boolean holds(ProcessName name, RegistrationId id) {
-    var claim = claims.get(name);
-    return claim != null && claim.id().equals(id);
-  }
-
-  Collection<Claim> claims() {
-    return claims.values();
+    var claim = claim(name);
+    return claim.isPresent() && claim.get().id().equals(id);
   }
 
   List<ProcessName> namesOf(Pid owner) {
-    return List.copyOf(namesByOwner.get(owner));
+    return namesByOwner.getOrDefault(owner, Set.of()).stream().map(ProcessName::new).toList();
   }
 
   /** Adds a claim, replacing any local claim to that name. */
   void hold(Claim claim) {
     forget(claim.name());
-    claims.put(claim.name(), claim);
-    namesByOwner.put(claim.owner(), claim.name());
+    String name = claim.name().value();
+    namesByOwner.compute(
+        claim.owner(),
+        (_, names) -> {
+          if (names == null) {
+            return Set.of(name);
+          }
+          Set<String> more = names.size() == 1 ? new HashSet<>(names) : names;
+          more.add(name);
+          return more;
+        });
     hash += hash(claim);
     append(new Change.Hold(claim));
   }
@@ -88,15 +107,22 @@ final class OwnStream {
     return deltas(after, log.stream().skip(after - (sequence - log.size())).toList());
   }
 
-  List<NamesMessage> snapshot() {
-    var all = List.copyOf(claims.values());
-    int parts = Math.max(1, (all.size() + BATCH_MAX - 1) / BATCH_MAX);
-    var messages = new ArrayList<NamesMessage>(parts);
-    for (int part = 0; part < parts; part++) {
-      var batch = all.subList(part * BATCH_MAX, Math.min(all.size(), (part + 1) * BATCH_MAX));
-      messages.add(new NamesMessage.Snapshot(sequence, part, parts, batch));
-    }
-    return messages;
+  /** The current claims. Each part is built when it is read. */
+  Iterator<NamesMessage> snapshot() {
+    List<ClaimRow> own =
+        namesByOwner.isEmpty()
+            ? List.of()
+            : table.rows().stream().filter(row -> row.hasClaimOf(self)).toList();
+    List<List<ClaimRow>> parts = own.isEmpty() ? List.of(own) : Lists.partition(own, BATCH_MAX);
+    long at = sequence;
+    return IntStream.range(0, parts.size())
+        .<NamesMessage>mapToObj(
+            part -> new NamesMessage.Snapshot(at, part, parts.size(), claimsIn(parts.get(part))))
+        .iterator();
+  }
+
+  private List<Claim> claimsIn(List<ClaimRow> rows) {
+    return rows.stream().map(row -> row.claimOf(self).orElseThrow()).toList();
   }
 
   private static List<NamesMessage> deltas(long after, List<Change> changes) {
@@ -109,10 +135,18 @@ final class OwnStream {
   }
 
   private void forget(ProcessName name) {
-    var before = claims.remove(name);
-    if (before != null) {
-      hash -= hash(before);
-      namesByOwner.remove(before.owner(), name);
+    var before = claim(name);
+    if (before.isPresent()) {
+      hash -= hash(before.get());
+      namesByOwner.computeIfPresent(
+          before.get().owner(),
+          (_, names) -> {
+            if (names.size() == 1) {
+              return null;
+            }
+            names.remove(name.value());
+            return names;
+          });
     }
   }
 

@@ -1,21 +1,22 @@
 package io.roster.node.names.internal;
 
-import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Change;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Replication with one peer: holds the copy of its claims, and fills gaps in both directions. */
+/**
+ * Replication with one peer: keeps the copy of its claims current, and fills gaps in both
+ * directions.
+ */
 final class PeerStream {
   private static final long WANT_TIMEOUT_NANOS = 1_000_000_000L;
 
@@ -25,29 +26,27 @@ final class PeerStream {
   private final NodeId peer;
   private final TableState state;
   private final BiConsumer<Claim, Claim> onLost;
-  private final Map<ProcessName, Claim> claims = new HashMap<>();
-  private final Queue<NamesMessage> unsentParts = new ArrayDeque<>();
+  private Iterator<NamesMessage> unsentParts = Collections.emptyIterator();
   private @Nullable IncomingSnapshot incoming;
   private long applied;
   private long hash;
+  private int count;
   private boolean wanting;
   private long wantedNanos;
 
+  /** Its parts take effect as they arrive, and so do the changes that follow it. */
   private static final class IncomingSnapshot {
-    final Map<ProcessName, Claim> claims = new HashMap<>();
+    /** The peer's earlier names that neither a part nor a change has mentioned yet. */
+    final Set<String> stale = new HashSet<>();
 
-    /** Changes that arrived between the parts. The peer's log may not keep them long enough. */
-    final List<Change> changes = new ArrayList<>();
+    /** The names whose claim in the snapshot is out of date. */
+    final Set<String> changed = new HashSet<>();
 
     final long sequence;
     int parts;
 
     IncomingSnapshot(long sequence) {
       this.sequence = sequence;
-    }
-
-    long end() {
-      return sequence + changes.size();
     }
   }
 
@@ -61,26 +60,30 @@ final class PeerStream {
   void reconnected() {
     wanting = false;
     incoming = null;
-    unsentParts.clear();
+    unsentParts = Collections.emptyIterator();
+  }
+
+  boolean hasClaims() {
+    return count > 0;
   }
 
   /** Sends the local changes that the peer lacks, or the next window of a snapshot. */
   void sendSince(long sequence) {
-    if (unsentParts.isEmpty()) {
+    if (!unsentParts.hasNext()) {
       if (state.own.hasChangesSince(sequence)) {
         state.own.since(sequence).forEach(delta -> state.outbox.send(peer, delta));
         return;
       }
-      unsentParts.addAll(state.own.snapshot());
+      unsentParts = state.own.snapshot();
     }
-    for (int i = 0; i < WINDOW && !unsentParts.isEmpty(); i++) {
-      state.outbox.send(peer, unsentParts.remove());
+    for (int i = 0; i < WINDOW && unsentParts.hasNext(); i++) {
+      state.outbox.send(peer, unsentParts.next());
     }
   }
 
   void compare(NamesMessage.Digest digest) {
     if (digest.answer()) {
-      unsentParts.clear(); // the peer has discarded the earlier parts
+      unsentParts = Collections.emptyIterator(); // the peer has discarded the earlier parts
     }
     if (digest.sequence() == applied && digest.hash() == hash) {
       incoming = null;
@@ -90,9 +93,6 @@ final class PeerStream {
   }
 
   void delta(NamesMessage.Delta delta) {
-    if (incoming != null && delta.after() <= incoming.end()) {
-      incoming.changes.addAll(skip(delta.changes(), incoming.end() - delta.after()));
-    }
     if (delta.after() > applied) {
       wantUnlessWaiting(applied);
       return;
@@ -105,92 +105,95 @@ final class PeerStream {
   }
 
   void snapshot(NamesMessage.Snapshot part) {
-    int next = part.part() + 1;
     wantedNanos = state.nowNanos;
+    state.countBulk(part.claims().size());
+    if (part.part() == 0 && part.sequence() >= applied) {
+      begin(part.sequence());
+    }
+    int next = part.part() + 1;
     if (next % WINDOW == 0 && next < part.parts()) {
       // An older sender has sent all parts already. A lower sequence would make it repeat them.
-      want(part.sequence());
-    }
-    if (part.part() == 0) {
-      incoming = new IncomingSnapshot(part.sequence());
+      want(Math.max(applied, part.sequence()));
     }
     var snapshot = incoming;
     if (snapshot == null || part.part() != snapshot.parts || part.sequence() != snapshot.sequence) {
       return;
     }
-    part.claims().forEach(claim -> snapshot.claims.put(claim.name(), claim));
+    for (Claim claim : part.claims()) {
+      snapshot.stale.remove(claim.name().value());
+      if (!snapshot.changed.contains(claim.name().value())) {
+        add(claim);
+      }
+    }
     if (++snapshot.parts == part.parts()) {
       incoming = null;
       wanting = false;
-      if (snapshot.end() >= applied) {
-        install(snapshot);
-      }
+      snapshot.stale.forEach(name -> remove(new ProcessName(name)));
     }
   }
 
-  private void install(IncomingSnapshot snapshot) {
-    var next = snapshot.claims;
-    for (var change : snapshot.changes) {
-      switch (change) {
-        case Change.Hold(var claim) -> next.put(claim.name(), claim);
-        case Change.Drop(var name, _) -> next.remove(name);
-        case Change.Lost(var lost, _) -> next.remove(lost.name());
-      }
+  /** If parts get lost, the next digest has this sequence but another hash. */
+  private void begin(long sequence) {
+    var snapshot = new IncomingSnapshot(sequence);
+    if (hasClaims()) {
+      state.index.table.rows().stream()
+          .filter(row -> row.hasClaimOf(peer))
+          .forEach(row -> snapshot.stale.add(row.name()));
     }
-    List.copyOf(Sets.difference(claims.keySet(), next.keySet())).forEach(this::remove);
-    next.values().forEach(this::add);
-    // Conflicts among the new changes must still be reported.
-    skip(snapshot.changes, applied - snapshot.sequence).stream()
-        .filter(Change.Lost.class::isInstance)
-        .forEach(this::apply);
-    applied = snapshot.end();
+    incoming = snapshot;
+    applied = sequence;
   }
 
   void retract(ProcessName name, RegistrationId id) {
-    var claim = claims.get(name);
-    if (claim != null && claim.id().equals(id)) {
-      remove(name);
-    }
-  }
-
-  /** Removes and returns all claims. */
-  List<Claim> clear() {
-    var all = List.copyOf(claims.values());
-    all.forEach(claim -> remove(claim.name()));
-    return all;
+    state.index.of(name, peer).filter(claim -> claim.id().equals(id)).ifPresent(this::remove);
   }
 
   private void apply(Change change) {
+    ProcessName name =
+        switch (change) {
+          case Change.Hold(var claim) -> claim.name();
+          case Change.Drop(var dropped, _) -> dropped;
+          case Change.Lost(var lost, _) -> lost.name();
+        };
+    if (incoming != null) {
+      incoming.stale.remove(name.value());
+      incoming.changed.add(name.value());
+    }
     switch (change) {
       case Change.Hold(var claim) -> add(claim);
-      case Change.Drop(var name, var id) -> retract(name, id);
+      case Change.Drop _ -> remove(name);
       case Change.Lost(var lost, var winner) -> {
-        retract(lost.name(), lost.id());
+        remove(name);
         onLost.accept(lost, winner);
       }
     }
   }
 
   private void add(Claim claim) {
+    var previous = state.index.of(claim.name(), peer);
     // A node may announce only its own processes.
-    if (!claim.owner().node().equals(peer) || claim.equals(claims.get(claim.name()))) {
+    if (!claim.owner().node().equals(peer) || claim.equals(previous.orElse(null))) {
       return;
     }
-    // Replaces the previous claim in one step, so that lookups never miss the name.
-    var previous = claims.put(claim.name(), claim);
-    if (previous != null) {
-      hash -= OwnStream.hash(previous);
-    }
+    previous.ifPresent(this::uncount);
+    count++;
     hash += OwnStream.hash(claim);
-    state.add(claim);
+    // Replaces the previous claim in one step, so that lookups never miss the name.
+    state.index.add(claim, state.nowNanos);
   }
 
   private void remove(ProcessName name) {
-    var claim = claims.remove(name);
-    if (claim != null) {
-      hash -= OwnStream.hash(claim);
-      state.remove(claim);
-    }
+    state.index.of(name, peer).ifPresent(this::remove);
+  }
+
+  private void remove(Claim claim) {
+    uncount(claim);
+    state.index.remove(claim);
+  }
+
+  private void uncount(Claim claim) {
+    count--;
+    hash -= OwnStream.hash(claim);
   }
 
   private void wantUnlessWaiting(long after) {

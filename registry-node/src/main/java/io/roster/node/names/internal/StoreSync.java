@@ -4,11 +4,15 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Registered;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -19,7 +23,21 @@ import java.util.function.Predicate;
  */
 final class StoreSync {
 
-  private static final int IN_FLIGHT_MAX = 5_000;
+  /** Registrations queue behind these operations. */
+  private static final int IN_FLIGHT_MAX = 1_000;
+
+  private static final int VERIFYING_MAX = 5_000;
+
+  /** The rows that a tick examines for a repair, and for the routine write-back. */
+  private static final int REPAIR_ROWS = 2_000;
+
+  private static final int ROUTINE_ROWS = 100;
+  private static final long ROUTINE_NANOS = 60_000_000_000L;
+
+  /** So many releases cause a scan, which limits the tombstones, before the routine does. */
+  private static final int SCAN_RELEASES = 20_000;
+
+  private static final int REPAIRS_MAX = 100;
   private static final long PAUSE_NANOS = 500_000_000L;
   private static final int RELEASE_ATTEMPTS_MAX = 60;
 
@@ -29,20 +47,30 @@ final class StoreSync {
   /** Local registrations that the store may have granted already. They count as valid. */
   final Set<RegistrationId> taking = new HashSet<>();
 
-  private final Map<ProcessName, Set<RegistrationId>> toWrite = new LinkedHashMap<>();
-  private final Map<Registered, Integer> toRelease = new LinkedHashMap<>();
+  private final SequencedMap<ProcessName, Set<RegistrationId>> toWrite = new LinkedHashMap<>();
+  private final SequencedMap<Registered, Integer> toRelease = new LinkedHashMap<>();
   private final Set<Registered> verifying = new HashSet<>();
+  private Iterator<ClaimRow> repairRows = Collections.emptyIterator();
+  private final List<Predicate<ProcessName>> repairs = new ArrayList<>();
+  private Iterator<ClaimRow> routineRows = Collections.emptyIterator();
+  private long lastScanNanos;
+  private long releasesSinceScan;
   private long lastTicket;
   private int writing;
   private long pausedUntilNanos;
   private boolean paused;
 
   StoreSync(TableState state) {
+    lastScanNanos = state.nowNanos;
     this.state = state;
   }
 
   boolean isIdle() {
-    return toWrite.isEmpty() && toRelease.isEmpty() && writing == 0;
+    return toWrite.isEmpty()
+        && toRelease.isEmpty()
+        && writing == 0
+        && !repairRows.hasNext()
+        && !routineRows.hasNext();
   }
 
   void submit(StoreOperation operation, Consumer<StoreAnswer> callback) {
@@ -65,15 +93,64 @@ final class StoreSync {
     toWrite.put(name, over);
   }
 
-  void writeBackAll(Predicate<ProcessName> filter) {
-    state.own.claims().stream()
-        .map(Claim::name)
-        .filter(filter)
-        .forEach(name -> toWrite.putIfAbsent(name, Set.of()));
+  /** Starts to write back the local claims that match any of the filters. */
+  void repair(List<Predicate<ProcessName>> filters) {
+    if (!repairRows.hasNext()) {
+      repairs.clear();
+    }
+    repairs.addAll(filters);
+    if (repairs.size() > REPAIRS_MAX) {
+      repairs.clear();
+      repairs.add(_ -> true);
+    }
+    repairRows = state.index.table.rows().iterator();
+  }
+
+  /** Whether {@link #stepRepair} would make progress. */
+  boolean canRepair() {
+    return repairRows.hasNext() && toWrite.size() < IN_FLIGHT_MAX && !state.isBusy();
+  }
+
+  void stepRepair() {
+    if (canRepair()) {
+      writeBack(repairRows, REPAIR_ROWS, name -> repairs.stream().anyMatch(it -> it.test(name)));
+    }
+  }
+
+  /**
+   * Writes all local claims back and scans the store, in case a loss went unnoticed. It starts
+   * every minute, but a large table takes longer, so that the load does not grow with it.
+   */
+  void stepRoutine() {
+    boolean isDue = !routineRows.hasNext() || releasesSinceScan >= SCAN_RELEASES;
+    if (isDue && state.nowNanos - lastScanNanos >= ROUTINE_NANOS && !state.isBusy()) {
+      lastScanNanos = state.nowNanos;
+      releasesSinceScan = 0;
+      state.outbox.effect(new NamesEffect.Scan());
+      if (!routineRows.hasNext()) {
+        routineRows = state.index.table.rows().iterator();
+      }
+    }
+    writeBack(routineRows, ROUTINE_ROWS, _ -> true);
+  }
+
+  private void writeBack(Iterator<ClaimRow> rows, int count, Predicate<ProcessName> filter) {
+    for (int i = 0; i < count && rows.hasNext(); i++) {
+      rows.next()
+          .claimOf(state.self)
+          .map(Claim::name)
+          .filter(filter)
+          .ifPresent(name -> toWrite.putIfAbsent(name, Set.of()));
+    }
+  }
+
+  /** For releases that come in masses and that nobody waits for. */
+  void releaseLater(ProcessName name, RegistrationId id) {
+    toRelease.putIfAbsent(new Registered(name, id), 0);
   }
 
   void release(ProcessName name, RegistrationId id) {
-    release(new Registered(name, id), 1);
+    release(new Registered(name, id), 1, () -> {});
   }
 
   /**
@@ -107,7 +184,7 @@ final class StoreSync {
 
   private void verifyIfUnknown(Claim claim, Registered registered) {
     boolean known = state.index.of(claim.name()).stream().anyMatch(c -> c.id().equals(claim.id()));
-    if (!known && verifying.size() < IN_FLIGHT_MAX) {
+    if (!known && verifying.size() < VERIFYING_MAX) {
       verifying.add(registered);
       state.outbox.verify(claim.owner().node(), registered);
     }
@@ -124,19 +201,23 @@ final class StoreSync {
 
   /** Submits waiting operations, unless the store has just failed. */
   void proceed() {
-    if (isIdle() || (paused && state.nowNanos - pausedUntilNanos < 0)) {
+    // Refilling only when half have returned makes the store's batches larger.
+    if ((toWrite.isEmpty() && toRelease.isEmpty())
+        || writing > IN_FLIGHT_MAX / 2
+        || state.isBusy()
+        || (paused && state.nowNanos - pausedUntilNanos < 0)) {
       return;
     }
     paused = false;
-    var names = toWrite.entrySet().iterator();
-    while (writing < IN_FLIGHT_MAX && names.hasNext()) {
-      var next = names.next();
-      names.remove();
+    while (writing < IN_FLIGHT_MAX && !toWrite.isEmpty()) {
+      var next = toWrite.pollFirstEntry();
       state.own.claim(next.getKey()).ifPresent(claim -> write(claim, next.getValue()));
     }
-    var again = List.copyOf(toRelease.entrySet());
-    toRelease.clear();
-    again.forEach(entry -> release(entry.getKey(), entry.getValue() + 1));
+    while (writing < IN_FLIGHT_MAX && !toRelease.isEmpty()) {
+      var next = toRelease.pollFirstEntry();
+      writing++;
+      release(next.getKey(), next.getValue() + 1, () -> writing--);
+    }
   }
 
   void expireVerifications() {
@@ -194,10 +275,12 @@ final class StoreSync {
     }
   }
 
-  private void release(Registered registered, int attempt) {
+  private void release(Registered registered, int attempt, Runnable done) {
+    releasesSinceScan++;
     submit(
         new StoreOperation.Release(registered.name(), registered.id()),
         answer -> {
+          done.run();
           boolean failed =
               answer instanceof StoreAnswer.Unavailable
                   || answer instanceof StoreAnswer.Indeterminate;

@@ -6,26 +6,29 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BiPredicate;
 
-/**
- * The state shared by the components of a {@link NameTable}. All claims change through this class,
- * which publishes each new winner for lookups.
- */
+/** The state shared by the components of a {@link NameTable}. */
 final class TableState {
 
+  private static final long BULK_GAP_NANOS = 1_000_000_000L;
+  private static final int BULK_MIN = 4_000;
+
   final NodeId self;
-  final OwnStream own = new OwnStream();
+  final OwnStream own;
   final Peers peers;
   final ClaimIndex index;
   final Outbox outbox = new Outbox();
 
-  /** Names that have changed since the last check for conflicts. */
+  /** Names whose local claim may have gained or lost a rival since the last check. */
   final SequencedSet<ProcessName> changed = new LinkedHashSet<>();
 
   private long registrations;
+  private long bulk;
+  private long bulkNanos;
 
   /** The time of the current input or tick. */
   long nowNanos;
@@ -33,40 +36,45 @@ final class TableState {
   TableState(NodeId self, Resolver resolver) {
     this.self = self;
     this.peers = new Peers(self);
-    this.index = new ClaimIndex(resolver);
+    this.index = new ClaimIndex(resolver, this::rowChanged);
+    this.own = new OwnStream(self, index.table);
   }
 
   RegistrationId nextId() {
     return new RegistrationId(self, ++registrations);
   }
 
+  /** Adds a local claim, replacing any local claim to that name. */
   void hold(Claim claim) {
     own.hold(claim);
-    add(claim);
+    index.add(claim, nowNanos);
   }
 
   void drop(Claim claim) {
     own.drop(claim);
-    remove(claim);
+    index.remove(claim);
   }
 
   void lose(Claim lost, Claim winner) {
     own.lose(lost, winner);
-    remove(lost);
+    index.remove(lost);
     outbox.effect(new NamesEffect.Resolved(lost, winner));
     outbox.afterwards(new NamesEffect.StopLoser(lost, winner));
+    outbox.hurry();
   }
 
-  void add(Claim claim) {
-    var before = index.winner(claim.name());
-    index.add(claim, nowNanos);
-    publish(claim.name(), before);
+  /** Counts the claims of a snapshot, or the conflicts of a message. */
+  void countBulk(int claims) {
+    bulk = (nowNanos - bulkNanos < BULK_GAP_NANOS ? bulk : 0) + claims;
+    bulkNanos = nowNanos;
   }
 
-  void remove(Claim claim) {
-    var before = index.winner(claim.name());
-    index.remove(claim);
-    publish(claim.name(), before);
+  /**
+   * Whether a large snapshot or many conflicts are being worked through. The store's upkeep waits
+   * meanwhile, because lookups do not depend on it.
+   */
+  boolean isBusy() {
+    return bulk >= BULK_MIN && nowNanos - bulkNanos < BULK_GAP_NANOS;
   }
 
   void forgetReplaced() {
@@ -79,17 +87,17 @@ final class TableState {
   }
 
   private void forget(BiPredicate<RegistrationId, Long> filter) {
-    var names = index.replaced(filter);
-    var before = names.stream().map(index::winner).toList();
+    List<ProcessName> names = index.replaced(filter);
     index.forgetReplaced(filter);
-    for (int i = 0; i < names.size(); i++) {
-      publish(names.get(i), before.get(i));
-    }
+    names.forEach(index::refresh);
+    changed.addAll(names);
   }
 
-  private void publish(ProcessName name, Optional<Claim> before) {
-    changed.add(name);
-    var now = index.winner(name);
+  private void rowChanged(
+      ProcessName name, Optional<Claim> before, Optional<Claim> now, boolean hasRivals) {
+    if (hasRivals) {
+      changed.add(name);
+    }
     if (!before.equals(now)) {
       outbox.effect(new NamesEffect.Publish(name, before, now));
     }

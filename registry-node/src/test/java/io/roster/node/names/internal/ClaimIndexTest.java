@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 class ClaimIndexTest {
   @Test
   void a_fault_is_logged_once_with_the_rule_that_applies_instead() {
-    var index = new ClaimIndex(_ -> Optional.of(SampleClaims.claim("z", 1, 1)));
+    var index = new ClaimIndex(_ -> Optional.of(SampleClaims.claim("z", 1, 1)), (_, _, _, _) -> {});
     index.add(SampleClaims.claim("a", 1, 10), 0);
-    index.add(SampleClaims.claim("b", 1, 20), 0);
 
     try (var log = new LogLines(ClaimIndex.class)) {
+      index.add(SampleClaims.claim("b", 1, 20), 0);
       for (int i = 0; i < 3; i++) {
         assertThat(index.winner(SampleClaims.NAME)).contains(SampleClaims.claim("a", 1, 10));
       }

@@ -67,9 +67,14 @@ class NameTableCostTest {
     table.handle(new NamesInput.MemberUp(PEER), 0);
     table.handle(new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, claims)), 0);
 
-    assertThat(table.handle(new NamesInput.MemberDown(PEER), 0))
-        .filteredOn(NamesEffect.Publish.class::isInstance)
-        .hasSameSizeAs(claims);
+    var effects = new ArrayList<>(table.handle(new NamesInput.MemberDown(PEER), 0));
+    assertThat(effects).as("the first step").hasSizeLessThan(claims.size() / 2);
+    assertThat(table.table().count("")).as("names that lookups find").isZero();
+    while (table.wakeNanos() == 0) {
+      effects.addAll(table.tick(0));
+    }
+
+    assertThat(effects).filteredOn(NamesEffect.Publish.class::isInstance).hasSameSizeAs(claims);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.roster.node.names.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -26,7 +27,7 @@ class PeerStreamTest {
 
   private final TableState state = new TableState(SELF, Resolver.KEEP_OLDER);
   private final PeerStream stream = new PeerStream(PEER, state, (_, _) -> {});
-  private final OwnStream remote = new OwnStream();
+  private final TableState remote = new TableState(PEER, Resolver.KEEP_OLDER);
 
   @Test
   void a_new_epoch_replaces_the_claim_in_one_step() {
@@ -35,13 +36,13 @@ class PeerStreamTest {
     remote.hold(before);
     remote.hold(after);
 
-    stream.delta((Delta) remote.takeUnsent().getFirst());
+    stream.delta((Delta) remote.own.takeUnsent().getFirst());
 
     assertThat(state.outbox.take())
         .containsExactly(
             new NamesEffect.Publish(before.name(), Optional.empty(), Optional.of(before)),
             new NamesEffect.Publish(before.name(), Optional.of(before), Optional.of(after)));
-    stream.compare(remote.digest(false));
+    stream.compare(remote.own.digest(false));
     assertThat(sent()).isEmpty();
   }
 
@@ -53,18 +54,18 @@ class PeerStreamTest {
       stream.sendSince(0);
     }
 
-    assertThat(sent()).isEqualTo(state.own.snapshot());
+    assertThat(sent()).isEqualTo(ImmutableList.copyOf(state.own.snapshot()));
   }
 
   @Test
   void an_older_sender_is_not_asked_to_repeat_its_snapshot() {
     IntStream.rangeClosed(1, NAMES).forEach(i -> remote.hold(claim(PEER, i)));
 
-    remote.snapshot().forEach(part -> stream.snapshot((Snapshot) part));
-    stream.compare(remote.digest(false));
+    remote.own.snapshot().forEachRemaining(part -> stream.snapshot((Snapshot) part));
+    stream.compare(remote.own.digest(false));
 
     assertThat(sent()).containsOnly(new Want(NAMES));
-    assertThat(stream.clear()).hasSize(NAMES);
+    assertThat(state.index.table.count("")).isEqualTo(NAMES);
   }
 
   private List<NamesMessage> sent() {

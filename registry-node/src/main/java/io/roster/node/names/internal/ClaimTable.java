@@ -1,0 +1,136 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.node.names.claim.Claim;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's only copy of the claims of all nodes. Its {@link NameTable} writes the rows, and any
+ * thread reads them.
+ *
+ * <p>Any thread can hide a process or a node. Lookups then miss all its names at once, although
+ * removing them takes time.
+ */
+public final class ClaimTable {
+
+  /** This map stays fast when users' names have colliding hash codes. */
+  private final Map<String, ClaimRow> rows = new ConcurrentHashMap<>();
+
+  /** For each pid or node, the calls of hide minus those of unhide. Usually empty. */
+  private final Map<Object, Integer> hidden = new ConcurrentHashMap<>();
+
+  /** The exact size of {@link #hidden}; the map only estimates it. */
+  private final AtomicInteger hiddenSize = new AtomicInteger();
+
+  /** The rows with a winner, except locks. */
+  private volatile int names;
+
+  public @Nullable Pid owner(String name) {
+    ClaimRow row = visibleRow(name);
+    return row == null ? null : row.owner();
+  }
+
+  public Optional<Claim> claim(String name) {
+    ClaimRow row = visibleRow(name);
+    return row == null ? Optional.empty() : row.winner();
+  }
+
+  private @Nullable ClaimRow visibleRow(String name) {
+    if (hiddenSize.get() == 0) {
+      return rows.get(name);
+    }
+    for (ClaimRow row = rows.get(name); row != null && !isHidden(row); ) {
+      // Reads again: an owner is no longer hidden once its rows have been removed.
+      ClaimRow again = rows.get(name);
+      if (row.equals(again)) {
+        return row;
+      }
+      row = again;
+    }
+    return null;
+  }
+
+  /** The winning claims. Locks count only if the prefix is theirs. */
+  public Stream<Claim> claims(String prefix) {
+    return visible(prefix).map(row -> row.winner().orElseThrow());
+  }
+
+  /** The size of {@link #claims}. */
+  public long count(String prefix) {
+    return prefix.isEmpty() && hiddenSize.get() == 0 ? names : visible(prefix).count();
+  }
+
+  private Stream<ClaimRow> visible(String prefix) {
+    boolean locks = prefix.startsWith(Claim.LOCK_PREFIX);
+    return rows.values().stream()
+        .filter(row -> row.name().startsWith(prefix) && (locks || !isLock(row)))
+        .filter(row -> row.owner() != null && !isHidden(row));
+  }
+
+  private boolean isHidden(ClaimRow row) {
+    if (hiddenSize.get() == 0) {
+      return false;
+    }
+    Pid owner = row.owner();
+    return owner != null
+        && (hidden.getOrDefault(owner, 0) > 0 || hidden.getOrDefault(owner.node(), 0) > 0);
+  }
+
+  /** Hides the names of a process until a matching {@code unhide}, which may come first. */
+  public void hide(Pid process) {
+    addHidden(process, 1);
+  }
+
+  /** Hides the names of a node until a matching {@code unhide}, which may come first. */
+  public void hide(NodeId node) {
+    addHidden(node, 1);
+  }
+
+  public void unhide(Pid process) {
+    addHidden(process, -1);
+  }
+
+  public void unhide(NodeId node) {
+    addHidden(node, -1);
+  }
+
+  private void addHidden(Object owner, int calls) {
+    hidden.compute(
+        owner,
+        (_, before) -> {
+          int sum = before == null ? calls : before + calls;
+          hiddenSize.addAndGet((sum == 0 ? 0 : 1) - (before == null ? 0 : 1));
+          return sum == 0 ? null : sum;
+        });
+  }
+
+  @Nullable ClaimRow row(String name) {
+    return rows.get(name);
+  }
+
+  /** A live view. An iteration may go on while rows change, and misses none that stays. */
+  Collection<ClaimRow> rows() {
+    return rows.values();
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+  void set(String name, @Nullable ClaimRow row) {
+    ClaimRow before = row == null ? rows.remove(name) : rows.put(name, row);
+    names += weight(row) - weight(before);
+  }
+
+  private static int weight(@Nullable ClaimRow row) {
+    return row == null || row.owner() == null || isLock(row) ? 0 : 1;
+  }
+
+  private static boolean isLock(ClaimRow row) {
+    return row.name().startsWith(Claim.LOCK_PREFIX);
+  }
+}

@@ -1,0 +1,61 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.function.Predicate;
+
+/**
+ * Removes the claims of nodes that are gone, a few at a time, so that registrations need not wait.
+ * The index and lookups ignore those claims from the start.
+ */
+final class Sweep {
+
+  private static final int STEP_ROWS = 5_000;
+
+  private final TableState state;
+  private final StoreSync store;
+  private Iterator<ClaimRow> rows = Collections.emptyIterator();
+  private Predicate<ProcessName> share = _ -> false;
+
+  Sweep(TableState state, StoreSync store) {
+    this.state = state;
+    this.store = store;
+  }
+
+  boolean isIdle() {
+    return !state.index.hasDeparted();
+  }
+
+  void start(NodeId node) {
+    state.index.depart(node);
+    rows = state.index.table.rows().iterator();
+    share = state.peers.cleanupShare();
+    step();
+  }
+
+  /** Must precede new claims of a node that has returned. */
+  void finish(NodeId node) {
+    while (state.index.isDeparted(node)) {
+      step();
+    }
+  }
+
+  void step() {
+    if (isIdle()) {
+      return;
+    }
+    for (int i = 0; i < STEP_ROWS && rows.hasNext(); i++) {
+      for (Claim claim : state.index.removeDeparted(rows.next())) {
+        if (share.test(claim.name())) {
+          store.releaseLater(claim.name(), claim.id());
+        }
+      }
+    }
+    if (!rows.hasNext()) {
+      state.index.forgetDeparted();
+    }
+  }
+}
