@@ -14,7 +14,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The verdict of the demo, as a table and as JSON. */
+/**
+ * The verdict of the demo, as a table and as JSON.
+ *
+ * <p>A post is lost if it was acknowledged but is not stored. It is duplicated if a room handled
+ * one call twice; a retry is a new call. If the checksums of a sender and its room differ, all
+ * posts of that sender count as out of order. In JSON, the counts of the input are at the top
+ * level, and those of the generated posts under {@code load}. The key {@code merged} is always 0,
+ * because a room in a database has one history.
+ */
 record DemoResult(ChatInput chat, Run run, Account input, Account load) {
 
   /**

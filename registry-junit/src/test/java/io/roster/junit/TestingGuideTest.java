@@ -60,7 +60,6 @@ class TestingGuideTest {
 
   // @end
 
-  // @start region=restart
   @Test
   @RosterCluster(store = RosterCluster.DATABASE, modules = ShopModule.class)
   void a_basket_survives_the_crash_of_all_nodes(TestCluster cluster) {
@@ -71,8 +70,6 @@ class TestingGuideTest {
 
     assertThat(basket.call(Read::new).items()).containsOnly("book");
   }
-
-  // @end
 
   @RosterCluster(modules = ShopModule.class)
   // @start region=clock
@@ -91,7 +88,6 @@ class TestingGuideTest {
 
   // @end
 
-  // @start region=by_hand
   @Test
   void baskets_run_only_on_nodes_with_their_role() {
     var type = Basket.TYPE.withRole("shop");
@@ -103,5 +99,4 @@ class TestingGuideTest {
       assertThat(cluster.nodeOf(type, "ada")).isEqualTo("db");
     }
   }
-  // @end
 }

@@ -105,7 +105,6 @@ class WorkersGuideTest {
 
   @Test
   void an_order_expires_although_its_node_has_crashed(TestCluster cluster) {
-    // @start region=timer
     var tab = cluster.worker(Tab.TYPE, "ada");
     tab.cast(new Tab.Order("soup"));
     assertThat(tab.call(Tab.Read::new)).containsExactly("soup");
@@ -115,12 +114,10 @@ class WorkersGuideTest {
     cluster.advance(Duration.ofMinutes(1));
 
     assertThat(tab.call(Tab.Read::new)).isEmpty();
-    // @end
   }
 
   @Test
   void a_payment_that_fails_leaves_the_order_open(TestCluster cluster) {
-    // @start region=exception
     var tab = cluster.worker(Tab.TYPE, "ada");
     tab.cast(new Tab.Order("lobster"));
     var price = new BigDecimal("40.00");
@@ -130,7 +127,6 @@ class WorkersGuideTest {
         .hasMessageContaining("the balance is only 10.00");
 
     assertThat(tab.call(Tab.Read::new)).containsExactly("lobster");
-    // @end
   }
 
   @Test

@@ -2,7 +2,14 @@ package io.roster.worker;
 
 import java.time.Duration;
 
-/** When the state of a worker is stored outside its process. */
+/**
+ * When the state of a worker is stored outside its process.
+ *
+ * <p>Unless replies wait for the write, a handler's output leaves when the handler ends. It leaves
+ * earlier only if the handler makes a call, sends 10,000 signals or runs for two to three seconds.
+ * In all cases, a send to another node returns {@code Delivered} before it is tried, unless the
+ * message is too large or cannot be encoded.
+ */
 public sealed interface Durability {
 
   /**

@@ -14,6 +14,28 @@ import io.roster.core.server.Init;
  * <p>Any {@link GenServer} can be a worker. This interface replaces {@code init} with an initial
  * state and {@link #onStart}.
  *
+ * <p>After a handler has thrown:
+ *
+ * <ul>
+ *   <li>The old process runs {@code terminate}, and its monitors and links fire. A temporary worker
+ *       has then ended.
+ *   <li>For a minute, messages to the old pid reach the new process. The name has no owner for a
+ *       moment, so a {@link WorkerRef} waits, but a plain lookup can fail.
+ *   <li>Calls that wait for a later reply keep waiting, so keep their {@code ReplyTo} in the state
+ *       and not in a field. They fail if only a timer had it, or if the state is never stored.
+ *   <li>Queued messages of timers, monitors and subscriptions are dropped. So are those that the
+ *       worker sent to itself at its start or while it handled one of these, because the next start
+ *       would double them.
+ *   <li>A worker that crashes itself within 50 ms of a restart counts as unable to start.
+ * </ul>
+ *
+ * <p>{@code init} runs at every start and move, and the stored state replaces the one that it
+ * returns. Its continuation is handled only if no state is stored. It must not send to the worker's
+ * own id, because that send would wait for {@code init}.
+ *
+ * <p>A reply from another thread leaves at once, possibly before the state is stored. Send the
+ * result to the worker instead, and reply in the handler of that message.
+ *
  * @param <S> the state, preferably an immutable record
  * @param <M> the messages, preferably a sealed interface of records
  */

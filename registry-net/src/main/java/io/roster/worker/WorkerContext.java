@@ -78,6 +78,11 @@ public interface WorkerContext extends Workers {
    * <p>Only a handler or {@link Worker#onStart} may call this method, {@link #schedule} and {@link
    * #cancel}.
    *
+   * <p>A sender that ends or is stopped still delivers, except for a declared worker after {@code
+   * Fleet.stop}. The sender keeps trying while the receiver cannot start. If the receiver is not
+   * declared, the message becomes a dead letter of the sender, even if the receiver ended itself
+   * with that message and the confirmation was lost.
+   *
    * @param id the id, or the name of a declared worker
    * @param message has at most 1 MiB
    * @throws IllegalArgumentException if the message cannot be stored, or as {@link #worker} does
@@ -90,6 +95,11 @@ public interface WorkerContext extends Workers {
    * Sets a durable timer, which replaces any other with this key. It is stored with the state, and
    * wakes the worker. The worker handles {@code message} exactly once, at {@code time} or as soon
    * after it as it can run.
+   *
+   * <p>The time is rounded up to milliseconds and follows the clock of the worker's node. A
+   * passivated worker is woken about three seconds early. After an outage, overdue timers fire
+   * oldest first. Timers end when their worker is deleted. {@link Worker#onStart} sets a timer
+   * again that has fired, unless it checks the state.
    *
    * @param key at most 255 characters
    * @param message one of this worker's messages, as for {@link #send}

@@ -22,6 +22,11 @@ import java.util.function.Function;
  * <p>With {@link WorkerType#withExactlyOnce}, such a call is repeated until its timeout instead.
  * Later messages can then overtake it.
  *
+ * <p>There are three more exceptions to the order. In a handler, a call leaves at once and can
+ * overtake a cast that waits for the write. When the worker gets a new process, later messages wait
+ * at most one second for earlier calls, and two seconds for those that a move forwards. And the
+ * order of a client holds only while its connection lasts.
+ *
  * @param <M> the worker's messages
  */
 public interface WorkerRef<M> {
@@ -33,6 +38,9 @@ public interface WorkerRef<M> {
    * A reference whose calls have this idempotency key. The worker applies the first, and answers
    * all others with that call's reply, whatever their message and caller. A call whose handler has
    * thrown does not count. A key belongs to the worker, so use each for one kind of message.
+   *
+   * <p>A key that is used again for a message with another reply type causes a {@link
+   * ClassCastException}.
    *
    * @param key 1 to 255 characters
    * @throws UnsupportedOperationException without {@link WorkerType#withExactlyOnce}

@@ -148,6 +148,10 @@ public final class WorkerType<S, M, A> implements RosterModule {
    * worker. After two minutes without a message, the worker is passivated: its process exits and
    * its state stays stored. The next message starts it again, as it does after its node has failed.
    *
+   * <p>Messages of its own timers keep a worker active. Calls that still wait for a reply fail at
+   * the passivation. A call after the deletion of an id starts a new worker, but a cast that
+   * arrives during the exit is lost.
+   *
    * @param alias as for {@link #of}
    * @param factory creates the server each time the worker starts on a node
    */
@@ -258,6 +262,8 @@ public final class WorkerType<S, M, A> implements RosterModule {
   /**
    * Limits the number of {@linkplain #perId ids}, including those of idle workers. Messages for
    * further ids fail. Default: no limit.
+   *
+   * <p>Ids that several nodes create at the same moment can exceed the limit.
    */
   public WorkerType<S, M, A> withIdsMax(int idsMax) {
     requirePerId();
@@ -278,6 +284,11 @@ public final class WorkerType<S, M, A> implements RosterModule {
    * Applies each call through a {@link WorkerRef} exactly once. The caller's node or client repeats
    * it after a crash, a move or a lost connection, and the worker answers a repeat with the reply
    * that it has stored. A {@linkplain WorkerRef#withKey key} is remembered for a day.
+   *
+   * <p>A call that only reads needs no write, so its handler runs again if the reply is lost. A
+   * later reply from a {@code ReplyTo} in the state finds a caller who has repeated the call. A
+   * reply from another thread or worker is not stored, so a repeat waits for its deadline. Clients
+   * need the same type.
    */
   public WorkerType<S, M, A> withExactlyOnce() {
     return withExactlyOnce(KEYS_KEPT);
@@ -292,6 +303,9 @@ public final class WorkerType<S, M, A> implements RosterModule {
   /**
    * Sets how many unconfirmed {@linkplain WorkerContext#send sends} make the outbox full. A message
    * that would send more is then undone, and its caller gets {@code NotSent}. Default: 1,000.
+   *
+   * <p>A reliable send to such a worker is refused only at ten times the limit, and then repeated.
+   * Three or more workers that are so far behind and send in a circle can block each other.
    */
   public WorkerType<S, M, A> withOutboxMax(int outboxMax) {
     checkArgument(
@@ -325,6 +339,10 @@ public final class WorkerType<S, M, A> implements RosterModule {
   /**
    * Derives at most 100 topics from a state. The worker is subscribed to them for as long as that
    * state is stored, and a publication wakes it. The publisher's node must register this type.
+   *
+   * <p>That node searches the store once for each topic and batch of publications, whether the
+   * topic has such subscribers or not. Publications of one node to one topic keep their order. A
+   * worker that also calls {@link WorkerContext#subscribe(String)} gets each publication twice.
    */
   public WorkerType<S, M, A> withTopics(Function<S, ? extends Collection<String>> topics) {
     requirePerId();
@@ -344,6 +362,8 @@ public final class WorkerType<S, M, A> implements RosterModule {
   /**
    * Stores a new id only when its state differs from the initial one, or it sets a durable timer.
    * By default, any message creates the id.
+   *
+   * <p>Until then the id does not exist, but it counts for {@link #withIdsMax} while it runs.
    */
   public WorkerType<S, M, A> withStoreOnChange() {
     requirePerId();

@@ -26,6 +26,9 @@ public interface Workers {
    * Whether the id has a stored state, or the name is declared with this type. Like {@link #ids}
    * and {@link #idsTagged}, it reads the store on the caller's thread, and starts no worker.
    *
+   * <p>In a client, the entry node reads the store. The client waits up to 30 seconds, and a page
+   * must fit its message limit. A node lets 1,024 searches of clients wait.
+   *
    * @throws IllegalStateException if the store does not answer
    */
   default boolean exists(WorkerType<?, ?, ?> type, String id) {
@@ -61,6 +64,10 @@ public interface Workers {
    * <p>The subscription is in effect when this method returns. A client waits up to ten seconds for
    * its node to confirm that. If the client has no connection or loses it, it subscribes when it
    * has connected again, and misses what was published in between.
+   *
+   * <p>A node drops publications for a client that exceed the client's message limit, or three
+   * quarters of the connection's send buffer. A publication from a node of an older version can
+   * arrive twice when the client changes its node.
    *
    * @throws IllegalArgumentException if the topic is not a valid {@code ProcessName}
    * @throws IllegalStateException if the node or client is closed; or if a client has 10,000 other

@@ -63,7 +63,6 @@ class ToolboxInOneNodeIT extends ToolboxContract {
     }
   }
 
-  // @start region=process
   static final ProcessType<String> IMPORT = new ProcessType<>("import", String.class);
 
   static final class ImportModule implements RosterModule {
@@ -86,8 +85,6 @@ class ToolboxInOneNodeIT extends ToolboxContract {
     rpc.startLink(node, IMPORT, "orders.csv", Duration.ofSeconds(5)).orElseThrow();
     return self.receive(Signal.Exit.class).reason();
   }
-
-  // @end
 
   @Test
   void the_example_of_a_process_type_runs() throws Exception {

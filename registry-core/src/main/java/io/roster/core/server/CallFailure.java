@@ -9,7 +9,12 @@ import io.roster.core.signal.ExitReason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Why a call has no reply. {@link #certainlyNotRun} tells whether a retry is safe. */
+/**
+ * Why a call has no reply. {@link #certainlyNotRun} tells whether a retry is safe.
+ *
+ * <p>If a reply is too large or cannot be encoded or decoded, the call has run. It fails at once as
+ * {@code ServerDown} with {@code Crashed}, or in a client also as {@code Unknown}.
+ */
 public sealed interface CallFailure {
   /** No process is registered under the name. */
   record NoSuchName(ProcessName name) implements CallFailure {}

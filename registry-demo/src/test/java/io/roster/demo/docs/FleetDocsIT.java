@@ -25,13 +25,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of the fleet's page. */
+/**
+ * Runs declared workers as an application would: with a module, a reply cache and a provided clock.
+ */
 class FleetDocsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Clock CLOCK = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
 
-  // @start region=type
   static final class ShopModule implements RosterModule {
     static final WorkerType<Long, Visits.Message, String> VISITS =
         WorkerType.of("visits", Visits.class, String.class, (worker, door) -> new Visits());
@@ -42,9 +43,6 @@ class FleetDocsIT {
     }
   }
 
-  // @end
-
-  // @start region=account
   static final class Account implements GenServer<Account.State, Account.Message> {
 
     record State(long cents, ReplyCache<Long> replies) {
@@ -76,8 +74,6 @@ class FleetDocsIT {
     }
   }
 
-  // @end
-
   /** Knows the time from an object that its module provides. */
   record Opening(Clock clock) implements GenServer<Instant, Opening.Since> {
 
@@ -106,7 +102,6 @@ class FleetDocsIT {
       var clock = CLOCK;
       context.worker(
           WorkerType.of("account", Account.class, String.class, (worker, owner) -> new Account()));
-      // @start region=context
       context
           .provide(Clock.class, clock)
           .worker(
@@ -117,7 +112,6 @@ class FleetDocsIT {
                       (worker, shop) -> new Opening(worker.provided(Clock.class)))
                   .withDurability(new Durability.Interval(Duration.ofSeconds(1)))
                   .withMerge((ours, theirs) -> ours.isBefore(theirs) ? ours : theirs));
-      // @end
     }
   }
 
@@ -140,11 +134,9 @@ class FleetDocsIT {
 
   @Test
   void a_worker_is_started_and_called_by_its_name() {
-    // @start region=start
     node.fleet().start("lobby", ShopModule.VISITS, "front door");
     ServerRef<Visits.Message> visits = node.names().ref("lobby");
     visits.cast(new Visits.Arrived("Ada"));
-    // @end
     assertThat(visits.call(Visits.HowMany::new, TIMEOUT).orElseThrow()).isEqualTo(1);
   }
 

@@ -127,6 +127,9 @@ public final class Rpc {
   /**
    * Like {@link #start}, but links the process to the caller before {@code init} runs.
    *
+   * <p>A server or supervisor treats the caller as its parent. After {@code TimedOut} or {@code
+   * NodeDown}, the process may exist.
+   *
    * @throws IllegalStateException if the caller is not a process
    */
   public <A> RpcResult<Pid> startLink(

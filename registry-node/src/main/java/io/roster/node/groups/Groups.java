@@ -19,6 +19,9 @@ import java.util.Optional;
  * <p>Local changes are visible immediately, remote ones shortly after. A process leaves all groups
  * when it exits. Group and scope names follow the rules of {@link ProcessName}.
  *
+ * <p>When a link goes down, each node drops the other's members. They exchange their members again
+ * when they reconnect.
+ *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/pg.html">pg</a>
  */
 public final class Groups {
