@@ -62,7 +62,11 @@ final class ShardsSim {
     LOSE
   }
 
-  record Plan(int nodes, boolean holdsAnswers, boolean isInMemory) {
+  record Plan(int nodes, boolean holdsAnswers, boolean isInMemory, boolean hasQuorum) {
+    Plan(int nodes, boolean holdsAnswers, boolean isInMemory) {
+      this(nodes, holdsAnswers, isInMemory, false);
+    }
+
     Plan(int nodes, boolean holdsAnswers) {
       this(nodes, holdsAnswers, false);
     }

@@ -15,6 +15,7 @@ import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.shard.StoreClient;
+import io.roster.node.fleet.internal.shard.Voters;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.Kept;
@@ -54,6 +55,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   final NodeId id;
   final Router router;
   final ShardNode node;
+  final Optional<SimVoters> lease;
   final Map<Pid, SimProcess> processes = new LinkedHashMap<>();
 
   /** The links as this node knows them. */
@@ -85,6 +87,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
     database = world.database;
     clockSkewMicros = world.random.nextLong(60_000_000);
     store = new SimStore(world, this);
+    lease = world.plan.hasQuorum() ? Optional.of(new SimVoters(this)) : Optional.empty();
     router = new Router(id, this);
     node = new ShardNode(id, ShardsSim.SHARDS, router, this);
     memory = world.plan.isInMemory() ? Optional.of(new SimMemory(this)) : Optional.empty();
@@ -245,6 +248,21 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   @Override
   public Optional<NodeTable.Side> sideOfStore() {
     return memory.map(SimMemory::side);
+  }
+
+  @Override
+  public Optional<Voters> voters() {
+    return lease.map(Voters.class::cast);
+  }
+
+  @Override
+  public boolean hasQuorum() {
+    return lease.map(Voters::isHeld).orElse(true);
+  }
+
+  @Override
+  public boolean mayAcknowledge() {
+    return hasQuorum() && lease.map(it -> it.isMajority(memory().side().nodes())).orElse(true);
   }
 
   @Override

@@ -28,6 +28,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.shard.StoreClient;
+import io.roster.node.fleet.internal.shard.Voters;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -36,6 +37,7 @@ import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.names.NameEvent;
+import io.roster.node.quorum.internal.Leases;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,6 +112,7 @@ final class ShardHost implements ShardNode.Host {
 
   private final Alarms alarms = new Alarms(this);
   private final Membership membership;
+  private final Optional<Voters> voters;
   private final long startNanos;
 
   private volatile Optional<String> outage = Optional.empty();
@@ -140,6 +143,11 @@ final class ShardHost implements ShardNode.Host {
         setup.database().isPresent()
             ? Optional.empty()
             : Optional.of(new MemoryHost(this, options));
+    var leases = Leases.of(runtime.system);
+    voters =
+        memory.isPresent() && leases.isEnabled()
+            ? Optional.of(new LeasedVoters(leases))
+            : Optional.empty();
     workers = memory.<WorkerStore>map(it -> it.store).orElseGet(setup.database()::orElseThrow);
     store = new StoreLanes(workers, runtime.part, setup.threads(), this::tickSoon, runtime.meters);
     names = new NameReports(this);
@@ -171,6 +179,9 @@ final class ShardHost implements ShardNode.Host {
     PublicationTap.of(runtime.system).listen(topics::onPublished);
     memory.ifPresent(MemoryHost::start);
     upgrade.ifPresent(Upgrade::start);
+    if (voters.isPresent()) {
+      var _ = Leases.of(runtime.system).onChange(() -> execute(() -> {}));
+    }
     membership.subscribe(event -> execute(() -> onMember(event.member())));
     setup.beforeMonitors().subscribe(this::releaseNames);
     var _ = runtime.ports.names().watchAll(this::onName);
@@ -381,6 +392,23 @@ final class ShardHost implements ShardNode.Host {
   }
 
   @Override
+  public Optional<Voters> voters() {
+    return voters;
+  }
+
+  @Override
+  public boolean hasQuorum() {
+    return voters.isEmpty() || voters.get().isHeld();
+  }
+
+  /** Asks the store itself: once it has dropped the other side, writes succeed without it. */
+  @Override
+  public boolean mayAcknowledge() {
+    return voters.isEmpty()
+        || (hasQuorum() && voters.get().isMajority(setup.partitions().side().nodes()));
+  }
+
+  @Override
   public boolean isRebalancing() {
     return memory.isPresent() && setup.partitions().isRebalancing();
   }
@@ -444,12 +472,22 @@ final class ShardHost implements ShardNode.Host {
     return upgrading()
         .map(Upgrade::describe)
         .or(() -> outage)
+        .or(() -> Optional.of(joining()).filter(_ -> node.side.nodes().isEmpty()))
         .or(
             () ->
-                Optional.of("node " + runtime.self + " is joining the store")
-                    .filter(_ -> node.side.nodes().isEmpty()))
+                node.directory
+                    .find(shard)
+                    .filter(node::awaitsLease)
+                    .flatMap(Header::owner)
+                    .map(lost -> "the lease of node " + lost.name() + " has not ended yet"))
         .or(() -> unplaced(shard).map(why -> "no node can run it: " + why))
         .orElseGet(() -> "shard " + shard + " did not run on a connected node in time");
+  }
+
+  private String joining() {
+    return voters.isEmpty()
+        ? "node " + runtime.self + " is joining the store"
+        : "node " + runtime.self + " does not share the store with a majority of the voters";
   }
 
   /** Why the ring has no node for a shard, if it has none. */

@@ -31,6 +31,7 @@ import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -156,6 +157,20 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   @Override
   public void onReplaced() {
     host.names.remove(name, pid(), false);
+  }
+
+  @Override
+  public void onQuorumLost() {
+    onReplaced();
+    var _ = fleet.part.after(LeaseTiming.GRACE, this::endByForce);
+  }
+
+  /** The kill is for a worker that traps exits. */
+  private void endByForce() {
+    if (!isExited) {
+      system.exit(pid(), Slot.QUORUM_LOST);
+      system.exit(pid(), ExitReason.killed());
+    }
   }
 
   @Override

@@ -34,6 +34,16 @@ public final class Shard {
     /** Whether writes would only wait. */
     boolean isStoreAway();
 
+    /** False as soon as workers need a quorum and the node has none. The node may not know yet. */
+    default boolean hasQuorum() {
+      return true;
+    }
+
+    /** Like {@link #hasQuorum}, and false if the store has split off from most of the voters. */
+    default boolean mayAcknowledge() {
+      return hasQuorum();
+    }
+
     /** Stores the unsaved state of a worker that has lost its lease. */
     void keep(Header lease, Kept state);
 

@@ -11,6 +11,14 @@ public sealed interface ShardMessage extends ShardTraffic {
   /** How often the sender has refreshed its row. Zero while it cannot. */
   record Beats(long count) implements ShardMessage {}
 
+  /**
+   * Sent only with a quorum and the memory store.
+   *
+   * @param isReady whether the sender has a lease, and has joined its copies into the receiver's
+   * @param mayRunWorkers false if its workers have stopped
+   */
+  record Shares(boolean isReady, boolean mayRunWorkers) implements ShardMessage {}
+
   /** The types that the sender can run. */
   record Types(Set<String> aliases) implements ShardMessage {}
 

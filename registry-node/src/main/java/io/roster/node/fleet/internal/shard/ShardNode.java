@@ -195,6 +195,11 @@ public final class ShardNode {
         && lingering.isEmpty();
   }
 
+  /** Whether workers may run here, also in shards that are lost. */
+  boolean hasWorkers() {
+    return !shards.isEmpty() || !lingering.isEmpty();
+  }
+
   /** Whether declarations, removals or the states of lost shards may still reach the store. */
   public boolean hasErrands() {
     return !errands.isIdle() || !unsaved.isIdle() || !lingering.isEmpty();
@@ -243,6 +248,7 @@ public final class ShardNode {
         var _ = host.send(from, new ShardMessage.Declined(offer.lease()));
       }
       case ShardMessage.Beats(long count) -> side.onBeats(from, count);
+      case ShardMessage.Shares shares -> side.majority.onShares(from, shares);
       case ShardMessage.Resend() -> onLinkUp(from);
       case ShardMessage.Owns(var leases) -> {
         leases.forEach(this::learn);
@@ -439,12 +445,23 @@ public final class ShardNode {
     }
     boolean isFree = header.owner().filter(it -> !it.equals(self) && side.contains(it)).isEmpty();
     if (isFree && placement.place(header.type(), id).equals(Optional.of(self))) {
+      if (awaitsLease(header)) {
+        return false;
+      }
       open(header);
     } else if (header.isOwnedBy(self)) {
       busy.add(id);
       errands.add(releases, id, header);
     }
     return true;
+  }
+
+  /** Whether the owner of a shard has left the side, and may still run its workers. */
+  public boolean awaitsLease(Header header) {
+    return header
+        .owner()
+        .filter(it -> !it.equals(self) && !side.contains(it) && side.majority.mayRunWorkers(it))
+        .isPresent();
   }
 
   private boolean reconcileOpen(Shard shard) {
@@ -513,7 +530,7 @@ public final class ShardNode {
     ShardId id = lease.shard();
     boolean isOutdated =
         directory.find(id).map(it -> it.epoch() > lease.epoch()).orElse(directory.isBuried(lease));
-    if (isOutdated || !side.contains(self)) {
+    if (isOutdated || !side.contains(self) || !host.mayAcknowledge()) {
       find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());
       learn(lease);

@@ -34,6 +34,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   public static final ExitReason PASSIVATED = new ExitReason.Shutdown("passivated");
   public static final ExitReason STOPPED = new ExitReason.Shutdown("no longer desired");
   public static final ExitReason REPLACED = new ExitReason.Shutdown("replaced");
+  public static final ExitReason QUORUM_LOST = new ExitReason.QuorumLost("workers");
 
   /** How many handled messages can wait for a write, and how many parcels for a process. */
   public static final int WAITING_MAX = 10_000;
@@ -63,6 +64,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
     /** Another process may run the worker now. This one exits when its handler has returned. */
     default void onReplaced() {}
+
+    /** Like {@link #onReplaced}, but a handler must not run on for long. */
+    default void onQuorumLost() {}
 
     /** A new worker is in the store. */
     void onCreated();
@@ -258,6 +262,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
       ending = isDeleted ? ending : reason;
       if (reason.equals(REPLACED)) {
         body.onReplaced();
+      } else if (reason.equals(QUORUM_LOST)) {
+        body.onQuorumLost();
+        dropWrite();
       }
       advance();
     }
@@ -267,14 +274,21 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   public void abandonWrite() {
     List<Parcel> unwanted = List.of();
     synchronized (shard) {
-      if (isCutOff && write != null && writing != null) {
-        isUncertain |= write.kind() != Change.Kind.CONFIRM;
-        write = null;
+      if (isCutOff) {
+        dropWrite();
         advance();
         unwanted = removeIfDone();
       }
     }
     giveBack(unwanted);
+  }
+
+  /** A write that is being acknowledged ends by itself. */
+  private void dropWrite() {
+    if (write != null && writing != null) {
+      isUncertain |= write.kind() != Change.Kind.CONFIRM;
+      write = null;
+    }
   }
 
   /**
@@ -355,6 +369,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   public Cue next(boolean hasWork) {
     synchronized (shard) {
       isDenied = false;
+      if (!shard.host.hasQuorum()) {
+        shard.lose(QUORUM_LOST);
+      }
       if (ending != null) {
         return isTold ? lastCue(ending) : Cue.WAIT;
       }
@@ -656,7 +673,10 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
   @Override
   public void onResult(Change.Result result) {
-    if (result == Change.Result.COMMITTED) {
+    if (!shard.host.mayAcknowledge()) {
+      shard.lose(QUORUM_LOST);
+      abandonWrite();
+    } else if (result == Change.Result.COMMITTED) {
       onCommitted();
     } else {
       endWrite(

@@ -26,10 +26,15 @@ public final class WorkingSide {
   public interface Host {
 
     /**
-     * Empty with a database. The memory store splits with the cluster, and each side works. Its
-     * side has the meaning of {@code MemoryPartitions.side}.
+     * Empty with a database. The memory store splits with the cluster, and each side works, unless
+     * there are {@link #voters}. Its side has the meaning of {@code MemoryPartitions.side}.
      */
     default Optional<NodeTable.Side> sideOfStore() {
+      return Optional.empty();
+    }
+
+    /** Empty with a database, or without a quorum in the options. */
+    default Optional<Voters> voters() {
       return Optional.empty();
     }
 
@@ -59,6 +64,7 @@ public final class WorkingSide {
   private final ShardNode.Host host;
   private final Router router;
   private final Witness witness;
+  final StoreMajority majority;
 
   /** The other nodes that are up. */
   private final Set<NodeId> reached = new HashSet<>();
@@ -93,6 +99,7 @@ public final class WorkingSide {
     this.router = router;
     this.host = host;
     witness = new Witness(node.self, host.nowNanos());
+    majority = new StoreMajority(node, host);
     beatNanos = host.nowNanos();
   }
 
@@ -102,9 +109,11 @@ public final class WorkingSide {
 
   /** The reason for refusals, while another side of a split works. */
   public Optional<String> cutOff() {
-    return standing == Standing.OUTSIDE
-        ? Optional.of("node %s %s".formatted(node.self.name(), OnceCalls.CUT_OFF))
-        : Optional.empty();
+    if (standing != Standing.OUTSIDE) {
+      return Optional.empty();
+    }
+    String cause = hasWitness() ? "" : ": it has no quorum";
+    return Optional.of("node %s %s%s".formatted(node.self.name(), OnceCalls.CUT_OFF, cause));
   }
 
   public Set<NodeId> nodes() {
@@ -163,6 +172,7 @@ public final class WorkingSide {
   }
 
   void onLinkUp(NodeId peer) {
+    majority.onLinkUp(peer);
     if (hasWitness()) {
       var _ = host.send(peer, new ShardMessage.Beats(isStoreAway ? 0 : storedBeats));
     }
@@ -208,11 +218,14 @@ public final class WorkingSide {
       isReturning = true;
       node.abandon(Slot.REPLACED);
     }
-    Set<NodeId> next = isAdmitted ? now.nodes() : Set.of();
+    Set<NodeId> next = majority.select(isAdmitted ? now.nodes() : Set.of());
     if (!next.equals(nodes)) {
       enter(next);
     }
-    standing = contains(node.self) ? Standing.WORKING : Standing.JOINING;
+    host.voters()
+        .ifPresentOrElse(
+            this::followQuorum,
+            () -> standing = contains(node.self) ? Standing.WORKING : Standing.JOINING);
     if (isReturning && standing == Standing.WORKING) {
       isReturning = false;
       node.readAgain();
@@ -223,6 +236,21 @@ public final class WorkingSide {
         var _ = host.send(peer, new ShardMessage.Resend());
       }
     }
+  }
+
+  /** With a lease but no majority in its store, a node holds parcels: the stores may be merging. */
+  private void followQuorum(Voters voters) {
+    if (contains(node.self)) {
+      standing = Standing.WORKING;
+    } else {
+      standing = voters.isHeld() ? Standing.JOINING : Standing.OUTSIDE;
+      isReturning = true;
+    }
+    router.refuse(cutOff().map(CallFailure.NotSent::new).orElse(null));
+    if (standing != Standing.WORKING) {
+      node.abandon(Slot.QUORUM_LOST);
+    }
+    majority.tellPeers();
   }
 
   // With a database

@@ -63,6 +63,8 @@ public final class ShardWire {
       case ShardMessage.Learned(var headers) -> frame.setLearned(write(headers));
       case ShardMessage.Gone(var headers) -> frame.setGone(write(headers));
       case ShardMessage.Beats(long count) -> frame.setBeats(count);
+      case ShardMessage.Shares(boolean isReady, boolean mayRunWorkers) ->
+          frame.getSharesBuilder().setReady(isReady).setMayRunWorkers(mayRunWorkers);
       case ShardMessage.Resend() -> frame.setResend(true);
       case ShardMessage.SideChanged() -> frame.setSideChanged(true);
       case ShardMessage.Offer(Header lease, var workers) ->
@@ -115,6 +117,9 @@ public final class ShardWire {
       case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));
       case GONE -> new ShardMessage.Gone(read(frame.getGone(), false));
       case BEATS -> new ShardMessage.Beats(frame.getBeats());
+      case SHARES ->
+          new ShardMessage.Shares(
+              frame.getShares().getReady(), frame.getShares().getMayRunWorkers());
       case RESEND -> new ShardMessage.Resend();
       case SIDE_CHANGED -> new ShardMessage.SideChanged();
       case OFFER -> {

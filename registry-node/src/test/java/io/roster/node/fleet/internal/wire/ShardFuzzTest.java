@@ -53,6 +53,7 @@ class ShardFuzzTest {
           new ShardTraffic.Refusal(CART, 9, Shard.unreachable(CART)),
           new ShardMessage.Resend(),
           new ShardMessage.Beats(7),
+          new ShardMessage.Shares(true, false),
           new ShardTraffic.Frozen("store", 7, true, false),
           new ShardMessage.Types(Set.of("cart", "jobs")),
           new ShardMessage.Owns(List.of(LEASE)),

@@ -1,0 +1,111 @@
+package io.roster.testkit.shards;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.testkit.shards.ShardsSim.Kind;
+import io.roster.testkit.shards.ShardsSim.Plan;
+import io.roster.testkit.sim.FaultSchedule;
+import io.roster.testkit.sim.SeedRange;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Simulates the memory store with a quorum; {@code -Dsim.seed=42} repeats a run. */
+@Tag("slow")
+class QuorumWorkersScheduleTest {
+
+  private static final Duration PERIOD = Duration.ofSeconds(4);
+
+  /** Some splits end within a lease, and some outlast it. */
+  private static final Duration LENGTH_MAX = Duration.ofSeconds(8);
+
+  private static final List<Kind> KINDS =
+      Stream.of(Kind.SPLIT, Kind.JOIN, Kind.DRAIN, Kind.PAUSE, Kind.RESET_LINK, Kind.KILL_PROCESS)
+          .flatMap(kind -> Stream.of(kind, Kind.SPLIT))
+          .toList();
+
+  static LongStream seeds() {
+    return SeedRange.seeds(30);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void a_worker_runs_on_one_side_and_has_one_history(long seed) {
+    var random = new SplittableRandom(seed);
+    var plan = new Plan(3 + random.nextInt(3), true, true, true);
+    FaultSchedule.random(random, KINDS, PERIOD, Duration.ofMillis(1_400), LENGTH_MAX)
+        .check(
+            seed,
+            (simulation, schedule) -> {
+              var world = new ShardsSim(simulation, plan);
+              watchOwners(world);
+              world.startCalling();
+              schedule.run(simulation, world::inject);
+              world.stopCalling();
+              simulation.runFor(Duration.ofSeconds(2));
+              world.awaitCalm();
+
+              List<SimParcel> reads = world.readAll(world.nodes());
+              assertThat(reads).allMatch(read -> read.isAnswered);
+              reads.stream()
+                  .filter(read -> !read.worker().equals(ShardsSim.WORKERS.getLast()))
+                  .forEach(read -> checkHistory(world, read));
+            });
+  }
+
+  /** A node without a lease that has shards is paused, or about to notice. */
+  private static void watchOwners(ShardsSim world) {
+    List<SimShardNode> running =
+        world.nodes().stream().filter(it -> !it.isPaused() && it.hasQuorum()).toList();
+    for (SimShardNode one : running) {
+      for (SimShardNode other : running) {
+        if (one.side < other.side && !one.memory().isSharedWith(other)) {
+          assertThat(openShards(one).stream().filter(openShards(other)::contains))
+              .as("shards that run on both %s and %s", one, other)
+              .isEmpty();
+        }
+      }
+    }
+    world.simulation.after(Duration.ofMillis(50), () -> watchOwners(world));
+  }
+
+  private static List<?> openShards(SimShardNode node) {
+    return node.node.shards().stream()
+        .filter(shard -> shard.phase() == Shard.Phase.OPEN)
+        .map(shard -> shard.lease().shard())
+        .toList();
+  }
+
+  /** Of any two replies, one has all entries of the other. The last one has all. */
+  private static void checkHistory(ShardsSim world, SimParcel last) {
+    ProcessName worker = last.worker();
+    Stream<Set<Integer>> replies =
+        world.sent.stream()
+            .filter(it -> it.worker().equals(worker) && it.kind() == Parcel.Kind.MESSAGE)
+            .map(QuorumWorkersScheduleTest::entries)
+            .sorted(Comparator.<Set<Integer>>comparingInt(Set::size).reversed());
+    Set<Integer> later = entries(last);
+    for (Set<Integer> earlier : replies.toList()) {
+      assertThat(earlier.stream().filter(Predicate.not(later::contains)))
+          .as("entries that a later reply of %s lacks", worker)
+          .isEmpty();
+      later = earlier;
+    }
+  }
+
+  private static Set<Integer> entries(SimParcel parcel) {
+    return parcel.reply.chars().boxed().collect(Collectors.toSet());
+  }
+}

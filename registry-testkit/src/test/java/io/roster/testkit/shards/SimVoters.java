@@ -1,0 +1,52 @@
+package io.roster.testkit.shards;
+
+import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.shard.Voters;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import java.time.Duration;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** A model of one node's lease. The nodes that the cluster has started with vote. */
+final class SimVoters implements Voters {
+
+  private final SimShardNode node;
+  private Duration renewed = Duration.ofDays(-1);
+
+  SimVoters(SimShardNode node) {
+    this.node = node;
+    node.execute(this::renew);
+  }
+
+  private void renew() {
+    Set<NodeId> reached =
+        node.world.nodes().stream()
+            .filter(other -> other.side == node.side && !other.isPaused())
+            .map(other -> other.id)
+            .collect(Collectors.toSet());
+    renewed = isMajority(reached) ? node.world.simulation.now() : renewed;
+    node.world.simulation.after(LeaseTiming.RENEW, () -> node.execute(this::renew));
+  }
+
+  private boolean isYoungerThan(Duration age) {
+    return node.world.simulation.now().minus(renewed).compareTo(age) < 0;
+  }
+
+  @Override
+  public boolean isHeld() {
+    return isYoungerThan(LeaseTiming.HOLD);
+  }
+
+  @Override
+  public boolean isMajority(Set<NodeId> nodes) {
+    int voters = node.world.plan.nodes();
+    return 2 * nodes.stream().filter(it -> it.name().value().charAt(0) < 'a' + voters).count()
+        > voters;
+  }
+
+  @Override
+  public boolean mayHoldLease(NodeId other) {
+    return !isHeld()
+        || node.world.node(other).lease.orElseThrow().isYoungerThan(LeaseTiming.EXPIRY);
+  }
+}
