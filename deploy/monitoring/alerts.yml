@@ -51,6 +51,26 @@ groups:
           summary: "The nodes of {{ $labels.job }} do not all see each other"
           description: "Without a database, both sides may run the same workers. Compare roster members on each node."
 
+      - alert: RosterNoQuorum
+        expr: roster_quorum_held == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} has no quorum"
+          description: "It refuses names and locks. roster doctor lists the voters that it misses."
+
+      - alert: RosterQuorumAtRisk
+        expr: |
+          max by (job) (
+            roster_quorum_held == 1
+              and roster_quorum_voters_reachable < roster_quorum_voters
+              and 2 * (roster_quorum_voters_reachable - 1) <= roster_quorum_voters)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one more voter ends the quorum of {{ $labels.job }}"
+          description: "Start the missing voters before you stop another. roster doctor lists them."
+
       - alert: RosterLinkRelayed
         expr: roster_links{state="relayed"} > 0
         for: 10m

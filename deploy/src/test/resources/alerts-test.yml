@@ -185,3 +185,23 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="RosterCallsSlow", type="cart"}', value: 1}
+
+  - name: a split reports the side without the quorum, and that the other has no voter to spare
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x12}
+      - {series: 'roster_quorum_held{job="roster", node="a"}', values: 1x12}
+      - {series: 'roster_quorum_voters{job="roster", node="a"}', values: 3x12}
+      - {series: 'roster_quorum_voters_reachable{job="roster", node="a"}', values: 3 2x8 3x2}
+      - {series: 'roster_quorum_held{job="roster", node="c"}', values: 1 0x8 1x2}
+      - {series: 'roster_quorum_voters{job="roster", node="c"}', values: 3x12}
+      - {series: 'roster_quorum_voters_reachable{job="roster", node="c"}', values: 3 1x8 3x2}
+    promql_expr_test:
+      - expr: sum by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="RosterNoQuorum", node="c"}', value: 1}
+          - {labels: '{alertname="RosterQuorumAtRisk"}', value: 1}
+      - expr: ALERTS
+        eval_time: 11m
+        exp_samples: []

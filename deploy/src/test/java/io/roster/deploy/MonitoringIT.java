@@ -62,7 +62,7 @@ class MonitoringIT {
       throws Exception {
     var selectors = queries().stream().flatMap(query -> SELECTOR.matcher(query).results()).toList();
     var options = NodeOptions.loopback("a");
-    var series = new ArrayList<>(scrape(options));
+    var series = new ArrayList<>(scrape(options.withQuorum("a")));
     series.addAll(scrape(options.withStore("jdbc:sqlite:" + folder.resolve("roster.db"))));
 
     assertThat(selectors)

@@ -53,7 +53,7 @@ public final class Admin implements AutoCloseable {
     scans = new LiveScans(parts);
     part = Part.start(parts.system(), "admin");
     var checks = new NodeReadiness(parts, hasSeeds);
-    picture = new ClusterPicture(parts, part, scans, () -> checks.now().failing());
+    picture = new ClusterPicture(parts, part, scans, checks::failingForVerdict);
     view = new LiveView(parts, checks, expiry, picture);
     metrics = new NodeMetrics(NodeMeters.of(parts.system()), options.name().value());
   }
@@ -65,6 +65,7 @@ public final class Admin implements AutoCloseable {
     var failures = WorkerFailures.of(parts.system());
     var adapted = new StoreRoutes(routes, parts.fleet());
     StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)));
+    routes.get("/quorum", _ -> parts.quorum());
     new ProcessRoutes(view).install(routes);
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);

@@ -5,6 +5,7 @@ import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.internal.metrics.DeadLetterCount;
+import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import java.util.ArrayList;
@@ -22,6 +23,9 @@ import java.util.stream.Collectors;
  * orphan is a worker that should run but does not.
  */
 public final class Doctor {
+
+  /** The start of the detail of a check that passes, but deserves attention. */
+  public static final String WARNING = "warning: ";
 
   private static final int EXAMPLES_MAX = 5;
   private static final Comparator<ProtocolVersions> BY_VERSION =
@@ -127,6 +131,23 @@ public final class Doctor {
             "no lost states",
             states.lostAtStopProblem(),
             "no loss by a stop of all nodes is known"));
+  }
+
+  /** Whether the quorum is held is a check of readiness. */
+  static List<Check> examineQuorum(QuorumHealth quorum) {
+    var checks = new ArrayList<Check>();
+    if (quorum.enabled() || quorum.disagreement().isPresent()) {
+      checks.add(unless("same voters", quorum.disagreement(), "no linked node has other voters"));
+    }
+    if (quorum.enabled() && quorum.held()) {
+      var warnings = quorum.warnings();
+      String detail =
+          warnings.isEmpty()
+              ? "the quorum survives the loss of a voter"
+              : WARNING + String.join("; ", warnings);
+      checks.add(new Check("spare voters", true, detail));
+    }
+    return checks;
   }
 
   static Check examineLetters(DeadLetterCount count) {

@@ -18,6 +18,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerState;
@@ -107,6 +108,9 @@ final class NodeMetrics implements AutoCloseable {
         () -> scans.mailboxes().longest());
     gauge("roster.processes", "Processes of this node", () -> parts.system().stats().processes());
     gauge("roster.names", "Global names in this node's replica", scans::names);
+    if (parts.quorum().enabled()) {
+      installQuorum(parts::quorum);
+    }
     if (parts.fleet().storeStatus().isPresent()) {
       installStore(parts.fleet());
     } else {
@@ -144,6 +148,16 @@ final class NodeMetrics implements AutoCloseable {
         () -> Math.max(0, transport.peers().size() - transport.relays().size()),
         "state",
         "direct");
+  }
+
+  private void installQuorum(Supplier<QuorumHealth> quorum) {
+    gauge(
+        "roster.quorum.held", "1 if the node holds the quorum", () -> quorum.get().held() ? 1 : 0);
+    gauge("roster.quorum.voters", "Configured voters", () -> quorum.get().voters().size());
+    gauge(
+        "roster.quorum.voters.reachable",
+        "Voters that have recently renewed this node's lease",
+        () -> quorum.get().reachable().size());
   }
 
   private void installStore(NodeFleet fleet) {

@@ -10,6 +10,7 @@ import io.roster.node.admin.NodeView.Readiness;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.metrics.QuorumHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,8 @@ final class NodeReadiness {
   /** If no seed replies within this time, the node assumes that it is the first. */
   private static final Duration ALONE_AFTER = Duration.ofSeconds(3);
 
+  private static final String QUORUM = "quorum";
+
   private final NodeParts parts;
   private final boolean hasSeeds;
   private final long startedNanos;
@@ -32,6 +35,12 @@ final class NodeReadiness {
     this.startedNanos = parts.system().ticker().nowNanos();
   }
 
+  /** The failed checks that have no finding of their own in the verdict. */
+  String failingForVerdict() {
+    var checks = now().checks().stream().filter(check -> !check.name().equals(QUORUM));
+    return Readiness.of(checks.toList()).failing();
+  }
+
   Readiness now() {
     var replaced = replaced();
     // A replaced node has a stale view, and its parts are closing.
@@ -39,7 +48,12 @@ final class NodeReadiness {
       return Readiness.of(List.of(replaced));
     }
     var checks = new ArrayList<>(List.of(replaced, joined(), linked(), arbiter(), healed()));
-    parts.fleet().storeStatus().map(NodeReadiness::side).ifPresent(checks::add);
+    var store = parts.fleet().storeStatus();
+    store.map(NodeReadiness::side).ifPresent(checks::add);
+    var quorum = parts.quorum();
+    if (quorum.enabled()) {
+      checks.add(quorum(quorum, store.isPresent()));
+    }
 
     if (parts.fleet().upgrade().filter(upgrade -> !upgrade.isReady()).isPresent()) {
       checks.add(new Check("workers", false, "has not yet found the workers of its cluster"));
@@ -58,6 +72,19 @@ final class NodeReadiness {
               "side", false, store.problem().orElse("joining the nodes that run the workers"));
       case OUTSIDE -> new Check("side", false, "cut off from the nodes that run the workers");
     };
+  }
+
+  /** Like Hazelcast, the quorum is needed for names, also where workers do not need it. */
+  static Check quorum(QuorumHealth quorum, boolean hasDatabase) {
+    if (quorum.held()) {
+      return new Check(QUORUM, true, "it " + quorum.count());
+    }
+    String refused =
+        hasDatabase
+            ? "names and locks are refused, while workers follow the database"
+            : "names, locks and calls to workers are refused";
+    String cause = quorum.disagreement().map(it -> ", and " + it).orElse("");
+    return new Check(QUORUM, false, "it %s%s, so %s".formatted(quorum.count(), cause, refused));
   }
 
   private Check replaced() {

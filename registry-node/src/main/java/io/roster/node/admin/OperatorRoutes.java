@@ -66,6 +66,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     var checks = new ArrayList<>(Doctor.examine(snapshot));
     var gone = Splitter.on(',').trimResults().splitToList(request.optional("gone", ""));
     checks.add(Doctor.examineMembers(snapshot.members().members(), gone));
+    checks.addAll(Doctor.examineQuorum(parts.quorum()));
     checks.addAll(new HazelcastChecks(parts).examine());
     scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
     if (parts.fleet().storeStatus().isEmpty()) {

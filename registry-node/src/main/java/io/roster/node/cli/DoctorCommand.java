@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description = {
-      "Checks names, workers, membership, versions, copies, certificate and store.",
-      "Exits with 1 if a check fails or a node is dead.",
+      "Checks names, workers, membership, versions, copies, certificate, quorum and store.",
+      "Exits with 1 if a check fails or a node is dead, but not for a warning.",
       "--with also compares the names of several nodes."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -81,7 +81,8 @@ final class DoctorCommand implements RosterCommand {
     var table = new Table("node", "check", "result", "detail");
     for (var f : findings) {
       if (f.ok()) {
-        table.row(f.node(), f.check(), "ok", f.detail());
+        table.row(
+            f.node(), f.check(), f.detail().startsWith(Doctor.WARNING) ? "warn" : "ok", f.detail());
       } else {
         table.wrong(f.node(), f.check(), "WRONG", f.detail());
       }

@@ -7,6 +7,8 @@ import io.roster.node.RosterNode;
 import io.roster.node.admin.Json;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.internal.metrics.QuorumHealth;
+import io.roster.node.quorum.internal.Leases;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +41,9 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class NodeCommand implements RosterCommand {
 
+  /** A node whose voters are up gets the quorum within this time. */
+  private static final Duration QUIET_WAIT = Duration.ofSeconds(6);
+
   @Spec private CommandSpec spec;
 
   @Option(
@@ -67,12 +72,21 @@ final class NodeCommand implements RosterCommand {
           "Exit with 1 if the node is not ready in time. 0: no limit. Default: ${DEFAULT-VALUE}.")
   private String readyWithin;
 
+  @Option(
+      names = "--wait-for-quorum",
+      description = "Wait for the quorum without a limit. --ready-within counts from then on.")
+  private boolean waitsForQuorum;
+
   @Override
   public Integer call() throws InterruptedException {
     Duration limit = readyLimit();
     warnOfSystemProperties();
     var options =
         OptionsReader.layered(config, System.getenv(), NodeFlags.values(spec, port)).node();
+    if (waitsForQuorum && options.quorumVoters().isEmpty()) {
+      throw CommandFailure.usage(
+          "option --wait-for-quorum: expected voters, such as --quorum a,b,c, got: none");
+    }
     if (options.security().secret().isDevelopment()) {
       spec.commandLine()
           .getErr()
@@ -169,8 +183,18 @@ final class NodeCommand implements RosterCommand {
 
   private boolean awaitReady(RosterNode node, CountDownLatch stopRequested, Duration limit)
       throws InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
+    long start = System.nanoTime();
+    long deadline = start + limit.toNanos();
+    boolean hasTold = false;
     while (!node.view().readiness().ready()) {
+      if (!node.quorum().isHeld()) {
+        long now = System.nanoTime();
+        deadline = waitsForQuorum ? now + limit.toNanos() : deadline;
+        if (!hasTold && now - start >= QUIET_WAIT.toNanos()) {
+          hasTold = true;
+          printWait(node);
+        }
+      }
       if (stopRequested.await(20, TimeUnit.MILLISECONDS)) {
         return true;
       }
@@ -179,6 +203,14 @@ final class NodeCommand implements RosterCommand {
       }
     }
     return true;
+  }
+
+  private void printWait(RosterNode node) {
+    var err = spec.commandLine().getErr();
+    err.println(
+        "roster: node %s waits for the quorum: it %s"
+            .formatted(node.id().name(), QuorumHealth.of(Leases.of(node.system())).count()));
+    err.flush();
   }
 
   private void printReady(RosterNode node) {

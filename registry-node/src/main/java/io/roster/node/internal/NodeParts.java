@@ -8,7 +8,9 @@ import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.hazelcast.HazelcastArbiter;
+import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.quorum.internal.Leases;
 import io.roster.node.toolbox.Toolbox;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,6 +38,10 @@ public record NodeParts(
 
   public NodeFleet fleet() {
     return services.fleet();
+  }
+
+  public QuorumHealth quorum() {
+    return QuorumHealth.of(Leases.of(system));
   }
 
   public KeptStates keptStates() {

@@ -6,11 +6,45 @@ import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.NodeView.WorkerRow;
+import io.roster.node.internal.metrics.QuorumHealth;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DoctorTest {
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          3 | 3 | the quorum survives the loss of a voter
+          5 | 4 | the quorum survives the loss of a voter
+          3 | 2 | warning: the loss of one more voter ends the quorum
+          5 | 3 | warning: the loss of one more voter ends the quorum
+          2 | 2 | warning: the loss of any voter ends the quorum: use three or five
+          4 | 4 | warning: 4 voters survive no more losses than 3, and an even split stops both sides
+          """)
+  void a_fragile_quorum_is_a_warning_and_no_failure(int voters, int reachable, String detail) {
+    var all = List.of("a", "b", "c", "d", "e");
+    var quorum =
+        new QuorumHealth(true, true, all.subList(0, voters), all.subList(0, reachable), List.of());
+
+    assertThat(Doctor.examineQuorum(quorum))
+        .allMatch(Check::ok)
+        .contains(new Check("spare voters", true, detail));
+  }
+
+  @Test
+  void a_node_with_other_voters_fails_a_check() {
+    var quorum = new QuorumHealth(true, true, List.of("a"), List.of("a"), List.of("b"));
+
+    assertThat(Doctor.examineQuorum(quorum))
+        .contains(new Check("same voters", false, "the voters differ on b"));
+    assertThat(Doctor.examineQuorum(QuorumHealth.OFF)).isEmpty();
+  }
 
   private static final NameRow OF_A = new NameRow("x", "a", "<a#7.1>", 1);
   private static final NameRow OF_B = new NameRow("y", "b", "<b#9.1>", 1);

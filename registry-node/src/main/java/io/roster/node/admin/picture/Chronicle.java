@@ -63,6 +63,7 @@ final class Chronicle {
   private @Nullable Event failureEvent;
   private int failures;
   private boolean isStoreAway;
+  private boolean hasQuorum;
 
   Chronicle(NodeName self, long nowMillis) {
     add(nowMillis, "good", self + " started");
@@ -186,6 +187,17 @@ final class Chronicle {
           nowMillis,
           isAway ? "bad" : "good",
           isAway ? "the store cannot be reached" : "the store answers again");
+    }
+  }
+
+  /** The wait for the first quorum is no loss. */
+  synchronized void observeQuorum(boolean isHeld, long nowMillis) {
+    if (isHeld != hasQuorum) {
+      hasQuorum = isHeld;
+      add(
+          nowMillis,
+          isHeld ? "good" : "bad",
+          isHeld ? "this node holds the quorum" : "this node has lost the quorum");
     }
   }
 

@@ -16,6 +16,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;
@@ -64,7 +65,8 @@ public final class ClusterPicture {
       Verdict verdict,
       ChangeLog.Changes changes,
       Store store,
-      List<TypePicture.Summary> types) {}
+      List<TypePicture.Summary> types,
+      QuorumHealth quorum) {}
 
   /**
    * The store, and the counts that the page cannot take from a sample of the workers.
@@ -164,7 +166,8 @@ public final class ClusterPicture {
         reading.verdict,
         changes,
         reading.store,
-        types.summaries(now));
+        types.summaries(now),
+        parts.quorum());
   }
 
   /** All nodes sample at the end of a slot, so their loads add up. */
@@ -206,6 +209,8 @@ public final class ClusterPicture {
           .fleet()
           .storeStatus()
           .ifPresent(it -> chronicle.observeStore(it.problem().isPresent(), now));
+      var quorum = parts.quorum();
+      chronicle.observeQuorum(quorum.enabled() && quorum.held(), now);
       scans.observeSide();
     }
   }
@@ -269,7 +274,8 @@ public final class ClusterPicture {
     var states = scans.states().orElse(StoredStates.NONE);
     var counts = count(census, sample, states, now);
     var nodes = chronicle.nodes(missingSince::containsKey, parts.transport().relays(), now);
-    var verdict = Findings.verdict(self.name().value(), failingChecks.get(), nodes, counts, health);
+    var from = new Findings.Viewpoint(self.name().value(), failingChecks.get(), parts.quorum());
+    var verdict = Findings.verdict(from, nodes, counts, health);
     var store =
         new Store(health.orElse(null), states, counts.runningOn(), counts.idle(), sample.stride());
     return new Reading(verdict, nodes, sample.workers(), store);

@@ -2,6 +2,7 @@ package io.roster.node.admin.picture;
 
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.internal.metrics.DeadLetterCount;
+import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import java.util.ArrayList;
@@ -33,6 +34,13 @@ final class Findings {
       boolean isFrozen,
       DeadLetterCount letters) {}
 
+  /**
+   * The node that gives the verdict.
+   *
+   * @param notReady its failed checks, or an empty text
+   */
+  record Viewpoint(String self, String notReady, QuorumHealth quorum) {}
+
   private record Finding(String level, String text) {}
 
   private final List<NodeStatus> nodes;
@@ -44,23 +52,23 @@ final class Findings {
     this.workers = workers;
   }
 
-  /** {@code notReady} lists the failed checks of the node {@code self}, or is empty. */
-  static Verdict verdict(String self, String notReady, List<NodeStatus> nodes, Workers workers) {
-    return verdict(self, notReady, nodes, workers, Optional.empty());
-  }
-
   static Verdict verdict(
-      String self,
-      String notReady,
-      List<NodeStatus> nodes,
-      Workers workers,
-      Optional<StoreHealth> store) {
+      Viewpoint from, List<NodeStatus> nodes, Workers workers, Optional<StoreHealth> store) {
+    String self = from.self();
+    QuorumHealth quorum = from.quorum();
     var findings = new Findings(nodes, workers);
+    String refused = store.isPresent() ? "names and locks" : "names, locks and calls to workers";
+    findings.add(
+        !quorum.held(),
+        "bad",
+        "No quorum: %s %s, so it refuses %s".formatted(self, quorum.count(), refused));
     store.ifPresent(it -> findings.addStoreFailures(self, it));
     findings.addFailures();
     findings.addStateFailures();
     store.ifPresent(findings::addOutsiders);
-    findings.addWarnings(self, notReady);
+    quorum.disagreement().ifPresent(text -> findings.add(true, "warn", text));
+    quorum.risk().ifPresent(text -> findings.add(true, "warn", text));
+    findings.addWarnings(self, from.notReady());
     store.ifPresent(
         it ->
             it.warnings()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.internal.metrics.DeadLetterCount;
+import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import java.util.List;
@@ -48,7 +49,7 @@ class FindingsTest {
       State state, int resumed, int pending, String level, String headline) {
     var b = new NodeStatus("b", state, resumed, pending, "");
 
-    var verdict = Findings.verdict("a", "", List.of(up("a"), b, up("c")), RUNNING);
+    var verdict = verdict("", List.of(up("a"), b, up("c")), RUNNING);
 
     assertThat(verdict.level()).isEqualTo(level);
     assertThat(verdict.headline()).isEqualTo(headline);
@@ -65,7 +66,7 @@ class FindingsTest {
         new Findings.Workers(
             Map.of("c", 2), 7, 1, 4, 2, 0, StoredStates.NONE, false, DeadLetterCount.NONE);
 
-    assertThat(Findings.verdict("a", "linked: no link to e", nodes, workers).line())
+    assertThat(verdict("linked: no link to e", nodes, workers).line())
         .isEqualTo(
             "b is dead; the state of 4 workers cannot be reached; "
                 + "a is not ready (linked: no link to e); 1 worker is not running; "
@@ -94,7 +95,9 @@ class FindingsTest {
             List.of(text(row, 2)),
             Map.of(),
             text(row, 3).lines().toList());
-    var verdict = Findings.verdict("a", "", List.of(up("a"), up("c")), RUNNING, Optional.of(store));
+    var verdict =
+        Findings.verdict(
+            from("", QuorumHealth.OFF), List.of(up("a"), up("c")), RUNNING, Optional.of(store));
     assertThat(verdict.level()).isEqualTo(text(row, 4));
     assertThat(verdict.headline()).isEqualTo(text(row, 5));
   }
@@ -124,7 +127,7 @@ class FindingsTest {
     var workers =
         new Findings.Workers(Map.of(), 0, 0, 0, 0, 0, states, false, DeadLetterCount.NONE);
 
-    var verdict = Findings.verdict("a", "", List.of(up("a")), workers);
+    var verdict = verdict("", List.of(up("a")), workers);
 
     assertThat(verdict.level()).isEqualTo(text(row, 4));
     assertThat(verdict.headline()).startsWith(text(row, 5));
@@ -139,10 +142,41 @@ class FindingsTest {
         new Findings.Workers(
             Map.of(), 0, 0, 0, 0, 0, StoredStates.NONE, false, new DeadLetterCount(count));
 
-    var verdict = Findings.verdict("a", "", List.of(up("a")), workers);
+    var verdict = verdict("", List.of(up("a")), workers);
 
     assertThat(verdict.level()).isEqualTo("warn");
     assertThat(verdict.headline()).startsWith(subject + " dead letters");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a b c | '' | good | 1 node is up
+          a b c | d  | warn | the voters differ on d
+          a b   | '' | warn | the loss of one more voter ends the quorum
+          a     | '' | bad  | No quorum: a reaches 1 of 3 voters and needs 2 (missing: b, c), so it refuses names, locks and calls
+          """)
+  void the_verdict_shows_the_quorum(String reached, String other, String level, String headline) {
+    var reachable = List.of(reached.split(" "));
+    var quorum =
+        new QuorumHealth(
+            true, reachable.size() > 1, List.of("a", "b", "c"), reachable, other.lines().toList());
+
+    var verdict = Findings.verdict(from("", quorum), List.of(up("a")), RUNNING, Optional.empty());
+
+    assertThat(verdict.level()).isEqualTo(level);
+    assertThat(verdict.headline()).startsWith(headline);
+  }
+
+  private static Verdict verdict(
+      String notReady, List<NodeStatus> nodes, Findings.Workers workers) {
+    return Findings.verdict(from(notReady, QuorumHealth.OFF), nodes, workers, Optional.empty());
+  }
+
+  private static Findings.Viewpoint from(String notReady, QuorumHealth quorum) {
+    return new Findings.Viewpoint("a", notReady, quorum);
   }
 
   private static String text(ArgumentsAccessor row, int column) {
