@@ -87,7 +87,7 @@ class WorkersGuideTest {
         case Pay(var dish, var price, var reply) -> {
           orders.remove(dish);
           var wallet = worker.worker(Wallet.TYPE, worker.id());
-          BigDecimal balance = wallet.call(answer -> new Change(price.negate(), answer));
+          BigDecimal balance = wallet.call(to -> new Change(price.negate(), to));
           reply.reply(balance);
         }
         case Expire(var dish) -> orders.remove(dish);
