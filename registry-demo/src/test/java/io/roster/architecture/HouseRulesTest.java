@@ -73,7 +73,8 @@ class HouseRulesTest {
               "io.roster.node.fleet.internal.store",
               "io.roster.node.fleet.internal.upgrade.format",
               "io.roster.node.names.claim",
-              "io.roster.node.names.internal")
+              "io.roster.node.names.internal",
+              "io.roster.node.quorum.internal.protocol")
           .should()
           .callMethod(System.class, "nanoTime")
           .orShould()

@@ -197,7 +197,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Adds a node with the name, roles, weight, limits and name options of {@code options}. During a
+   * Adds a node with the name, roles, weight, limits, quorum and name options of {@code options}. During a
    * split, it joins the side of the oldest node.
    */
   public synchronized RosterNode addNode(NodeOptions options) {
@@ -372,7 +372,8 @@ public final class TestCluster implements AutoCloseable {
       long first = Math.min(loop.testTime.untilNext(remaining), SCAN.toNanos());
       loop.protocolTime.advance(first);
       idle.await();
-      long step = loop.testTime.untilNext(remaining);
+      // A longer step would outlast the leases of a quorum.
+      long step = loop.testTime.untilNext(hasQuorum() ? first : remaining);
       if (step > first) {
         loop.protocolTime.advance(step - first);
         idle.await();
@@ -382,6 +383,10 @@ public final class TestCluster implements AutoCloseable {
       remaining -= step;
     }
     runProtocols();
+  }
+
+  private boolean hasQuorum() {
+    return topology.nodes().stream().anyMatch(node -> !node.options.quorumVoters().isEmpty());
   }
 
   /**

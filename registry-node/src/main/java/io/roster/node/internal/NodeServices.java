@@ -22,6 +22,7 @@ import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.quorum.internal.Leases;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
 import java.util.HashSet;
@@ -42,6 +43,7 @@ public record NodeServices(
     ProcessSystem system = ports.system();
     Transport transport = ports.transport();
     MessageTypes types = modules.messageTypes();
+    var _ = Leases.create(system, options.quorumVoters());
     RemoteSignals.connect(system, transport, types);
 
     var names =

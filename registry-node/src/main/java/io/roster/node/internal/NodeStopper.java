@@ -3,6 +3,7 @@ package io.roster.node.internal;
 import io.roster.core.identity.Pid;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.quorum.internal.Leases;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -126,7 +127,9 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   }
 
   private void announceLeave() {
+    var leaseGivenUp = Leases.of(parts.system()).leave();
     handOverCopies();
+    var _ = await(leaseGivenUp, ANNOUNCE_TIMEOUT);
     // The other nodes close their links now. Reconnecting would look like a rejoin.
     parts.transport().stopLinking();
     try {

@@ -9,6 +9,7 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import io.roster.node.quorum.internal.Leases;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class LockHolder {
 
   private final ProcessSystem system;
+  private final Leases leases;
   private final Pid pid;
   private final AtomicInteger acquisitions = new AtomicInteger();
   private volatile boolean isReleased;
@@ -26,6 +28,7 @@ final class LockHolder {
 
   private LockHolder(ProcessSystem system, Pid pid) {
     this.system = system;
+    this.leases = Leases.of(system);
     this.pid = pid;
   }
 
@@ -63,7 +66,12 @@ final class LockHolder {
         pid,
         reason -> {
           system.removeOnExit(owner, release);
-          if (!isReleased && token != 0) {
+          if (isReleased || token == 0) {
+            return;
+          }
+          if (reason instanceof ExitReason.QuorumLost) {
+            leases.end(owner);
+          } else {
             signal(owner, reason);
           }
         });
@@ -98,7 +106,7 @@ final class LockHolder {
 
       @Override
       public boolean isHeld() {
-        return !closed.get() && isAlive();
+        return !closed.get() && isAlive() && leases.isHeld();
       }
 
       @Override

@@ -12,6 +12,9 @@ import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.quorum.Quorum;
+import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.protocol.NameGate;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * that exits. It is reentrant. If there are two holders after a split or pause, the lower token
  * loses: a process gets a {@code NameConflict} exit signal, and a thread must check {@link
  * HeldLock#isHeld}.
+ *
+ * <p>With a {@link Quorum}, a lock has one holder in the whole cluster. A node without the quorum
+ * refuses locks, and its processes that hold one exit with {@code QuorumLost}.
  *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/global.html#trans/2">global:trans</a>
  */
@@ -54,6 +60,7 @@ public final class Locks {
 
   private final ProcessSystem system;
   private final GlobalNames names;
+  private final Leases leases;
   private final Map<Owned, LockHolder> held = new ConcurrentHashMap<>();
 
   /** Callers of this node queue here, so that only one of them competes with other nodes. */
@@ -77,6 +84,7 @@ public final class Locks {
   public Locks(ProcessSystem system, GlobalNames names) {
     this.system = system;
     this.names = names;
+    leases = Leases.of(system);
   }
 
   /** Takes the lock if it is free. Waits for the name store, but not for another holder. */
@@ -90,6 +98,9 @@ public final class Locks {
         new Owned(
             new ProcessName(Claim.LOCK_PREFIX + new ProcessName(name)),
             system.current().isPresent() ? system.self() : Thread.currentThread());
+    if (!leases.isHeld()) {
+      return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
+    }
     LockHolder holder = held.get(wanted);
     if (holder != null && holder.isAlive()) {
       return new LockResult.Acquired<>(holder.acquire());
@@ -143,9 +154,13 @@ public final class Locks {
       return result;
     }
     var changes = new Semaphore(0);
-    try (var _ = names.watch(wanted.name, _ -> changes.release())) {
+    try (var _ = names.watch(wanted.name, _ -> changes.release());
+        Quorum.Subscription _ = leases.onChange(changes::release)::run) {
       while (deadline - System.nanoTime() > 0) {
         changes.drainPermits();
+        if (!leases.isHeld()) {
+          return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
+        }
         if (justReleased.getIfPresent(wanted.name) != null) {
           Thread.sleep(HEAD_START);
         }

@@ -35,6 +35,9 @@ import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
 import io.roster.node.names.internal.WorkerNames;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
+import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.QuorumPart;
+import io.roster.node.quorum.internal.protocol.NameGate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +52,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +75,8 @@ final class NamesPart {
   private final NodeId self;
   private final Part part;
   private final NameTable table;
+  private final Leases leases;
+  private final Optional<QuorumPart> quorum;
   private final Host<NamesInput, NamesEffect> host;
   private final HybridClock clock = HybridClock.system();
   private final ExitHook exitHook = this::processExited;
@@ -98,12 +104,20 @@ final class NamesPart {
     part = Part.start(system, "names");
     table = new NameTable(self, options.resolver(), part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system));
-    host = new Host<>(table, part, this::perform);
+    leases = Leases.of(system);
+    var machine = leases.isEnabled() ? new NameGate(self, table, part.nowNanos()) : table;
+    host = new Host<>(machine, part, this::perform);
+    Supplier<Stream<Pid>> owners = () -> replica.table.claims("").map(Claim::owner);
+    quorum =
+        leases.isEnabled()
+            ? Optional.of(new QuorumPart(system, transport, host::send, owners))
+            : Optional.empty();
   }
 
   void start() {
     Consumer<NodeId> linkUp = peer -> host.send(new NamesInput.LinkUp(peer));
-    transport.onFrames(Feature.NAMES, this::receive);
+    transport.onFrames(
+        Feature.NAMES, quorum.map(it -> it.start(this::receive)).orElse(this::receive));
     transport.onLinks(
         Transport.LinkListener.of(linkUp, peer -> host.send(new NamesInput.LinkDown(peer))));
     transport.peers().forEach(linkUp);
@@ -128,6 +142,9 @@ final class NamesPart {
     if (closed) {
       return completedFuture(
           new Registration.Refused(name, "node " + self.name() + " is stopping"));
+    }
+    if (!leases.isHeld()) {
+      return completedFuture(new Registration.Refused(name, NameGate.NO_QUORUM));
     }
     Optional<Pid> worker = replica.workers.whereis(name);
     if (worker.isPresent() && !(mode instanceof Mode.Replace) && !replica.isRegistered(name)) {
@@ -328,6 +345,7 @@ final class NamesPart {
       case NamesEffect.Scan() -> store.scan(held -> host.send(new NamesInput.Scanned(held)));
       case NamesEffect.Reply(long id, var result) -> registrations.complete(id, result);
       case NamesEffect.Unregistered(long id, boolean held) -> removals.complete(id, held);
+      case NamesEffect.OfGate ofGate -> quorum.orElseThrow().performForGate(ofGate);
       case NamesEffect.StopLoser(var lost, var winner) -> stopLoser(lost, winner);
       case NamesEffect.Resolved(var lost, var winner) ->
           record(new Conflict(lost.name(), lost, winner, HybridClock.millis(clock.next())));

@@ -70,6 +70,19 @@ class OptionsReaderTest {
     }
 
     @Test
+    void the_quorum_takes_the_names_of_its_voters_and_no_number() {
+      var name = Map.<String, Object>of("roster.name", "a");
+
+      assertThat(read(Map.of("ROSTER_QUORUM_VOTERS", "c, a,b"), name).quorumVoters())
+          .hasToString("[a, b, c]");
+      assertThatThrownBy(() -> read(Map.of("ROSTER_QUORUM_VOTERS", "3"), name))
+          .isInstanceOf(BadOption.class)
+          .hasMessageContaining("names of the voting nodes, such as a,b,c");
+      assertThatThrownBy(() -> read(Map.of("ROSTER_QUORUM_VOTERS", "a,b,a"), name))
+          .hasMessageContaining("each voter once");
+    }
+
+    @Test
     void a_secret_comes_from_the_first_line_of_a_file() throws IOException {
       var file = file("sixteen characters or more\nsecond line\n");
 

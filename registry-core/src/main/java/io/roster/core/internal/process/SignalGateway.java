@@ -79,6 +79,11 @@ public final class SignalGateway {
     var _ = system.sender.sendAtOnce(to, to, message, false);
   }
 
+  /** Ends a local process with {@code reason}, even if it traps exits. */
+  public void terminate(Pid pid, ExitReason reason) {
+    system.find(pid).ifPresent(cell -> system.exits.terminate(cell, reason));
+  }
+
   /** The request that waits for a reply to {@code alias}. */
   public Optional<Request> request(Alias alias) {
     return system.aliases.request(alias);

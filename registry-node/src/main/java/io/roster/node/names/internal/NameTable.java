@@ -1,6 +1,7 @@
 package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Machine;
 import io.roster.node.names.claim.Claim;
@@ -9,6 +10,7 @@ import io.roster.node.names.internal.NamesMessage.Registered;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -107,6 +109,21 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.index.of(name);
   }
 
+  /** The claim that lookups show. */
+  public Optional<Claim> winner(ProcessName name) {
+    return state.index.winner(name);
+  }
+
+  /** The local process that holds {@code name} and has not been replaced, even if it is losing. */
+  public Optional<Pid> localOwner(ProcessName name) {
+    return state.own.claim(name).filter(claim -> !state.index.isReplaced(claim)).map(Claim::owner);
+  }
+
+  /** The {@link #localOwner} of each name. */
+  public List<Pid> localOwners() {
+    return state.own.names().flatMap(name -> localOwner(name).stream()).toList();
+  }
+
   /** Whether no registration, conflict or write-back is pending. */
   public boolean isIdle() {
     return repairs.isEmpty()
@@ -172,6 +189,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         repairNanos = repairs.isEmpty() ? state.nowNanos + REPAIR_NANOS : repairNanos;
         repairs.add(affected);
       }
+      case NamesInput.ForGate _ -> throw new IllegalStateException("invariant: no gate: " + input);
       case NamesInput.Scanned(var held) -> store.scanned(held);
     }
   }

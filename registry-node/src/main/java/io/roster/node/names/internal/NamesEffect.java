@@ -23,6 +23,9 @@ public sealed interface NamesEffect {
 
   record Reply(long request, Registration registration) implements NamesEffect {}
 
+  /** An effect of the quorum's gate, which wraps the table. */
+  non-sealed interface OfGate extends NamesEffect {}
+
   record Unregistered(long request, boolean held) implements NamesEffect {}
 
   /** Notifies a local process that lost its name, and kills it after the grace period. */

@@ -45,6 +45,9 @@ public sealed interface NamesInput {
 
   record Scanned(List<StoredName.Held> held) implements NamesInput {}
 
+  /** An input of the quorum's gate, which wraps the table. */
+  non-sealed interface ForGate extends NamesInput {}
+
   /** What a registration does if the name is taken. */
   sealed interface Mode {
     /** Fails. */

@@ -1,5 +1,6 @@
 package io.roster.node.names.internal;
 
+import java.util.stream.Stream;
 import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
@@ -51,6 +52,10 @@ final class OwnStream {
   boolean holds(ProcessName name, RegistrationId id) {
     var claim = claim(name);
     return claim.isPresent() && claim.get().id().equals(id);
+  }
+
+  Stream<ProcessName> names() {
+    return namesByOwner.values().stream().flatMap(Set::stream).map(ProcessName::new);
   }
 
   List<ProcessName> namesOf(Pid owner) {

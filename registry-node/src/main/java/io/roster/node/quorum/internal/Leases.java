@@ -1,15 +1,20 @@
 package io.roster.node.quorum.internal;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.collect.ImmutableSortedSet;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.quorum.internal.protocol.LeaseStatus;
 import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The state of the quorum, for the other parts of a node. Thread-safe.
@@ -28,26 +33,33 @@ import java.util.function.BooleanSupplier;
  * two nodes at least one lists the other.
  */
 public final class Leases {
+  final EndingOwners ending;
+
   private final ProcessSystem system;
   private final SortedSet<NodeName> voters;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile LeaseStatus status;
   private volatile BooleanSupplier isInTime = () -> true;
+  private volatile Supplier<CompletableFuture<Boolean>> leave =
+      () -> CompletableFuture.completedFuture(true);
 
   private Leases(ProcessSystem system, SortedSet<NodeName> voters) {
     this.system = system;
     this.voters = voters;
+    ending = new EndingOwners(system);
     status = LeaseStatus.alone(voters.isEmpty());
   }
 
   /** The leases of a node. Without a call of {@link #create}, the quorum is not enabled. */
   public static Leases of(ProcessSystem system) {
-    return create(system, ImmutableSortedSet.of());
+    return system.extension(Leases.class, () -> new Leases(system, ImmutableSortedSet.of()));
   }
 
   /** Must precede the first call of {@link #of}. */
   public static Leases create(ProcessSystem system, SortedSet<NodeName> voters) {
-    return system.extension(Leases.class, () -> new Leases(system, voters));
+    var leases = system.extension(Leases.class, () -> new Leases(system, voters));
+    checkState(leases.voters.equals(voters), "invariant: the leases were used before this call");
+    return leases;
   }
 
   public boolean isEnabled() {
@@ -86,9 +98,22 @@ public final class Leases {
     return () -> listeners.remove(listener);
   }
 
-  /** Sets the check whether the lease of a held status is still running. */
-  void expireBy(BooleanSupplier isInTime) {
+  /**
+   * Ends a local process after the loss of the quorum. It gets {@code QuorumLost}, and is killed
+   * with that reason when the grace period is over.
+   */
+  public void end(Pid owner) {
+    ending.end(owner);
+  }
+
+  /** Gives up the lease for good. Completes when the owners have ended and the others are told. */
+  public CompletableFuture<Boolean> leave() {
+    return leave.get();
+  }
+
+  void runBy(BooleanSupplier isInTime, Supplier<CompletableFuture<Boolean>> leave) {
     this.isInTime = isInTime;
+    this.leave = leave;
   }
 
   void publish(LeaseStatus next) {

@@ -7,6 +7,9 @@ public final class LeaseTiming {
   /** How often a node asks the voters to renew its lease. */
   public static final Duration RENEW = Duration.ofMillis(250);
 
+  /** How long a node waits for the grants of one request. It ignores later ones. */
+  public static final Duration REPLY = Duration.ofSeconds(1);
+
   /** How long a node holds the quorum after it has sent a request that a majority granted. */
   public static final Duration HOLD = Duration.ofSeconds(3);
 

@@ -1,0 +1,166 @@
+package io.roster.node.quorum.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.machine.Host;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.quorum.internal.protocol.GateEffect;
+import io.roster.node.quorum.internal.protocol.GateInput;
+import io.roster.node.quorum.internal.protocol.LeaseEffect;
+import io.roster.node.quorum.internal.protocol.LeaseInput;
+import io.roster.node.quorum.internal.protocol.LeaseMachine;
+import io.roster.node.quorum.internal.protocol.LeaseStatus;
+import io.roster.node.quorum.internal.protocol.QuorumMessage;
+import io.roster.node.quorum.wire.QuorumCodec;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the {@link LeaseMachine}. It has its own thread, so that a busy names thread delays neither
+ * the renewal of the lease nor the end of the owners.
+ */
+public final class QuorumPart {
+  private static final Logger LOG = LoggerFactory.getLogger(QuorumPart.class);
+
+  private final ProcessSystem system;
+  private final Transport transport;
+  private final Consumer<GateInput> gate;
+  private final Supplier<Stream<Pid>> owners;
+  private final Leases leases;
+  private final Part part;
+  private final Host<LeaseInput, LeaseEffect> host;
+  private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+  private volatile long heldUntilNanos = Long.MIN_VALUE;
+  private volatile boolean isLeaving;
+
+  /**
+   * Creates the part of a node whose quorum is enabled.
+   *
+   * @param gate queues an input on the names thread
+   * @param owners lists the owners of all names, on any thread
+   */
+  public QuorumPart(
+      ProcessSystem system,
+      Transport transport,
+      Consumer<GateInput> gate,
+      Supplier<Stream<Pid>> owners) {
+    this.system = system;
+    this.transport = transport;
+    this.gate = gate;
+    this.owners = owners;
+    leases = Leases.of(system);
+    part = Part.start(system, "quorum");
+    var machine = new LeaseMachine(system.node(), leases.voters(), part.nowNanos());
+    host = new Host<>(machine, part, this::perform);
+  }
+
+  /** Starts to renew the lease. Returns a listener that passes other frames to {@code names}. */
+  public Transport.FrameListener start(Transport.FrameListener names) {
+    leases.runBy(() -> part.nowNanos() < heldUntilNanos, this::leave);
+    Consumer<NodeId> linkUp = peer -> host.send(new LeaseInput.LinkUp(peer));
+    transport.onLinks(
+        Transport.LinkListener.of(linkUp, peer -> host.send(new LeaseInput.LinkDown(peer))));
+    transport.peers().forEach(linkUp);
+    host.send(new LeaseInput.Start());
+    // Nothing renews the lease or watches its end after that.
+    system.whenExited(Part.supervisor(system), _ -> endOwners());
+    return (from, frame) -> {
+      if (QuorumCodec.isQuorumFrame(frame.payload())) {
+        receive(from, frame);
+      } else {
+        names.onFrame(from, frame);
+      }
+    };
+  }
+
+  /** Performs an effect of the gate, on the names thread. */
+  public void performForGate(NamesEffect.OfGate effect) {
+    switch ((GateEffect) effect) {
+      case GateEffect.Send(var to, var message) -> {
+        var _ = transport.send(to.name(), Lane.control(), frame(to, message));
+      }
+      case GateEffect.EndOwners(var pids) -> pids.forEach(leases::end);
+    }
+  }
+
+  private CompletableFuture<Boolean> leave() {
+    isLeaving = true;
+    host.send(new LeaseInput.Leave());
+    return left;
+  }
+
+  private void receive(NodeId from, Frame frame) {
+    try {
+      var addressed = QuorumCodec.decode(frame.payload());
+      if (addressed.incarnation() == system.node().incarnation()) {
+        host.send(new LeaseInput.Received(from, addressed.message()));
+      }
+    } catch (WireException e) {
+      LOG.warn("node {}: {}", from, e.getMessage());
+    }
+  }
+
+  private void perform(LeaseEffect effect) {
+    switch (effect) {
+      case LeaseEffect.Send(var to, var message) -> {
+        var _ = transport.sendOrBreak(to.name(), Lane.control(), frame(to, message));
+      }
+      case LeaseEffect.ToGate(var input) -> toGate(input);
+      case LeaseEffect.Publish(var status) -> {
+        log(leases.status(), status);
+        leases.publish(status);
+      }
+      case LeaseEffect.WarnOwners() -> endOwners();
+      case LeaseEffect.KillOwners() -> leases.ending.endGrace();
+      case LeaseEffect.Left() -> left.complete(true);
+    }
+  }
+
+  private void toGate(GateInput input) {
+    if (input instanceof GateInput.Held held) {
+      heldUntilNanos = held.untilNanos();
+    } else if (input instanceof GateInput.Lost) {
+      leases.ending.beginGrace();
+    }
+    gate.accept(input);
+  }
+
+  private void endOwners() {
+    owners.get().filter(pid -> pid.node().equals(system.node())).toList().forEach(leases::end);
+  }
+
+  private void log(LeaseStatus before, LeaseStatus now) {
+    if (now.isHeld() && !before.isHeld()) {
+      LOG.info("{}: holds the quorum of {}", system.node(), leases.voters());
+    } else if (before.isHeld() && !now.isHeld() && !isLeaving) {
+      LOG.warn(
+          "{}: lost the quorum of {}; its owners of names and locks end",
+          system.node(),
+          leases.voters());
+    }
+    if (!before.disagreeing().containsAll(now.disagreeing())) {
+      LOG.error(
+          "{}: nodes {} do not have the voters {}, so a split can give a name two owners."
+              + " Start all nodes with the same --quorum",
+          system.node(),
+          now.disagreeing(),
+          leases.voters());
+    }
+  }
+
+  private static Frame frame(NodeId to, QuorumMessage message) {
+    return new Frame(
+        Feature.NAMES, QuorumCodec.encode(new QuorumCodec.Addressed(to.incarnation(), message)));
+  }
+}

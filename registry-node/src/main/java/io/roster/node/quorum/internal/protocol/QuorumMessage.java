@@ -1,0 +1,35 @@
+package io.roster.node.quorum.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A message between two nodes that have the quorum enabled. Any of them may be lost. */
+public sealed interface QuorumMessage {
+  /** The first message on a link. */
+  record Hello(Set<NodeName> voters) implements QuorumMessage {}
+
+  /** Asks a voter for a lease. {@code round} is the time of sending, on the sender's clock. */
+  record Renew(long round) implements QuorumMessage {}
+
+  /** Grants a lease, and lists all nodes whose leases the voter counts as running. */
+  record Grant(long round, Set<NodeId> holders) implements QuorumMessage {}
+
+  /** The sender's owners have ended, and it never holds a lease again. */
+  record Leave() implements QuorumMessage {}
+
+  /** Asks whether a process of the receiver owns these names. */
+  record Ask(List<Question> questions) implements QuorumMessage {}
+
+  /** Replies to questions of one or more {@link Ask} messages. */
+  record Tell(List<Ownership> ownerships) implements QuorumMessage {}
+
+  /** {@code ticket} is a Lamport time: of two nodes that want a name, the lower goes first. */
+  record Question(ProcessName name, long ticket) {}
+
+  record Ownership(Question question, Optional<Pid> owner) {}
+}

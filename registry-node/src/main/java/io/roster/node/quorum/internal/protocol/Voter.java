@@ -1,0 +1,43 @@
+package io.roster.node.quorum.internal.protocol;
+
+import com.google.common.collect.ImmutableSet;
+import io.roster.core.identity.NodeId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The leases that this node has granted. It grants one to any node that asks, even if their voters
+ * differ: majorities then still overlap while one voter is added or removed.
+ */
+final class Voter {
+  private static final long EXPIRY_NANOS = LeaseTiming.EXPIRY.toNanos();
+
+  /** An earlier run of this node may have granted leases, which it cannot list. */
+  private final long silentUntilNanos;
+
+  private final Map<NodeId, Long> expiryNanos = new LinkedHashMap<>();
+  private Set<NodeId> holders = Set.of();
+
+  Voter(long nowNanos) {
+    silentUntilNanos = nowNanos + EXPIRY_NANOS;
+  }
+
+  /** Grants a lease and returns all nodes that have one, or does nothing shortly after a start. */
+  Optional<Set<NodeId>> grant(NodeId to, long nowNanos) {
+    if (nowNanos < silentUntilNanos) {
+      return Optional.empty();
+    }
+    boolean isNew = expiryNanos.put(to, nowNanos + EXPIRY_NANOS) == null;
+    if (expiryNanos.values().removeIf(expiry -> expiry <= nowNanos) || isNew) {
+      holders = ImmutableSet.copyOf(expiryNanos.keySet());
+    }
+    return Optional.of(holders);
+  }
+
+  void forget(NodeId node) {
+    expiryNanos.remove(node);
+    holders = ImmutableSet.copyOf(expiryNanos.keySet());
+  }
+}
