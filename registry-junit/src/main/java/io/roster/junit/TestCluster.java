@@ -197,8 +197,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Adds a node with the name, roles, weight, limits, quorum and name options of {@code options}. During a
-   * split, it joins the side of the oldest node.
+   * Adds a node with the name, roles, weight, limits, quorum and name options of {@code options}.
+   * During a split, it joins the side of the oldest node.
    */
   public synchronized RosterNode addNode(NodeOptions options) {
     awaitIdle();

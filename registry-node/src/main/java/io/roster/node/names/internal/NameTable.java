@@ -9,8 +9,8 @@ import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesMessage.Registered;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**

@@ -1,6 +1,5 @@
 package io.roster.node.names.internal;
 
-import java.util.stream.Stream;
 import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The claims of local processes and the numbered log of their changes, which peers replicate. */
 final class OwnStream {

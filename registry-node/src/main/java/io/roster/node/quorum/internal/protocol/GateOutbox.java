@@ -28,7 +28,9 @@ final class GateOutbox {
 
   boolean reportsOwner() {
     return !ownerships.isEmpty()
-        && ownerships.values().stream().flatMap(List::stream).anyMatch(it -> it.owner().isPresent());
+        && ownerships.values().stream()
+            .flatMap(List::stream)
+            .anyMatch(it -> it.owner().isPresent());
   }
 
   boolean isEmpty() {
