@@ -13,7 +13,9 @@ public final class BenchOptions {
   @Option(
       names = "--only",
       paramLabel = "WORD",
-      description = "Run only the group WORD and workloads whose title contains WORD. Repeatable.")
+      description =
+          "Run only the group WORD and workloads whose title contains WORD. Repeatable, and groups"
+              + " can be separated by commas.")
   private List<String> only = new ArrayList<>();
 
   @Option(names = "--quick", description = "Run a short smoke test. The results are meaningless.")

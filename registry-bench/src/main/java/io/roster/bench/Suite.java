@@ -7,10 +7,12 @@ import java.util.Locale;
 public record Suite(String suite, List<Group> groups) {
 
   /**
-   * Selects workloads by group name or by a part of their title, ignoring case. An empty list
-   * selects all. Throws if a word matches nothing.
+   * Selects workloads by group name or by a part of their title, ignoring case. A word can list
+   * several groups, separated by commas. An empty list selects all. Throws if a word matches
+   * nothing.
    */
-  public Suite only(List<String> words) {
+  public Suite only(List<String> given) {
+    List<String> words = given.stream().flatMap(word -> listed(word).stream()).toList();
     if (words.isEmpty()) {
       return this;
     }
@@ -29,6 +31,15 @@ public record Suite(String suite, List<Group> groups) {
             .map(g -> g.only(work -> words.stream().anyMatch(word -> has(g, work, word))))
             .filter(group -> !group.workloads().isEmpty())
             .toList());
+  }
+
+  /** Titles contain commas too, so only a list of groups is split. */
+  private List<String> listed(String word) {
+    List<String> parts = List.of(word.split(",", -1));
+    boolean areGroups =
+        parts.stream()
+            .allMatch(part -> groups.stream().anyMatch(g -> g.title().equalsIgnoreCase(part)));
+    return areGroups ? parts : List.of(word);
   }
 
   private static boolean has(Group group, Workload work, String word) {

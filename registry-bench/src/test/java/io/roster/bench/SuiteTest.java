@@ -37,6 +37,21 @@ class SuiteTest {
   }
 
   @Test
+  void commas_separate_groups_and_do_not_split_titles() {
+    var suite =
+        new Suite(
+            "suite",
+            List.of(
+                new Group("one", List.of(work("1,000 callers"))),
+                new Group("two", List.of(work("1 caller"))),
+                new Group("three", List.of(work("10,000 timers")))));
+
+    assertThat(titles(suite.only(List.of("two,three"))))
+        .containsExactly("1 caller", "10,000 timers");
+    assertThat(titles(suite.only(List.of("1,000")))).containsExactly("1,000 callers");
+  }
+
+  @Test
   void every_word_must_match_a_title() {
     assertThatThrownBy(() -> SUITE.only(List.of("lookup", "memory")))
         .isInstanceOf(IllegalArgumentException.class)

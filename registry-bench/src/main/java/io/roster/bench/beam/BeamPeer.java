@@ -78,6 +78,6 @@ public enum BeamPeer implements Peer {
   }
 
   private static String nodeName() {
-    return ERLANG_MODULE + "_" + ProcessHandle.current().pid();
+    return ERLANG_MODULE + "_" + ProcessHandle.current().pid() + "@localhost";
   }
 }

@@ -7,6 +7,7 @@ import io.roster.bench.local.FootprintWorkloads;
 import io.roster.bench.local.MessageWorkloads;
 import io.roster.bench.local.RegistryWorkloads;
 import io.roster.bench.local.SupervisionWorkloads;
+import io.roster.bench.names.NamesBench;
 import io.roster.bench.remote.BenchCluster;
 import io.roster.bench.remote.RemoteWorkloads;
 import io.roster.bench.store.StoreBench;
@@ -38,7 +39,7 @@ public final class BenchCommand implements RosterCommand {
   @Override
   public Integer call() {
     throw new ParameterException(
-        spec.commandLine(), "expected a suite: local, remote, workers or jmh");
+        spec.commandLine(), "expected a suite: local, remote, names, workers or jmh");
   }
 
   @Command(description = "Processes on one node.", footer = EXIT_CODES)
@@ -59,6 +60,16 @@ public final class BenchCommand implements RosterCommand {
         var encrypted = RemoteWorkloads.startEncrypted()) {
       return options.run(new Suite("remote", plain.groups(encrypted)), spec);
     }
+  }
+
+  @Command(
+      description = "Global names on three nodes, compared with Erlang's global and Hazelcast.",
+      footer = {
+        "%nGroups: single, many, visible, heap, growth, lookup, kill, join, heal.",
+        EXIT_CODES
+      })
+  int names(@Mixin BenchOptions options, @Mixin NamesBench names) throws Exception {
+    return names.run(options, spec);
   }
 
   @Command(

@@ -4,25 +4,24 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.impl.MapService;
-import com.hazelcast.map.impl.operation.MultipleEntryOperation;
 import com.hazelcast.spi.impl.NodeEngineImpl;
+import com.hazelcast.spi.impl.operationservice.Operation;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes records in batches, with one operation in flight per partition. Hazelcast replies to this
- * operation without waiting for backups. Thread-safe.
- */
+/** Writes entries in batches, with one operation in flight per partition. Thread-safe. */
 final class Batches {
 
   private final NodeEngineImpl engine;
+  private final BiFunction<Set<Data>, List<String>, Operation> write;
 
   /** Handles replies, because Hazelcast's own threads must not start operations. */
   private final Executor thread =
@@ -32,7 +31,9 @@ final class Batches {
 
   private record Pending(String key, CompletableFuture<Boolean> stored) {}
 
-  Batches(HazelcastInstance instance) {
+  /** {@code write} gets the keys of a batch, serialized and as text. */
+  Batches(HazelcastInstance instance, BiFunction<Set<Data>, List<String>, Operation> write) {
+    this.write = write;
     engine = ((HazelcastInstanceProxy) instance).getOriginal().node.nodeEngine;
     partitions =
         Stream.iterate(0, id -> id + 1).limit(RecordMember.PARTITIONS).map(Partition::new).toList();
@@ -75,14 +76,10 @@ final class Batches {
       if (batch.isEmpty()) {
         return;
       }
-      var keys = new HashSet<Data>();
-      var records = new HashMap<String, byte[]>();
-      for (Pending pending : batch) {
-        keys.add(engine.getSerializationService().toData(pending.key));
-        records.put(pending.key, new byte[RecordMember.STATE_BYTES]);
-      }
-      var operation =
-          new MultipleEntryOperation(RecordMember.MAP, keys, new RecordMember.Write(records));
+      List<String> names = batch.stream().map(Pending::key).toList();
+      var keys = HashSet.<Data>newHashSet(names.size());
+      names.forEach(name -> keys.add(engine.getSerializationService().toData(name)));
+      var operation = write.apply(keys, names);
       var _ =
           engine
               .getOperationService()

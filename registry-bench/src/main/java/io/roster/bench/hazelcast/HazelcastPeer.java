@@ -56,7 +56,8 @@ public final class HazelcastPeer implements Peer {
         .withJvmOptions(List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", JvmLaunch.NODE_LOGGING));
   }
 
-  private static List<String> freePorts() throws IOException {
+  /** A free port on loopback for each of three members. */
+  public static List<String> freePorts() throws IOException {
     var ports = new ArrayList<String>();
     var sockets = new ArrayList<ServerSocket>();
     for (int i = 0; i < MEMBERS; i++) {

@@ -4,14 +4,19 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
+import com.hazelcast.map.impl.operation.MultipleEntryOperation;
+import com.hazelcast.spi.impl.operationservice.Operation;
 import io.roster.bench.ResultLines;
 import java.io.OutputStream;
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.HdrHistogram.Histogram;
 
 /** A JVM with one Hazelcast member. Exits when stdin is closed. */
@@ -74,11 +79,18 @@ final class RecordMember {
     ResultLines.print(
         HazelcastPeer.WRITE, times(map, writes).getValueAtPercentile(50) / NANOS_PER_MICRO);
 
-    var batches = new Batches(instance);
+    var batches = new Batches(instance, RecordMember::batch);
     int each = Math.max(1, WRITES_OF_ALL / WRITERS / divisor);
     var _ = perSecond(batches, each);
     var _ = perSecond(batches, each);
     ResultLines.print(HazelcastPeer.BATCHES, perSecond(batches, each));
+  }
+
+  /** Hazelcast replies to this operation without waiting for backups. */
+  private static Operation batch(Set<Data> keys, List<String> names) {
+    var records = new HashMap<String, byte[]>();
+    names.forEach(name -> records.put(name, new byte[STATE_BYTES]));
+    return new MultipleEntryOperation(MAP, keys, new Write(records));
   }
 
   private static Histogram times(IMap<String, byte[]> map, int writes) {
@@ -111,7 +123,7 @@ final class RecordMember {
     return (double) WRITERS * each * NANOS_PER_SECOND / (System.nanoTime() - started);
   }
 
-  private static Config config(String port, String ports) {
+  static Config config(String port, String ports) {
     var config = new Config().setClusterName("roster-bench-" + ports);
     Map.of(
             "hazelcast.phone.home.enabled", "false",

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
 
 /**
  * The JVMs of a cluster of Roster or of a peer, and the measurements that both get. The callers run
@@ -58,7 +57,7 @@ public final class LoadCluster implements AutoCloseable {
     this.title = title;
     this.main = main;
     this.space = space;
-    this.jvms = JvmCluster.open(rig.logs(), line -> line.startsWith(LoadServer.READY));
+    this.jvms = JvmCluster.open(rig.logs(), LoadNode::isReadyLine);
   }
 
   /** Starts three nodes, and waits until each knows the others. */
@@ -85,17 +84,8 @@ public final class LoadCluster implements AutoCloseable {
         JvmLaunch.of(name, main.getName(), arguments)
             .withJvmOptions(JVM_OPTIONS)
             .withJvmOptions(rig.jvmOptions().stream().map(o -> o.replace("{node}", name)).toList());
-    var answers = new LinkedBlockingQueue<String>();
-    var jvm =
-        jvms.start(
-            launch,
-            line -> {
-              if (line.startsWith(LoadServer.ANSWER) || line.startsWith(LoadServer.FAILURE)) {
-                answers.add(line);
-              }
-            });
-    jvm.writeLine(space.url());
-    var node = new LoadNode(jvm, answers);
+    var node = LoadNode.start(jvms, launch);
+    node.send(space.url());
     nodes.add(node);
     return node;
   }
@@ -115,29 +105,14 @@ public final class LoadCluster implements AutoCloseable {
   }
 
   /** Lets the JVM exit normally, so that it writes its flight recording. */
-  public void exit(LoadNode node) throws InterruptedException {
+  public void exit(LoadNode node) {
     nodes.remove(node);
-    node.send(LoadServer.EXIT);
-    node.awaitExit();
+    LoadNode.exitAll(List.of(node));
   }
 
   /** The answers of all nodes, which work concurrently. */
   public double[] askAll(String request) throws InterruptedException {
-    nodes.forEach(node -> node.send(request));
-    var answers = new double[nodes.size()];
-    var failures = new ArrayList<IllegalStateException>();
-    for (int i = 0; i < answers.length; i++) {
-      try {
-        answers[i] = nodes.get(i).answer();
-      } catch (IllegalStateException e) {
-        // Every answer must be read before the next request.
-        failures.add(e);
-      }
-    }
-    if (!failures.isEmpty()) {
-      throw failures.getFirst();
-    }
-    return answers;
+    return LoadNode.askAll(nodes, _ -> request).stream().mapToDouble(reply -> reply[0]).toArray();
   }
 
   public double sum(String request) throws InterruptedException {
@@ -240,13 +215,8 @@ public final class LoadCluster implements AutoCloseable {
   /** Ends all JVMs at once. The nodes do not leave the cluster. */
   @Override
   public void close() {
-    nodes.forEach(node -> node.send(LoadServer.EXIT));
     try (jvms) {
-      for (LoadNode node : nodes) {
-        node.awaitExit();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      LoadNode.exitAll(nodes);
     }
     nodes.clear();
   }

@@ -1,49 +1,26 @@
 package io.roster.bench.load;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.roster.bench.Harness;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
-/**
- * The part of a node's JVM that {@link LoadCluster} controls. It reads one request per line from
- * standard input, and answers each with a number or a failure.
- */
+/** The requests with which {@link LoadCluster} controls the callers in a node's JVM. */
 public final class LoadServer {
 
-  static final String READY = "ready ";
-  static final String ANSWER = "answer ";
-  static final String FAILURE = "failure ";
-  static final String EXIT = "exit";
-
   private static final int SAMPLE = 1_000;
-  private static final BufferedReader INPUT =
-      new BufferedReader(new InputStreamReader(System.in, UTF_8));
 
-  private final Map<String, Request> requests = new HashMap<>();
+  private final Requests requests = new Requests();
   private final CounterCalls counters;
   private final int callers;
   private final Tally own;
   private Tally latest;
   private int tallies;
-
-  /** Handles a request. Its argument is empty if it has none. */
-  public interface Request {
-
-    double answer(String argument) throws Exception;
-  }
 
   public LoadServer(CounterCalls counters, int callers) {
     this.counters = counters;
@@ -57,16 +34,15 @@ public final class LoadServer {
     on("brief-alone", ids -> callNew(Integer.parseInt(ids), true, 1));
     on("sample", _ -> callOnce(latest, sample(latest.size())));
     on("heap", _ -> Harness.liveHeapBytes());
-    on("compiling", _ -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
   }
 
   /** The first line of the input. A command line would show its password to other users. */
   public static String readUrl() throws IOException {
-    return Objects.requireNonNull(INPUT.readLine(), "expected the URL of the store");
+    return Objects.requireNonNull(Requests.INPUT.readLine(), "expected the URL of the store");
   }
 
-  public void on(String word, Request request) {
-    requests.put(word, request);
+  public void on(String word, Requests.Request request) {
+    requests.on(word, request);
   }
 
   /** The counters of the last request for new ids. */
@@ -82,18 +58,7 @@ public final class LoadServer {
 
   /** Prints the address that other nodes can join, serves requests, and exits the JVM. */
   public void serve(String address) throws IOException {
-    System.out.println(READY + address);
-    for (var line = INPUT.readLine(); line != null && !line.equals(EXIT); line = INPUT.readLine()) {
-      String[] words = (line + " ").split(" ", 2);
-      try {
-        var request = Objects.requireNonNull(requests.get(words[0]), line);
-        System.out.println(ANSWER + request.answer(words[1].strip()));
-      } catch (Exception e) {
-        e.printStackTrace(System.err);
-        System.out.println(FAILURE + e.toString().replace('\n', ' '));
-      }
-    }
-    System.exit(0);
+    requests.serve(address);
   }
 
   /** Each caller calls its own counter. Returns the calls per second. */

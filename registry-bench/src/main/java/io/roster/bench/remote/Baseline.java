@@ -9,7 +9,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Uses measurements from this JVM as the peer. */
-record Baseline(String title, Map<String, Workload.Measurement> measurements) implements Peer {
+public record Baseline(String title, Map<String, Workload.Measurement> measurements)
+    implements Peer {
 
   @Override
   public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {

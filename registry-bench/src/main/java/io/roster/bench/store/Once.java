@@ -6,15 +6,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /** A step that several rows need. It runs at most once. */
-final class Once<T> {
+public final class Once<T> {
 
   private final FutureTask<T> task;
 
-  Once(Callable<T> step) {
+  public Once(Callable<T> step) {
     task = new FutureTask<>(step);
   }
 
-  T get() throws Exception {
+  public T get() throws Exception {
     if (task.state() == Future.State.FAILED) {
       throw new IllegalStateException("it needs a step that has failed above");
     }

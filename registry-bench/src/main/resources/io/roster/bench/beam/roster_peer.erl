@@ -97,11 +97,12 @@ bytes(Key, Start) ->
 
 remote(Keys) ->
   Nodes = [begin
-             {ok, _, Node} = peer:start_link(#{name => peer:random_name(), args => ["-pa", "."],
-                                               connection => standard_io}),
+             {ok, _, Node} = peer:start_link(#{name => peer:random_name(), host => "localhost",
+                                               args => ["-pa", "."], connection => standard_io}),
              pong = net_adm:ping(Node),
              Node
            end || _ <- [1, 2]],
+  ok = global:sync(),
   [Node | _] = Nodes,
   erpc:call(Node, ?MODULE, serve, [echo]),
   erpc:multicall([node() | Nodes], pg, start, [pg]),
@@ -129,7 +130,66 @@ remote(remote_publish, _) ->
   rate(remote_publish, 50, fun() -> publish(N, 50) end);
 remote(remote_register, _) ->
   N = count(1000),
-  rate(remote_register, N, fun() -> register_all(N) end).
+  rate(remote_register, N, fun() -> register_all(N) end);
+remote(remote_names_single, _) -> steady(remote_names_single, fun names_single/1);
+remote(remote_names_many, _) -> steady(remote_names_many, fun names_many/1).
+
+%% Warms up until a round is no faster than the one before, for at most five rounds.
+steady(Key, Round) ->
+  Timed = fun() -> Round(erlang:monotonic_time(millisecond) + max(count(2000), 50)) end,
+  warm_up(Timed, Timed(), 4),
+  figure(Key, lists:nth(2, lists:sort([Timed() || _ <- [1, 2, 3]]))).
+
+warm_up(_, _, 0) -> ok;
+warm_up(Round, Before, Left) ->
+  Rate = Round(),
+  Rate =< Before * 1.03 orelse warm_up(Round, Rate, Left - 1).
+
+names_single(End) ->
+  Begun = erlang:monotonic_time(nanosecond),
+  Pair = fun(I) ->
+           Name = name(I rem 1000),
+           yes = global:register_name(Name, self()),
+           global:unregister_name(Name)
+         end,
+  per_second(length(until(End, Pair, 0)), Begun).
+
+%% global allows a process only one name, so each name gets a new process.
+names_many(End) ->
+  Begun = erlang:monotonic_time(nanosecond),
+  Parties = max(count(1000), 20),
+  Monitors = [spawn_monitor(fun() ->
+                              Register = fun(I) ->
+                                           Pid = idle(),
+                                           yes = global:register_name(name(I * Parties + P), Pid),
+                                           Pid
+                                         end,
+                              exit({owners, until(End, Register, 0)})
+                            end) || P <- lists:seq(1, Parties)],
+  Owners = lists:append([receive {'DOWN', Ref, _, _, Why} -> {owners, Pids} = Why, Pids end
+                         || {_, Ref} <- Monitors]),
+  Rate = per_second(length(Owners), Begun),
+  [Pid ! stop || Pid <- Owners],
+  [await_no_names(Node) || Node <- [node() | nodes()]],
+  Rate.
+
+%% Runs Work at least once, and returns its results.
+until(End, Work, I) ->
+  Result = Work(I),
+  case erlang:monotonic_time(millisecond) < End of
+    true -> [Result | until(End, Work, I + 1)];
+    false -> [Result]
+  end.
+
+name(I) -> integer_to_binary(10000000000000000000 + I).
+
+per_second(Count, Begun) -> Count * 1.0e9 / (erlang:monotonic_time(nanosecond) - Begun).
+
+await_no_names(Node) ->
+  case erpc:call(Node, global, registered_names, []) of
+    [] -> ok;
+    _ -> timer:sleep(10), await_no_names(Node)
+  end.
 
 rpc(_, 0) -> ok;
 rpc(Node, N) -> N = erpc:call(Node, erlang, abs, [N], 60000), rpc(Node, N - 1).

@@ -1,0 +1,114 @@
+package io.roster.bench.names;
+
+import io.roster.bench.BenchOptions;
+import io.roster.bench.Effort;
+import io.roster.node.cli.CommandFailure;
+import io.roster.testkit.cluster.JvmLaunch;
+import io.roster.testkit.network.NetnsSupport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** The options of {@code roster bench names}, as a picocli mixin. */
+public final class NamesBench {
+
+  private static final int NAMES = 1_000_000;
+  private static final int NAMES_QUICK = 10_000;
+  private static final int NAMES_MIN = 1_000;
+  private static final int NAMES_MAX = 10_000_000;
+  private static final int WARM_UP_SECONDS = 90;
+  private static final int WARM_UP_SECONDS_MAX = 3_600;
+  private static final Duration ROUND = Duration.ofSeconds(2);
+  private static final Duration ROUND_QUICK = Duration.ofMillis(50);
+
+  /** Those of {@code roster node}, with a larger heap. */
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xmx2g",
+          "-XX:+UseG1GC",
+          "-XX:InitialRAMPercentage=100",
+          "-XX:MaxHeapFreeRatio=100",
+          "-XX:+ExitOnOutOfMemoryError",
+          JvmLaunch.NODE_LOGGING);
+
+  private enum Peers {
+    ALL,
+    NONE
+  }
+
+  @Option(
+      names = "--peers",
+      paramLabel = "WHICH",
+      description = "Whether Erlang and Hazelcast run: all or none. Default: all.")
+  private Peers peers = Peers.ALL;
+
+  @Option(
+      names = "--names",
+      paramLabel = "N",
+      description =
+          "The names in the full cluster. The heal has a tenth as many conflicts. Default: "
+              + NAMES
+              + ".")
+  private @Nullable Integer names;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "SECONDS",
+      description = "The longest warm-up of each cluster. Default: " + WARM_UP_SECONDS + ".")
+  private @Nullable Integer warmUp;
+
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "FLAG",
+      description =
+          "An option for each node's JVM, also those of Hazelcast. {node} in it becomes the"
+              + " node's name. Repeatable.")
+  private List<String> jvmOptions = new ArrayList<>();
+
+  @Option(
+      names = "--logs",
+      paramLabel = "FOLDER",
+      description = "The folder for the nodes' logs. Default: a temporary one.")
+  private @Nullable Path logs;
+
+  /** Runs the benchmark and returns the exit code. */
+  public int run(BenchOptions options, CommandSpec spec) throws IOException, InterruptedException {
+    Consumer<String> progress = line -> BenchOptions.print(spec.commandLine().getErr(), line);
+    var plan = plan(options.effort() == Effort.QUICK, progress);
+    progress.accept("logs: " + plan.logs());
+    var noNamespaces = NetnsSupport.missing();
+    noNamespaces.ifPresent(reason -> progress.accept("the heal is left out: " + reason));
+    try (var workloads = new NamesWorkloads(plan, peers == Peers.ALL)) {
+      return options.run(workloads.suite(noNamespaces.isEmpty()), spec);
+    }
+  }
+
+  private NamesPlan plan(boolean isQuick, Consumer<String> progress) throws IOException {
+    int count = Objects.requireNonNullElse(names, isQuick ? NAMES_QUICK : NAMES);
+    int seconds = Objects.requireNonNullElse(warmUp, isQuick ? 0 : WARM_UP_SECONDS);
+    check("--names", count, NAMES_MIN, NAMES_MAX);
+    check("--warm-up", seconds, 0, WARM_UP_SECONDS_MAX);
+    var flags = new ArrayList<>(JVM_OPTIONS);
+    // Page faults can cost more than the measured work.
+    flags.add(isQuick ? "-XX:-AlwaysPreTouch" : "-XX:+AlwaysPreTouch");
+    flags.addAll(jvmOptions);
+    Path folder = logs == null ? Files.createTempDirectory("roster-bench") : logs.toAbsolutePath();
+    return new NamesPlan(
+        count, Duration.ofSeconds(seconds), isQuick ? ROUND_QUICK : ROUND, flags, folder, progress);
+  }
+
+  private static void check(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw CommandFailure.usage(
+          "expected %s from %d to %d, got: %d".formatted(option, min, max, value));
+    }
+  }
+}

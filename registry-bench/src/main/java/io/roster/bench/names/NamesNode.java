@@ -1,0 +1,194 @@
+package io.roster.bench.names;
+
+import io.roster.bench.BenchServer;
+import io.roster.bench.Harness;
+import io.roster.bench.hazelcast.DuplicateNames;
+import io.roster.bench.load.LoadCluster;
+import io.roster.bench.load.NameRounds;
+import io.roster.bench.load.Polling;
+import io.roster.bench.load.Requests;
+import io.roster.core.identity.Pid;
+import io.roster.core.naming.Registration;
+import io.roster.net.membership.Member;
+import io.roster.node.RosterNode;
+import io.roster.node.config.ClusterSecurity;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.config.Secret;
+import io.roster.worker.RosterModule;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+
+/** A JVM with one node of the benchmark, and the requests that control it. */
+final class NamesNode {
+
+  /** The name of each node's server is this prefix and the name of the node. */
+  private static final String SERVER = "server-";
+
+  private final RosterNode node;
+  private final Registrar registrar;
+  private final Requests requests = new Requests();
+  private final long started;
+
+  /** They exist from the start, so they are no part of the growth of the heap. */
+  private final List<Pid> owners;
+
+  private List<Pid> briefOwners = List.of();
+  private @Nullable Visibility visibility;
+  private @Nullable Bystanders bystanders;
+
+  private interface Action {
+
+    void run(String argument) throws Exception;
+  }
+
+  private NamesNode(RosterNode node, long started) {
+    this.node = node;
+    this.started = started;
+    registrar = new Registrar(node);
+    owners = registrar.idle(NameRounds.PROCESSES);
+  }
+
+  /** Arguments: the name, a seed or nothing, and outside loopback the address and a secret file. */
+  public static void main(String[] arguments) throws Exception {
+    var options = NodeOptions.loopback(arguments[0]);
+    if (!arguments[1].isEmpty()) {
+      options = options.seeds(arguments[1]);
+    }
+    if (arguments.length > 2) {
+      var address = InetAddress.ofLiteral(arguments[2]);
+      var secret = new Secret(Files.readString(Path.of(arguments[3])).strip());
+      options =
+          options
+              .withSecurity(ClusterSecurity.of(secret).withoutEncryption())
+              .withAddress(address, address);
+    }
+    RosterModule module = context -> context.message("bench.get", BenchServer.Get.class);
+    long started = System.nanoTime();
+    var node = RosterNode.builder(options).module(module).withoutShutdownHook().start();
+    new NamesNode(node, started).serve();
+  }
+
+  private void serve() throws Exception {
+    requests.on("members", count -> awaitMembers(Integer.parseInt(count)));
+    requests.on("failed", _ -> registrar.takeFailed());
+    requests.on("single", time -> registrar.single(Duration.parse(time)));
+    requests.on("many", time -> registrar.many(Duration.parse(time)));
+    onVisibility();
+    onSize();
+    onFailures();
+    requests.serve(HostPort.of(node.gossipAddress()).toString());
+  }
+
+  private void onVisibility() {
+    act("watch", count -> visibility = new Visibility(registrar, Integer.parseInt(count)));
+    act("spawn", count -> briefOwners = registrar.idle(Integer.parseInt(count)));
+    act("pace", start -> visibility().register(Long.parseLong(start), briefOwners));
+    requests.onList("delays", start -> visibility().delays(Long.parseLong(start)));
+    act("stop", _ -> registrar.stop(briefOwners));
+    act(
+        "unwatch",
+        _ -> {
+          visibility().finish();
+          visibility = null;
+        });
+  }
+
+  private void onSize() {
+    act("fill", range -> registrar.fill(NameRange.parse(range), owners));
+    act("find", range -> find(NameRange.parse(range)));
+    requests.on("heap", _ -> LiveHeap.bytes());
+    requests.on("duplicate", DuplicateNames::create);
+    act("reset-duplicate", _ -> DuplicateNames.reset());
+    requests.onList("lookups", all -> new Lookups(node.names(), NameRange.parse(all)).rates());
+  }
+
+  private void onFailures() {
+    act("serve", _ -> registerServer());
+    act("stand-by", words -> standBy(words.split(" ", -1)));
+    requests.onList("waits", _ -> Objects.requireNonNull(bystanders).stop());
+    act("miss", range -> registrar.await("free names", NameRange.parse(range), Optional::isEmpty));
+    act(
+        "take",
+        range ->
+            registrar.registerPatiently(
+                NameRange.parse(range),
+                briefOwners,
+                outcome -> !(outcome instanceof Registration.AlreadyRegistered)));
+    requests.onList("sync", range -> sync(NameRange.parse(range)));
+    act("grant", range -> registrar.registerPatiently(NameRange.parse(range), owners, _ -> false));
+    act("contend", range -> registrar.fill(NameRange.parse(range), briefOwners));
+    act("owned", words -> awaitOwner(words.split(" ", -1)));
+    act("exits", _ -> registrar.awaitExits(briefOwners));
+    requests.on("alive", _ -> briefOwners.stream().filter(node.system()::isAlive).count());
+  }
+
+  private void act(String word, Action action) {
+    requests.on(
+        word,
+        argument -> {
+          action.run(argument);
+          return 0;
+        });
+  }
+
+  private Visibility visibility() {
+    return Objects.requireNonNull(visibility);
+  }
+
+  private double awaitMembers(int count) throws Exception {
+    return Polling.await(
+        count + " ready nodes with all copies",
+        () ->
+            node.transport().peers().size() == count - 1
+                && node.membership().members().stream().filter(Member::isUp).count() == count
+                && node.view().readiness().ready()
+                && node.hasAllCopies());
+  }
+
+  private void find(NameRange range) throws Exception {
+    registrar.await("all names", range, Optional::isPresent);
+  }
+
+  /** The seconds from the call of start until the node finds every name, and until it is ready. */
+  private double[] sync(NameRange range) throws Exception {
+    var ready = new FutureTask<>(this::secondsUntilReady);
+    Thread.startVirtualThread(ready);
+    find(range);
+    return new double[] {LoadCluster.secondsSince(started), ready.get()};
+  }
+
+  private double secondsUntilReady() throws Exception {
+    var _ = Polling.await("readiness", () -> node.view().readiness().ready());
+    return LoadCluster.secondsSince(started);
+  }
+
+  private void registerServer() {
+    var outcome = node.names().register(SERVER + node.id().name(), Harness.idle(node.system()));
+    if (!registrar.check(outcome)) {
+      throw new IllegalStateException("expected a registration, got: " + outcome);
+    }
+  }
+
+  /** The words are names that will stay, and the node whose server to call. */
+  private void standBy(String[] words) {
+    String server = SERVER + words[1];
+    var _ = node.names().await(server, Harness.TIMEOUT).orElseThrow();
+    bystanders = new Bystanders(registrar, NameRange.parse(words[0]), server);
+  }
+
+  /** The words are names, and the node that must own them. */
+  private void awaitOwner(String[] words) throws Exception {
+    registrar.await(
+        "all names on " + words[1],
+        NameRange.parse(words[0]),
+        owner -> owner.isPresent() && owner.get().node().name().value().equals(words[1]));
+  }
+}

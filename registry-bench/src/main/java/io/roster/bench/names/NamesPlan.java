@@ -1,0 +1,26 @@
+package io.roster.bench.names;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The sizes and surroundings of one run.
+ *
+ * @param warmUp the longest warm-up of each cluster
+ * @param jvmOptions for every JVM; {@code {node}} in them becomes its name
+ */
+record NamesPlan(
+    int names,
+    Duration warmUp,
+    Duration round,
+    List<String> jvmOptions,
+    Path logs,
+    Consumer<String> progress) {
+
+  /** The size that growth is measured from, and the number of conflicts. */
+  int tenth() {
+    return names / 10;
+  }
+}

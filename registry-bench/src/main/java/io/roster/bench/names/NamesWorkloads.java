@@ -1,0 +1,152 @@
+package io.roster.bench.names;
+
+import io.roster.bench.Group;
+import io.roster.bench.Peer;
+import io.roster.bench.Suite;
+import io.roster.bench.Threshold;
+import io.roster.bench.Unit;
+import io.roster.bench.Workload;
+import io.roster.bench.beam.BeamPeer;
+import io.roster.bench.remote.Baseline;
+import io.roster.bench.store.Once;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The rows of {@code roster bench names} and their goals. */
+final class NamesWorkloads implements AutoCloseable {
+
+  private final NamesPlan plan;
+  private final boolean hasPeers;
+  private final NamesRun run;
+  private final NamesCluster members;
+  private final Peer hazelcast;
+
+  NamesWorkloads(NamesPlan plan, boolean hasPeers) {
+    this.plan = plan;
+    this.hasPeers = hasPeers;
+    run = new NamesRun(plan);
+    members = new NamesCluster(plan, "hazelcast");
+    var warm =
+        new Once<>(
+            () -> {
+              members.startHazelcast();
+              members.warmUp();
+              return members;
+            });
+    hazelcast =
+        new Baseline(
+            "Hazelcast",
+            Map.of("single", _ -> warm.get().rate("single"), "many", _ -> warm.get().rate("many")));
+  }
+
+  /** The groups are in the order in which they change the cluster. */
+  Suite suite(boolean canSplit) {
+    var groups = new ArrayList<>(List.of(single(), many()));
+    for (Group group : List.of(visible(), heap(), growth(), lookup(), kill(), join())) {
+      groups.add(group.after(members::close));
+    }
+    if (canSplit) {
+      groups.add(heal().after(this::close));
+    }
+    return new Suite("names", groups);
+  }
+
+  private Group single() {
+    var work = Workload.rate("register and unregister, one by one", _ -> run.rate("single"));
+    if (hasPeers) {
+      work =
+          work.versus(hazelcast, "single", 1 / 1.3)
+              .versus(BeamPeer.ERLANG_NODES, "remote_names_single", 4);
+    }
+    return new Group("single", List.of(work));
+  }
+
+  private Group many() {
+    var work = Workload.rate("register from 1,000 processes", _ -> run.rate("many"));
+    if (hasPeers) {
+      work =
+          work.versus(hazelcast, "many", 0.5)
+              .versus(BeamPeer.ERLANG_NODES, "remote_names_many", 50);
+    }
+    return new Group("many", List.of(work));
+  }
+
+  private Group visible() {
+    String title = "on every node at 10,000 a second, p99";
+    return new Group(
+        "visible", List.of(atMost(20, title, Unit.MILLISECONDS, _ -> run.visibility())));
+  }
+
+  private Group heap() {
+    return new Group(
+        "heap",
+        List.of(
+            atMost(250, "bytes for a name on each node", Unit.BYTES, _ -> run.weighed().ownBytes()),
+            Workload.of(
+                "bytes for Hazelcast's copy on each node",
+                Unit.BYTES,
+                _ -> run.weighed().copyBytes())));
+  }
+
+  private Group growth() {
+    String sizes = "%,d names to %,d".formatted(plan.names(), plan.tenth());
+    return new Group(
+        "growth",
+        List.of(
+            atMost(
+                1.2, "memory for a name, " + sizes, Unit.TIMES, _ -> run.weighed().memoryGrowth()),
+            atMost(1.5, "time for a name, " + sizes, Unit.TIMES, _ -> run.filled().timeGrowth()),
+            Workload.rate(
+                "filling with %,d names".formatted(plan.names()), _ -> run.filled().whole().rate()),
+            atMost(0, "filling: failed registrations", Unit.TIMES, _ -> run.filled().failed())));
+  }
+
+  private Group lookup() {
+    var map = new Baseline("ConcurrentHashMap", Map.of("get", _ -> run.lookups()[1]));
+    var work =
+        Workload.rate("whereis among %,d names".formatted(plan.names()), _ -> run.lookups()[0]);
+    return new Group("lookup", List.of(work.versus(map, "get", 0.8)));
+  }
+
+  private Group kill() {
+    return new Group(
+        "kill",
+        List.of(
+            atMost(3, "kill -9: its names are free", Unit.SECONDS, _ -> run.killed().free()),
+            atMost(
+                1, "kill -9: longest wait of a whereis", Unit.SECONDS, _ -> run.killed().lookup()),
+            atMost(1, "kill -9: longest call", Unit.SECONDS, _ -> run.killed().call()),
+            atMost(
+                1,
+                "kill -9: longest other registration",
+                Unit.SECONDS,
+                _ -> run.killed().registration()),
+            Workload.of("kill -9: failed operations", Unit.TIMES, _ -> run.killed().failed())));
+  }
+
+  private Group join() {
+    return new Group(
+        "join",
+        List.of(
+            atMost(10, "join: the node finds every name", Unit.SECONDS, _ -> run.joined().inSync()),
+            Workload.of("join: the node is ready", Unit.SECONDS, _ -> run.joined().ready())));
+  }
+
+  private Group heal() {
+    String title = "heal of %,d conflicts: one owner each".formatted(plan.tenth());
+    return new Group("heal", List.of(atMost(6, title, Unit.SECONDS, _ -> Heal.seconds(plan))));
+  }
+
+  private static Workload atMost(
+      double bound, String title, Unit unit, Workload.Measurement measurement) {
+    return Workload.of(title, unit, measurement).withGoal(new Threshold.AtMost(bound));
+  }
+
+  @Override
+  public void close() {
+    try (members) {
+      run.close();
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.roster.bench.names;
+
+import java.util.List;
+
+/** Decides when a warm-up may end. */
+final class Steadiness {
+
+  private static final int SPAN = 3;
+  private static final double RISE_MAX = 1.03;
+
+  /** A rate can rest on a plateau while the JIT compilers still work through their queues. */
+  private static final double COMPILING_MAX = 0.2;
+
+  private Steadiness() {}
+
+  /**
+   * One window of a warm-up.
+   *
+   * @param compiling the time of all JIT compilers, as a share of the window
+   */
+  record Window(double single, double many, double compiling) {}
+
+  /** Whether the last three windows are no faster than the three before, and compile little. */
+  static boolean isSteady(List<Window> windows) {
+    int size = windows.size();
+    if (size < 2 * SPAN) {
+      return false;
+    }
+    Window before = medians(windows.subList(size - 2 * SPAN, size - SPAN));
+    Window last = medians(windows.subList(size - SPAN, size));
+    return last.single() <= RISE_MAX * before.single()
+        && last.many() <= RISE_MAX * before.many()
+        && last.compiling() <= COMPILING_MAX;
+  }
+
+  private static Window medians(List<Window> windows) {
+    return new Window(
+        Figures.median(windows.stream().mapToDouble(Window::single).toArray()),
+        Figures.median(windows.stream().mapToDouble(Window::many).toArray()),
+        Figures.median(windows.stream().mapToDouble(Window::compiling).toArray()));
+  }
+}
