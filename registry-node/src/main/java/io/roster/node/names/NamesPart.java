@@ -52,7 +52,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,10 +106,9 @@ final class NamesPart {
     leases = Leases.of(system);
     var machine = leases.isEnabled() ? new NameGate(self, table, part.nowNanos()) : table;
     host = new Host<>(machine, part, this::perform);
-    Supplier<Stream<Pid>> owners = () -> replica.table.claims("").map(Claim::owner);
     quorum =
         leases.isEnabled()
-            ? Optional.of(new QuorumPart(system, transport, host::send, owners))
+            ? Optional.of(new QuorumPart(system, transport, host::send, table::localOwners))
             : Optional.empty();
   }
 

@@ -119,9 +119,12 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.own.claim(name).filter(claim -> !state.index.isReplaced(claim)).map(Claim::owner);
   }
 
-  /** The {@link #localOwner} of each name. */
+  /** The local processes that have a claim. Unlike the other methods, it is thread-safe. */
   public List<Pid> localOwners() {
-    return state.own.names().flatMap(name -> localOwner(name).stream()).toList();
+    return state.index.table.rows().stream()
+        .flatMap(row -> row.claimOf(state.self).stream())
+        .map(Claim::owner)
+        .toList();
   }
 
   /** Whether no registration, conflict or write-back is pending. */

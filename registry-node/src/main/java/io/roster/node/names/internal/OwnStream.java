@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The claims of local processes and the numbered log of their changes, which peers replicate. */
 final class OwnStream {
@@ -52,10 +51,6 @@ final class OwnStream {
   boolean holds(ProcessName name, RegistrationId id) {
     var claim = claim(name);
     return claim.isPresent() && claim.get().id().equals(id);
-  }
-
-  Stream<ProcessName> names() {
-    return namesByOwner.values().stream().flatMap(Set::stream).map(ProcessName::new);
   }
 
   List<ProcessName> namesOf(Pid owner) {

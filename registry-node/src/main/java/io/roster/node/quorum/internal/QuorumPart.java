@@ -19,10 +19,10 @@ import io.roster.node.quorum.internal.protocol.LeaseMachine;
 import io.roster.node.quorum.internal.protocol.LeaseStatus;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.wire.QuorumCodec;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,7 @@ public final class QuorumPart {
   private final ProcessSystem system;
   private final Transport transport;
   private final Consumer<GateInput> gate;
-  private final Supplier<Stream<Pid>> owners;
+  private final Supplier<List<Pid>> owners;
   private final Leases leases;
   private final Part part;
   private final Host<LeaseInput, LeaseEffect> host;
@@ -48,13 +48,13 @@ public final class QuorumPart {
    * Creates the part of a node whose quorum is enabled.
    *
    * @param gate queues an input on the names thread
-   * @param owners lists the owners of all names, on any thread
+   * @param owners lists the local owners of names, on any thread
    */
   public QuorumPart(
       ProcessSystem system,
       Transport transport,
       Consumer<GateInput> gate,
-      Supplier<Stream<Pid>> owners) {
+      Supplier<List<Pid>> owners) {
     this.system = system;
     this.transport = transport;
     this.gate = gate;
@@ -137,7 +137,7 @@ public final class QuorumPart {
   }
 
   private void endOwners() {
-    owners.get().filter(pid -> pid.node().equals(system.node())).toList().forEach(leases::end);
+    owners.get().forEach(leases::end);
   }
 
   private void log(LeaseStatus before, LeaseStatus now) {

@@ -32,6 +32,9 @@ final class Applicant {
   /** When to repeat the question. */
   long retryNanos;
 
+  /** Whether the lease was lost after the admission. */
+  boolean isTooLate;
+
   enum Step {
     /** Behind another local registration of the name. */
     QUEUED,

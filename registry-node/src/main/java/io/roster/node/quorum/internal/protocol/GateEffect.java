@@ -9,6 +9,6 @@ import java.util.Set;
 public sealed interface GateEffect extends NamesEffect.OfGate {
   record Send(NodeId to, QuorumMessage message) implements GateEffect {}
 
-  /** These processes own a name, or are about to, and must end with the lost lease. */
+  /** These processes may have no claim in the table, but must also end with the lost lease. */
   record EndOwners(Set<Pid> owners) implements GateEffect {}
 }

@@ -1,5 +1,7 @@
 package io.roster.node.quorum.internal.protocol;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.roster.core.identity.NodeId;
@@ -65,6 +67,9 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
    * so the replies wait.
    */
   private final List<GateInput.Asked> postponed = new ArrayList<>();
+
+  /** Successes that wait for news of the lease, because this thread has fallen behind. */
+  private final List<NamesEffect.Reply> withheld = new ArrayList<>();
 
   private GateInput.@Nullable Held lease;
   private boolean isEnding;
@@ -140,6 +145,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     if (wasInTime && before.equals(next.otherHolders())) {
       return;
     }
+    releaseWithheld();
     for (var applicant : waiting()) {
       if (applicant.step == Step.ASKING) {
         ask(applicant, before);
@@ -152,10 +158,13 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     lease = null;
     isEnding = true;
     waiting().forEach(one -> finish(one, new Registration.Refused(one.name(), NO_QUORUM)));
-    var owners = new LinkedHashSet<>(table.localOwners());
-    owners.addAll(lostNames.keySet());
-    admitted.values().forEach(applicant -> owners.add(applicant.request.pid()));
+    var owners = new LinkedHashSet<>(lostNames.keySet());
+    for (var applicant : admitted.values()) {
+      applicant.isTooLate = true;
+      owners.add(applicant.request.pid());
+    }
     effects.add(new GateEffect.EndOwners(owners));
+    releaseWithheld();
   }
 
   private void enqueue(NamesInput.Register request) {
@@ -266,7 +275,6 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
 
   /** Passes the table's effects on, and learns from them. */
   private void observe(List<NamesEffect> ofTable) {
-    effects.addAll(ofTable);
     for (var effect : ofTable) {
       if (effect instanceof NamesEffect.Resolved(var lost, _)
           && lost.owner().node().equals(self)
@@ -276,10 +284,33 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       }
     }
     for (var effect : ofTable) {
-      if (effect instanceof NamesEffect.Reply(long request, _)) {
-        Optional.ofNullable(admitted.remove(request)).ifPresent(this::remove);
+      if (effect instanceof NamesEffect.Reply reply) {
+        replied(reply);
+      } else {
+        effects.add(effect);
       }
     }
+  }
+
+  private void replied(NamesEffect.Reply reply) {
+    var applicant = requireNonNull(admitted.get(reply.request()));
+    boolean isRegistered = reply.registration() instanceof Registration.Registered;
+    if (isRegistered && !applicant.isTooLate && !isInTime()) {
+      withheld.add(reply);
+      return;
+    }
+    admitted.remove(reply.request());
+    finish(
+        applicant,
+        isRegistered && applicant.isTooLate
+            ? new Registration.Refused(applicant.name(), NO_QUORUM)
+            : reply.registration());
+  }
+
+  private void releaseWithheld() {
+    var replies = List.copyOf(withheld);
+    withheld.clear();
+    replies.forEach(this::replied);
   }
 
   private void finish(Applicant applicant, Registration outcome) {

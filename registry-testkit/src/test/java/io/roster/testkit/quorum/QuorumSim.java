@@ -1,0 +1,204 @@
+package io.roster.testkit.quorum;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
+import io.roster.testkit.sim.Simulation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * Nodes named a, b, c and so on, of which the first ones vote. Links and gossip follow each fault
+ * after random delays. Nothing relays around a broken link, so gossip is often wrong.
+ */
+final class QuorumSim {
+  private static final long MILLI = 1_000_000;
+
+  final Simulation simulation;
+  final RandomGenerator random;
+  final Owners owners = new Owners();
+
+  /** The latest incarnation of each node, including crashed ones. */
+  final List<SimQuorumNode> nodes = new ArrayList<>();
+
+  /** While above zero, each node has a name store of its own. */
+  int storeSplits;
+
+  private final Route[][] routes;
+  private final Map<Integer, Map<ProcessName, StoredName>> stores = new HashMap<>();
+
+  /** One direction between two nodes. */
+  private static final class Route {
+    int cuts;
+    int delayMillis;
+    long arrivalNanos;
+    boolean wasOpen;
+    final Set<NodeId> linked = new LinkedHashSet<>();
+    final Set<NodeId> members = new LinkedHashSet<>();
+  }
+
+  QuorumSim(Simulation simulation, int size, int voters) {
+    this.simulation = simulation;
+    random = simulation.fork();
+    routes = new Route[size][size];
+    for (int i = 0; i < size; i++) {
+      nodes.add(new SimQuorumNode(this, new NodeId(name(i), 1), firstNames(voters)));
+      for (int j = 0; j < size; j++) {
+        routes[i][j] = new Route();
+      }
+    }
+    updateRoutes();
+  }
+
+  private static NodeName name(int index) {
+    return new NodeName(Character.toString('a' + index));
+  }
+
+  static Set<NodeName> firstNames(int count) {
+    return new LinkedHashSet<>(IntStream.range(0, count).mapToObj(QuorumSim::name).toList());
+  }
+
+  static int index(NodeId node) {
+    return node.name().value().charAt(0) - 'a';
+  }
+
+  void after(long millis, Runnable action) {
+    simulation.at(simulation.nowNanos() + millis * MILLI, action);
+  }
+
+  void crash(int index) {
+    nodes.get(index).crash();
+    updateRoutes();
+  }
+
+  void restart(int index, Set<NodeName> voters) {
+    var old = nodes.get(index);
+    old.crash();
+    var id = new NodeId(old.id.name(), old.id.incarnation() + 1);
+    nodes.set(index, new SimQuorumNode(this, id, voters));
+    for (int other = 0; other < nodes.size(); other++) {
+      routes[index][other].linked.clear();
+      routes[index][other].members.clear();
+      routes[index][other].wasOpen = false;
+      routes[other][index].wasOpen = false;
+    }
+    updateRoutes();
+  }
+
+  /** Drops what {@code from} sends to {@code to}. Returns the action that repairs it. */
+  Runnable cut(int from, int to) {
+    routes[from][to].cuts++;
+    updateRoutes();
+    return () -> {
+      routes[from][to].cuts--;
+      updateRoutes();
+    };
+  }
+
+  /** Splits the network and the name store. {@code sides} has the side of each node. */
+  Runnable split(List<Integer> sides) {
+    var repairs = new ArrayList<Runnable>();
+    for (int from = 0; from < nodes.size(); from++) {
+      for (int to = 0; to < nodes.size(); to++) {
+        if (!sides.get(from).equals(sides.get(to))) {
+          repairs.add(cut(from, to));
+        }
+      }
+    }
+    return () -> repairs.forEach(Runnable::run);
+  }
+
+  Runnable delay(int from, int to, int millis) {
+    routes[from][to].delayMillis += millis;
+    return () -> routes[from][to].delayMillis -= millis;
+  }
+
+  void send(SimQuorumNode sender, NodeId to, Consumer<SimQuorumNode> deliver) {
+    var receiver = nodes.get(index(to));
+    var route = routes[index(sender.id)][index(to)];
+    if (route.cuts > 0 || !receiver.id.equals(to) || !route.linked.contains(to)) {
+      return;
+    }
+    long delay = route.delayMillis * MILLI + random.nextLong(MILLI, 5 * MILLI);
+    route.arrivalNanos = Math.max(route.arrivalNanos + 1, simulation.nowNanos() + delay);
+    simulation.at(route.arrivalNanos, () -> deliver.accept(receiver));
+  }
+
+  /** A node uses the store of the first node that it reaches. Stores never merge. */
+  void submit(SimQuorumNode node, StoreOperation operation, Consumer<StoreAnswer> done) {
+    int from = index(node.id);
+    int host = storeSplits > 0 ? from : 0;
+    while (host < from && !isOpen(from, host)) {
+      host++;
+    }
+    var records = stores.computeIfAbsent(host, _ -> new HashMap<>());
+    var applied = operation.apply(Optional.ofNullable(records.get(operation.name())));
+    applied.next().ifPresent(next -> records.put(operation.name(), next));
+    var reply = random.nextInt(50) == 0 ? new StoreAnswer.Indeterminate("lost") : applied.answer();
+    after(random.nextInt(1, random.nextInt(20) == 0 ? 2_000 : 8), () -> done.accept(reply));
+  }
+
+  void loseRecords() {
+    stores.clear();
+    after(1_500, () -> nodes.forEach(it -> it.deliver(new NamesInput.StoreRepaired(_ -> true))));
+  }
+
+  private boolean isOpen(int from, int to) {
+    return routes[from][to].cuts + routes[to][from].cuts == 0
+        && nodes.get(from).isUp()
+        && nodes.get(to).isUp();
+  }
+
+  private void updateRoutes() {
+    for (int from = 0; from < nodes.size(); from++) {
+      for (int to = 0; to < nodes.size(); to++) {
+        if (from != to && routes[from][to].wasOpen != isOpen(from, to)) {
+          routes[from][to].wasOpen = isOpen(from, to);
+          announce(from, to);
+        }
+      }
+    }
+  }
+
+  private void announce(int from, int to) {
+    var route = routes[from][to];
+    int millisMax = route.wasOpen ? 300 : 4_000;
+    Consumer<Change> link = change -> nodes.get(from).setLink(change.peer, change.isUp);
+    Consumer<Change> member =
+        change ->
+            nodes
+                .get(from)
+                .deliver(
+                    change.isUp
+                        ? new NamesInput.MemberUp(change.peer)
+                        : new NamesInput.MemberDown(change.peer));
+    after(random.nextInt(millisMax), () -> follow(route, route.linked, nodes.get(to).id, link));
+    after(random.nextInt(millisMax), () -> follow(route, route.members, nodes.get(to).id, member));
+  }
+
+  private record Change(NodeId peer, boolean isUp) {}
+
+  private static void follow(Route route, Set<NodeId> known, NodeId peer, Consumer<Change> tell) {
+    for (var old : List.copyOf(known)) {
+      if (!route.wasOpen || !old.equals(peer)) {
+        known.remove(old);
+        tell.accept(new Change(old, false));
+      }
+    }
+    if (route.wasOpen && known.add(peer)) {
+      tell.accept(new Change(peer, true));
+    }
+  }
+}

@@ -1,0 +1,245 @@
+package io.roster.testkit.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Host;
+import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.quorum.internal.protocol.GateEffect;
+import io.roster.node.quorum.internal.protocol.GateInput;
+import io.roster.node.quorum.internal.protocol.LeaseEffect;
+import io.roster.node.quorum.internal.protocol.LeaseInput;
+import io.roster.node.quorum.internal.protocol.LeaseMachine;
+import io.roster.node.quorum.internal.protocol.LeaseStatus;
+import io.roster.node.quorum.internal.protocol.NameGate;
+import io.roster.node.quorum.internal.protocol.QuorumMessage;
+import io.roster.testkit.quorum.Owners.Candidate;
+import io.roster.testkit.sim.SimScheduler;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** One incarnation of a node: the real lease machine, gate and name table, on two threads. */
+final class SimQuorumNode {
+  private static final long REGISTER_NANOS = 5_000_000_000L;
+
+  final NodeId id;
+  final Set<NodeName> voters;
+
+  /** Owners that have outlived their lease because this node is paused. */
+  final List<Candidate> overdue = new ArrayList<>();
+
+  LeaseStatus status = LeaseStatus.alone(false);
+
+  private final QuorumSim cluster;
+  private final DriftingScheduler quorumThread;
+  private final DriftingScheduler namesThread;
+  private final NameTable table;
+  private final Host<LeaseInput, LeaseEffect> leases;
+  private final Host<NamesInput, NamesEffect> names;
+  private final Map<Pid, Candidate> alive = new LinkedHashMap<>();
+  private final Map<Long, Candidate> requests = new HashMap<>();
+  private final List<Pid> warned = new ArrayList<>();
+  private boolean isInGrace;
+  private int pauses;
+  private int stalls;
+  private long serial;
+
+  SimQuorumNode(QuorumSim cluster, NodeId id, Set<NodeName> voters) {
+    this.cluster = cluster;
+    this.id = id;
+    this.voters = voters;
+    double rate = 1 + 0.05 * cluster.random.nextInt(-1, 2);
+    long origin = cluster.random.nextLong(-1L << 50, 1L << 50);
+    quorumThread = new DriftingScheduler(new SimScheduler(cluster.simulation), rate, origin);
+    namesThread = new DriftingScheduler(new SimScheduler(cluster.simulation), rate, origin);
+    long now = namesThread.nowNanos();
+    table = new NameTable(id, Resolver.KEEP_OLDER, now);
+    names = new Host<>(new NameGate(id, table, now), namesThread, this::performForNames);
+    leases = new Host<>(new LeaseMachine(id, voters, now), quorumThread, this::performForLeases);
+    leases.send(new LeaseInput.Start());
+  }
+
+  boolean isUp() {
+    return !quorumThread.thread().isCrashed();
+  }
+
+  /** Also true while the node works through what has queued up. */
+  boolean isPaused() {
+    return pauses > 0;
+  }
+
+  void crash() {
+    quorumThread.thread().crash();
+    namesThread.thread().crash();
+    alive.values().forEach(cluster.owners::ended);
+    alive.clear();
+  }
+
+  /** Stops both threads. Returns the action that resumes them. */
+  Runnable pause() {
+    if (isPaused()) {
+      return () -> {};
+    }
+    pauses++;
+    quorumThread.thread().pause();
+    Runnable resumeNames = stallNames();
+    return () -> {
+      quorumThread.thread().resume();
+      resumeNames.run();
+      cluster.after(
+          20,
+          () -> {
+            pauses--;
+            assertThat(overdue).as("owners after a pause").noneMatch(alive::containsValue);
+          });
+    };
+  }
+
+  /** Stops only the names thread, which excuses nothing. */
+  Runnable stallNames() {
+    stalls++;
+    namesThread.thread().pause();
+    return () -> {
+      if (--stalls == 0) {
+        namesThread.thread().resume();
+      }
+    };
+  }
+
+  void leave() {
+    leases.send(new LeaseInput.Leave());
+  }
+
+  void setLink(NodeId peer, boolean isUp) {
+    leases.send(isUp ? new LeaseInput.LinkUp(peer) : new LeaseInput.LinkDown(peer));
+    names.send(isUp ? new NamesInput.LinkUp(peer) : new NamesInput.LinkDown(peer));
+  }
+
+  void deliver(NamesInput input) {
+    namesThread.thread().deliver(() -> names.handle(input));
+  }
+
+  Candidate register(ProcessName name, NamesInput.Mode mode) {
+    var candidate = new Candidate(this, new Pid(id, ++serial), name, mode);
+    if (!isUp()) {
+      return candidate;
+    }
+    alive.put(candidate.pid, candidate);
+    requests.put(serial, candidate);
+    cluster.owners.started(candidate);
+    String fence = candidate.fence();
+    Map<String, String> metadata = fence.isEmpty() ? Map.of() : Map.of(Claim.FENCE, fence);
+    long time = cluster.simulation.now().toMillis() << 16;
+    long deadline = namesThread.nowNanos() + REGISTER_NANOS;
+    names.send(
+        new NamesInput.Register(serial, name, candidate.pid, metadata, mode, time, deadline));
+    return candidate;
+  }
+
+  void kill(Pid pid) {
+    var candidate = alive.remove(pid);
+    if (candidate != null) {
+      cluster.owners.ended(candidate);
+      names.send(new NamesInput.Exited(pid));
+    }
+  }
+
+  /** As in a node, a lock's name is released at the warning, while its holder still runs. */
+  private void end(Pid pid) {
+    var candidate = alive.get(pid);
+    if (candidate == null || !isInGrace) {
+      kill(pid);
+      return;
+    }
+    warned.add(pid);
+    if (Claim.isLock(candidate.name)) {
+      names.send(new NamesInput.Exited(pid));
+    }
+  }
+
+  private void send(NodeId to, QuorumMessage message) {
+    var input = new LeaseInput.Received(id, message);
+    cluster.send(
+        this, to, peer -> peer.quorumThread.thread().deliver(() -> peer.leases.handle(input)));
+  }
+
+  private void performForLeases(LeaseEffect effect) {
+    switch (effect) {
+      case LeaseEffect.Send(var to, var message) -> send(to, message);
+      case LeaseEffect.ToGate(var input) -> {
+        isInGrace |= input instanceof GateInput.Lost;
+        names.send(input);
+      }
+      case LeaseEffect.Publish(var next) -> {
+        cluster.simulation.note(() -> id + ": " + next);
+        status = next;
+      }
+      case LeaseEffect.WarnOwners() -> table.localOwners().forEach(this::end);
+      case LeaseEffect.KillOwners() -> {
+        isInGrace = false;
+        warned.forEach(this::kill);
+        warned.clear();
+      }
+      case LeaseEffect.Left() -> cluster.simulation.note(() -> id + " has left");
+    }
+  }
+
+  private void performForNames(NamesEffect effect) {
+    switch (effect) {
+      case NamesEffect.Send(var peers, var message) -> {
+        var input = new NamesInput.Received(id, message);
+        peers.forEach(to -> cluster.send(this, to, peer -> peer.deliver(input)));
+      }
+      case NamesEffect.OfGate ofGate -> {
+        switch ((GateEffect) ofGate) {
+          case GateEffect.Send(var to, var message) -> send(to, message);
+          case GateEffect.EndOwners(var owners) -> owners.forEach(this::end);
+        }
+      }
+      case NamesEffect.Submit(long ticket, var operation) ->
+          cluster.submit(this, operation, reply -> deliver(new NamesInput.Stored(ticket, reply)));
+      case NamesEffect.Publish(_, _, Optional<Claim> now) ->
+          now.map(claim -> alive.get(claim.owner())).ifPresent(cluster.owners::claimed);
+      case NamesEffect.Reply(long request, var outcome) -> replied(request, outcome);
+      case NamesEffect.StopLoser(var lost, _) -> stopLoser(lost);
+      default -> {}
+    }
+  }
+
+  /** Like the process that registers a lock, the loser of a lock does not trap exits. */
+  private void stopLoser(Claim lost) {
+    cluster.simulation.note(() -> id + ": lost " + lost);
+    if (Claim.isLock(lost.name()) || lost.isFenced()) {
+      kill(lost.owner());
+    } else {
+      cluster.after(300, () -> kill(lost.owner()));
+    }
+  }
+
+  private void replied(long request, Registration outcome) {
+    cluster.simulation.note(() -> id + ": " + request + " " + outcome);
+    var candidate = requests.remove(request);
+    if (candidate == null) {
+      throw new AssertionError("a second reply: " + outcome);
+    }
+    candidate.outcome = outcome;
+    if (!(outcome instanceof Registration.Registered)) {
+      kill(candidate.pid);
+    } else if (alive.containsKey(candidate.pid)) {
+      cluster.owners.registered(candidate);
+    }
+  }
+}
