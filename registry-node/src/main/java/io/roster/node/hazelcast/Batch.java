@@ -24,7 +24,7 @@ final class Batch<V, O, A>
   private static final long serialVersionUID = 1L;
 
   /** Longer than most splits. */
-  private static final int TOMBSTONE_HOURS = 24;
+  static final int TOMBSTONE_HOURS = 24;
 
   private final transient Schema<V, O, A> schema;
   private final transient Map<String, List<O>> operations = new LinkedHashMap<>();

@@ -56,6 +56,11 @@ public final class HazelcastArbiter implements AutoCloseable {
   private static final long FOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LOOKING_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
+  /** How long a join and a merge may wait for the names. Both are well below their timeouts. */
+  private static final Duration JOIN_YIELD = Duration.ofSeconds(20);
+
+  private static final Duration MERGE_YIELD = Duration.ofSeconds(10);
+
   private final HazelcastOptions options;
   private final InetSocketAddress listen;
   private final Membership membership;
@@ -81,6 +86,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private volatile boolean closed;
   private volatile @Nullable String leaveFailure;
   private volatile boolean refusesOld;
+  private volatile boolean hasYielded;
   private volatile Predicate<NodeName> isRelayed = _ -> false;
 
   // Only the arbiter thread writes the following fields.
@@ -489,8 +495,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   private HazelcastInstance member() {
-    var config =
-        HazelcastConfigs.config(options, self, bound, new GossipDiscovery(this::readyAddresses));
+    var config = HazelcastConfigs.config(options, self, bound, new GossipDiscovery(this::discover));
     partitions.addTo(config);
     boolean started = false;
     try {
@@ -573,7 +578,9 @@ public final class HazelcastArbiter implements AutoCloseable {
       repair = repair.ended(ticker.nowNanos());
     } else if (!views.missing().isEmpty()) {
       internals.connect(readyAddresses());
-      startMergeSearch(internals);
+      if (!names.shouldYield() || disagreement().compareTo(MERGE_YIELD) > 0) {
+        startMergeSearch(internals);
+      }
     }
     if (views.missing().isEmpty() || !workingWithout().isEmpty()) {
       copies.watch(current); // otherwise this member may be about to merge
@@ -625,6 +632,15 @@ public final class HazelcastArbiter implements AutoCloseable {
             .uncaughtExceptionHandler(
                 (_, e) -> LOG.debug("name store: merge failed, will retry", e))
             .start(internals::searchOthers);
+  }
+
+  /** A member that joins gets its share of all records, which would slow the names' snapshots. */
+  private List<InetSocketAddress> discover() {
+    if (instance == null && !hasYielded) {
+      hasYielded = true;
+      names.awaitTurn(JOIN_YIELD);
+    }
+    return readyAddresses();
   }
 
   private List<InetSocketAddress> readyAddresses() {

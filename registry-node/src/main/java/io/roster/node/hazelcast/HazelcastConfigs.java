@@ -26,6 +26,9 @@ final class HazelcastConfigs {
   /** Members without it run an older version that cannot wait for backups of names. */
   static final String REPLICATES_ATTRIBUTE = "roster.replicates";
 
+  /** Members without it run an older version that has no {@link NameWrites}. */
+  static final String NAME_WRITES_ATTRIBUTE = "roster.name-writes";
+
   /** Members without it run an older version that cannot apply a write with several ranges. */
   static final String RANGES_ATTRIBUTE = "roster.ranges";
 
@@ -115,6 +118,7 @@ final class HazelcastConfigs {
         .getMemberAttributeConfig()
         .setAttribute(NODE_ATTRIBUTE, self.toString())
         .setAttribute(REPLICATES_ATTRIBUTE, "true")
+        .setAttribute(NAME_WRITES_ATTRIBUTE, "true")
         .setAttribute(RANGES_ATTRIBUTE, "true")
         .setAttribute(SHARDS_ATTRIBUTE, String.valueOf(HazelcastPartitions.BYTES_MAX));
     var addresses = new MemberAddresses(bound, options.advertised(bound));

@@ -10,6 +10,7 @@ import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,10 +35,11 @@ final class HazelcastNameStore implements NameStore {
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastNameStore.class);
   private static final int SCAN_BATCH = 1_000;
   private static final int TOMBSTONES_MAX = 100_000;
+  private static final long POLL_NANOS = 50_000_000L;
 
   private final String mapName;
   private final Supplier<@Nullable String> guard;
-  private final MapBatches<StoredName, StoreOperation, StoreAnswer> map;
+  private final NameBatches map;
 
   private final Semaphore scanning = new Semaphore(1);
 
@@ -43,11 +47,12 @@ final class HazelcastNameStore implements NameStore {
   private final SequencedSet<ByteBuffer> tombstones = new LinkedHashSet<>();
 
   private volatile @Nullable HazelcastInstance instance;
+  private volatile BooleanSupplier isBusy = () -> false;
 
   HazelcastNameStore(String mapName, Supplier<@Nullable String> guard) {
     this.guard = guard;
     this.mapName = mapName;
-    this.map = new MapBatches<>(Schema.NAMES, mapName, guard);
+    this.map = new NameBatches(mapName, guard);
   }
 
   void use(@Nullable HazelcastInstance instance) {
@@ -154,6 +159,25 @@ final class HazelcastNameStore implements NameStore {
   @Override
   public void onRepair(Consumer<Predicate<ProcessName>> listener) {
     map.onRepair(listener);
+  }
+
+  @Override
+  public void yieldWhile(BooleanSupplier isBusy) {
+    this.isBusy = isBusy;
+  }
+
+  boolean shouldYield() {
+    return isBusy.getAsBoolean();
+  }
+
+  /** Blocks while the store should yield, at most for {@code limit}. */
+  void awaitTurn(Duration limit) {
+    long start = System.nanoTime();
+    while (shouldYield()
+        && System.nanoTime() - start < limit.toNanos()
+        && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
   }
 
   @Override

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Submits operations to the entries of one Hazelcast map. Thread-safe. */
-final class MapBatches<V, O, A> extends PartitionBatches<O, A> {
+class MapBatches<V, O, A> extends PartitionBatches<O, A> {
 
   private static final Logger LOG = LoggerFactory.getLogger(MapBatches.class);
 

@@ -27,6 +27,7 @@ final class Serializables implements DataSerializableFactory {
   static final int COPY_OUTCOMES = 8;
   static final int COPY_BACKUP = 9;
   static final int COPY_WHOLE = 10;
+  static final int NAME_WRITES = 11;
 
   @Override
   public IdentifiedDataSerializable create(int typeId) {
@@ -41,9 +42,10 @@ final class Serializables implements DataSerializableFactory {
       case COPY_OUTCOMES -> new CopyOperations.Outcomes();
       case COPY_BACKUP -> new CopyOperations.Backup();
       case COPY_WHOLE -> new CopyOperations.Whole();
+      case NAME_WRITES -> new NameWrites();
       default ->
           throw new IllegalArgumentException(
-              "expected a type from %d to %d, got: %d".formatted(NAME_BATCH, COPY_WHOLE, typeId));
+              "expected a type from %d to %d, got: %d".formatted(NAME_BATCH, NAME_WRITES, typeId));
     };
   }
 

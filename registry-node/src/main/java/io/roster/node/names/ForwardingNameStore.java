@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -154,6 +155,11 @@ public final class ForwardingNameStore implements NameStore {
   @Override
   public void onRepair(Consumer<Predicate<ProcessName>> listener) {
     local.onRepair(listener);
+  }
+
+  @Override
+  public void yieldWhile(BooleanSupplier isBusy) {
+    local.yieldWhile(isBusy);
   }
 
   @Override

@@ -60,6 +60,8 @@ final class NamesPart {
   private static final Logger LOG = LoggerFactory.getLogger(NamesPart.class);
   private static final Duration MOVE_DELAY = Duration.ofMillis(500);
   private static final int CONFLICTS_MAX = 10_000;
+  private static final int LOSSES_LOGGED = 1_000;
+  private static final Duration LOSSES_GAP = Duration.ofSeconds(10);
 
   /** Further frames are dropped. The table detects the gap and requests them again. */
   private static final int QUEUED_FRAMES_MAX = 50_000;
@@ -87,6 +89,11 @@ final class NamesPart {
   private final SequencedMap<RegistrationId, Conflict> conflicts = new LinkedHashMap<>();
 
   private volatile boolean closed;
+  private volatile long busyUntilNanos;
+
+  // Confined to the names thread.
+  private long losses;
+  private long lossNanos;
 
   NamesPart(
       ProcessSystem system,
@@ -101,6 +108,7 @@ final class NamesPart {
     this.options = options;
     self = transport.self();
     part = Part.start(system, "names");
+    busyUntilNanos = part.nowNanos();
     table = new NameTable(self, options.resolver(), part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system));
     leases = Leases.of(system);
@@ -122,6 +130,7 @@ final class NamesPart {
     membership.subscribe(this::memberEvent);
     replica.workers.onEvents(() -> part.execute(() -> replica.workers.takeEvents(this::onWorker)));
     store.onRepair(affected -> host.send(new NamesInput.StoreRepaired(affected)));
+    store.yieldWhile(() -> part.nowNanos() - busyUntilNanos < 0);
     system.whenExited(Part.supervisor(system), _ -> close());
   }
 
@@ -280,6 +289,7 @@ final class NamesPart {
               () -> {
                 frameSlots.release();
                 host.handle(new NamesInput.Received(from, message));
+                table.busyUntilNanos().ifPresent(until -> busyUntilNanos = until);
               });
         }
       }
@@ -352,11 +362,24 @@ final class NamesPart {
 
   private void stopLoser(Claim lost, Claim winner) {
     var pid = lost.owner();
-    LOG.info("name {}: {} lost the conflict with {}", lost.name(), pid, winner.owner());
+    logLoss(lost, winner);
     if (!lost.isFenced()) {
       system.exit(pid, new ExitReason.NameConflict(lost.name(), winner.owner()));
       var _ =
           system.timers().after(options.loserGrace(), () -> system.exit(pid, ExitReason.killed()));
+    }
+  }
+
+  /** A heal can have a million conflicts. {@link #conflicts} has the latest of them. */
+  private void logLoss(Claim lost, Claim winner) {
+    if (part.nowNanos() - lossNanos > LOSSES_GAP.toNanos()) {
+      losses = 0;
+    }
+    lossNanos = part.nowNanos();
+    if (++losses <= LOSSES_LOGGED) {
+      LOG.info("name {}: {} lost the conflict with {}", lost.name(), lost.owner(), winner.owner());
+    } else if (losses % LOSSES_LOGGED == 1) {
+      LOG.info("names: more than {} local claims have lost a conflict", losses - 1);
     }
   }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -63,6 +64,45 @@ class GlobalNamesIT {
             assertThat(node.names().whereis(name)).contains(owner);
           }
         });
+  }
+
+  @Nested
+  class Prefixes {
+
+    private List<String> listed(String prefix) {
+      return b.names().streamClaims(prefix).map(claim -> claim.name().value()).sorted().toList();
+    }
+
+    @Test
+    void names_are_listed_counted_and_watched_by_prefix_without_locks() {
+      var events = new CopyOnWriteArrayList<NameEvent>();
+      var _ = b.names().watchPrefix("room/", events::add);
+      var one = a.spawn();
+      var two = c.spawn();
+      a.names().register("rooms", one);
+      a.names().register("$lock/room/1", one);
+      a.names().register("room/1", one);
+      c.names().register(new ProcessName("room/2"), two, Map.of("zone", "north"));
+
+      eventually(() -> assertThat(events).hasSize(2));
+      assertThat(listed("room/")).containsExactly("room/1", "room/2");
+      assertThat(listed("$")).isEmpty();
+      assertThat(Stream.of("", "room/", "room/1", "x", "$", "$lock/").map(b.names()::count))
+          .containsExactly(3L, 2L, 1L, 0L, 0L, 0L);
+
+      cluster.crash(a);
+
+      eventually(() -> assertThat(events).hasSize(3));
+      assertThat(events.getLast())
+          .isEqualTo(new NameEvent.Unregistered(new ProcessName("room/1"), one));
+      eventually(() -> assertThat(listed("")).containsExactly("room/2"));
+      assertThat(b.names().count("")).isOne();
+    }
+
+    @Test
+    void a_lookup_of_an_invalid_name_is_an_error() {
+      assertThatThrownBy(() -> a.names().whereis("")).isInstanceOf(IllegalArgumentException.class);
+    }
   }
 
   @Nested

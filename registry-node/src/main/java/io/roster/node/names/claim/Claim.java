@@ -56,6 +56,9 @@ public record Claim(
   /** Copies {@code metadata}, or throws {@link IllegalArgumentException} if it is too long. */
   public static Map<String, String> checkedMetadata(
       ProcessName name, Map<String, String> metadata) {
+    if (metadata.isEmpty()) {
+      return Map.of();
+    }
     int chars = 0;
     for (var entry : metadata.entrySet()) {
       chars += entry.getKey().length() + entry.getValue().length();

@@ -2,6 +2,7 @@ package io.roster.node.names.internal;
 
 import io.roster.core.identity.ProcessName;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -27,6 +28,12 @@ public interface NameStore extends AutoCloseable {
    * merge, a partition loss or a restart.
    */
   void onRepair(Consumer<Predicate<ProcessName>> listener);
+
+  /**
+   * Asks the store to put off moving its records while {@code isBusy}, for a limited time. Lookups
+   * depend on the work that this describes, and not on the store.
+   */
+  default void yieldWhile(BooleanSupplier isBusy) {}
 
   /** Waiting and later operations complete with {@link StoreAnswer.Unavailable}. */
   @Override

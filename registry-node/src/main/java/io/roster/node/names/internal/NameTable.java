@@ -10,6 +10,7 @@ import io.roster.node.names.internal.NamesMessage.Registered;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -99,9 +100,9 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.index.table;
   }
 
-  /** Whether a large snapshot or many conflicts are being worked through. */
-  public boolean isBusy() {
-    return state.isBusy();
+  /** Present while a large snapshot or many conflicts are being worked through. */
+  public OptionalLong busyUntilNanos() {
+    return state.isBusy() ? OptionalLong.of(state.busyUntilNanos()) : OptionalLong.empty();
   }
 
   /** All known claims to {@code name}, including those that lose. */

@@ -1,7 +1,5 @@
 package io.roster.node.names.internal;
 
-import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.SetMultimap;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -13,6 +11,7 @@ import io.roster.node.names.internal.NamesMessage.Registered;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +34,8 @@ final class Registrations {
   private final TableState state;
 
   private final StoreSync store;
-  private final SetMultimap<Pid, Attempt> byPid = LinkedHashMultimap.create();
+  private final Map<Pid, Set<Attempt>> byPid = new HashMap<>();
+  private int pending;
   private final Map<ProcessName, ArrayDeque<Attempt>> waiting = new HashMap<>();
 
   /** Names whose next attempt can start. The queue avoids deep recursion. */
@@ -52,13 +52,14 @@ final class Registrations {
   }
 
   void begin(NamesInput.Register request) {
-    if (byPid.size() >= WAITING_MAX) {
+    if (pending >= WAITING_MAX) {
       answer(request, new Registration.Refused(request.name(), "too many pending registrations"));
       return;
     }
     var attempt = new Attempt(request, state.nextId());
-    byPid.put(request.pid(), attempt);
-    var queue = waiting.computeIfAbsent(request.name(), _ -> new ArrayDeque<>());
+    byPid.computeIfAbsent(request.pid(), _ -> LinkedHashSet.newLinkedHashSet(1)).add(attempt);
+    pending++;
+    var queue = waiting.computeIfAbsent(request.name(), _ -> new ArrayDeque<>(1));
     queue.addLast(attempt);
     if (queue.size() == 1) {
       ready.add(request.name());
@@ -67,7 +68,7 @@ final class Registrations {
   }
 
   void exited(Pid pid) {
-    for (var attempt : List.copyOf(byPid.get(pid))) {
+    for (var attempt : List.copyOf(byPid.getOrDefault(pid, Set.of()))) {
       finish(attempt, new Registration.NotAlive(attempt.name, pid));
     }
     advance();
@@ -320,7 +321,13 @@ final class Registrations {
     if (attempt.uncertain && !held) {
       store.rollBack(attempt.name, attempt.id);
     }
-    byPid.remove(attempt.request.pid(), attempt);
+    var ofProcess = byPid.get(attempt.request.pid());
+    if (ofProcess != null && ofProcess.remove(attempt)) {
+      pending--;
+      if (ofProcess.isEmpty()) {
+        byPid.remove(attempt.request.pid());
+      }
+    }
     answer(attempt.request, registration);
     var queue = waiting.get(attempt.name);
     if (queue == null) {

@@ -77,6 +77,10 @@ final class TableState {
     return bulk >= BULK_MIN && nowNanos - bulkNanos < BULK_GAP_NANOS;
   }
 
+  long busyUntilNanos() {
+    return bulkNanos + BULK_GAP_NANOS;
+  }
+
   void forgetReplaced() {
     forget((_, untilNanos) -> nowNanos - untilNanos >= 0);
   }

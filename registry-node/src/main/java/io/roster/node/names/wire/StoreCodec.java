@@ -2,12 +2,17 @@ package io.roster.node.names.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
 import io.roster.proto.names.Freed;
+import io.roster.proto.names.StoreAnswers;
+import io.roster.proto.names.StoreOperations;
 import io.roster.proto.names.Take;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -48,6 +53,16 @@ public final class StoreCodec {
   }
 
   public static byte[] encode(StoreOperation operation) {
+    return toProto(operation).toByteArray();
+  }
+
+  public static byte[] encodeOperations(List<StoreOperation> operations) {
+    var builder = StoreOperations.newBuilder();
+    operations.forEach(operation -> builder.addOperations(toProto(operation)));
+    return builder.build().toByteArray();
+  }
+
+  private static io.roster.proto.names.StoreOperation toProto(StoreOperation operation) {
     var builder = io.roster.proto.names.StoreOperation.newBuilder();
     switch (operation) {
       case StoreOperation.Take(var claim, var over) ->
@@ -58,34 +73,100 @@ public final class StoreCodec {
           builder.getReleaseBuilder().setName(name.value()).setId(ClaimCodec.encode(id));
       case StoreOperation.Find(var name) -> builder.setFind(name.value());
     }
-    return builder.build().toByteArray();
+    return builder.build();
   }
 
   public static StoreOperation decodeOperation(byte[] bytes) throws MalformedNamesException {
     try {
-      var operation = io.roster.proto.names.StoreOperation.parseFrom(bytes);
-      return switch (operation.getKindCase()) {
-        case TAKE ->
-            new StoreOperation.Take(
-                ClaimCodec.decode(operation.getTake().getClaim()), over(operation.getTake()));
-        case WRITE_BACK ->
-            new StoreOperation.WriteBack(
-                ClaimCodec.decode(operation.getWriteBack().getClaim()),
-                over(operation.getWriteBack()));
-        case RELEASE ->
-            new StoreOperation.Release(
-                new ProcessName(operation.getRelease().getName()),
-                ClaimCodec.decode(operation.getRelease().getId()));
-        case FIND -> new StoreOperation.Find(new ProcessName(operation.getFind()));
-        case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
-      };
+      return fromProto(io.roster.proto.names.StoreOperation.parseFrom(bytes));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new MalformedNamesException("a name store operation", e);
     }
   }
 
+  public static List<StoreOperation> decodeOperations(byte[] bytes) throws MalformedNamesException {
+    try {
+      var operations = new ArrayList<StoreOperation>();
+      for (var operation : StoreOperations.parseFrom(bytes).getOperationsList()) {
+        operations.add(fromProto(operation));
+      }
+      return operations;
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      throw new MalformedNamesException("name store operations", e);
+    }
+  }
+
+  private static StoreOperation fromProto(io.roster.proto.names.StoreOperation operation) {
+    return switch (operation.getKindCase()) {
+      case TAKE ->
+          new StoreOperation.Take(
+              ClaimCodec.decode(operation.getTake().getClaim()), over(operation.getTake()));
+      case WRITE_BACK ->
+          new StoreOperation.WriteBack(
+              ClaimCodec.decode(operation.getWriteBack().getClaim()),
+              over(operation.getWriteBack()));
+      case RELEASE ->
+          new StoreOperation.Release(
+              new ProcessName(operation.getRelease().getName()),
+              ClaimCodec.decode(operation.getRelease().getId()));
+      case FIND -> new StoreOperation.Find(new ProcessName(operation.getFind()));
+      case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
+    };
+  }
+
   /** Rejects store failures, which only {@link StoreFrame} can carry. */
   public static byte[] encode(StoreAnswer answer) {
+    return toProto(answer).toByteArray();
+  }
+
+  /** Leaves out the claims that the operations have. */
+  public static byte[] encodeAnswers(List<StoreOperation> operations, List<StoreAnswer> answers) {
+    var builder = StoreAnswers.newBuilder();
+    for (int i = 0; i < answers.size(); i++) {
+      if (answers.get(i) instanceof StoreAnswer.Granted(var claim)
+          && !(operations.get(i) instanceof StoreOperation.Release)
+          && claim.equals(claimOf(operations.get(i)).withEpoch(claim.epoch()))) {
+        builder.addAnswers(
+            io.roster.proto.names.StoreAnswer.newBuilder().setGrantedEpoch(claim.epoch()));
+      } else {
+        builder.addAnswers(toProto(answers.get(i)));
+      }
+    }
+    return builder.build().toByteArray();
+  }
+
+  public static List<StoreAnswer> decodeAnswers(List<StoreOperation> operations, byte[] bytes)
+      throws MalformedNamesException {
+    try {
+      var parsed = StoreAnswers.parseFrom(bytes).getAnswersList();
+      if (parsed.size() != operations.size()) {
+        throw new IllegalArgumentException(parsed.size() + " for " + operations.size());
+      }
+      var answers = new ArrayList<StoreAnswer>(parsed.size());
+      for (int i = 0; i < parsed.size(); i++) {
+        var answer = parsed.get(i);
+        answers.add(
+            answer.hasGrantedEpoch()
+                ? new StoreAnswer.Granted(
+                    claimOf(operations.get(i)).withEpoch(answer.getGrantedEpoch()))
+                : fromProto(answer));
+      }
+      return answers;
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      throw new MalformedNamesException("name store answers", e);
+    }
+  }
+
+  private static Claim claimOf(StoreOperation operation) {
+    return switch (operation) {
+      case StoreOperation.Take take -> take.candidate();
+      case StoreOperation.WriteBack write -> write.claim();
+      case StoreOperation.Release _, StoreOperation.Find _ ->
+          throw new IllegalArgumentException("a grant for " + operation);
+    };
+  }
+
+  private static io.roster.proto.names.StoreAnswer toProto(StoreAnswer answer) {
     var builder = io.roster.proto.names.StoreAnswer.newBuilder();
     switch (answer) {
       case StoreAnswer.Granted(var claim) -> builder.setGranted(ClaimCodec.encode(claim));
@@ -96,24 +177,27 @@ public final class StoreCodec {
       case StoreAnswer.Unavailable _, StoreAnswer.Indeterminate _ ->
           throw new IllegalArgumentException("expected an answer of a record, got: " + answer);
     }
-    return builder.build().toByteArray();
+    return builder.build();
   }
 
   public static StoreAnswer decodeAnswer(byte[] bytes) throws MalformedNamesException {
     try {
-      var answer = io.roster.proto.names.StoreAnswer.parseFrom(bytes);
-      return switch (answer.getKindCase()) {
-        case GRANTED -> new StoreAnswer.Granted(ClaimCodec.decode(answer.getGranted()));
-        case TAKEN -> new StoreAnswer.Taken(ClaimCodec.decode(answer.getTaken()));
-        case ENDED ->
-            new StoreAnswer.Ended(
-                ClaimCodec.decode(answer.getEnded().getId()), answer.getEnded().getEpoch());
-        case RELEASED -> new StoreAnswer.Released();
-        case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
-      };
+      return fromProto(io.roster.proto.names.StoreAnswer.parseFrom(bytes));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new MalformedNamesException("a name store answer", e);
     }
+  }
+
+  private static StoreAnswer fromProto(io.roster.proto.names.StoreAnswer answer) {
+    return switch (answer.getKindCase()) {
+      case GRANTED -> new StoreAnswer.Granted(ClaimCodec.decode(answer.getGranted()));
+      case TAKEN -> new StoreAnswer.Taken(ClaimCodec.decode(answer.getTaken()));
+      case ENDED ->
+          new StoreAnswer.Ended(
+              ClaimCodec.decode(answer.getEnded().getId()), answer.getEnded().getEpoch());
+      case RELEASED -> new StoreAnswer.Released();
+      case GRANTED_EPOCH, KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
+    };
   }
 
   private static Take take(io.roster.proto.names.Claim claim, Set<RegistrationId> over) {
@@ -123,8 +207,10 @@ public final class StoreCodec {
   }
 
   private static Set<RegistrationId> over(Take take) {
-    return take.getOverList().stream()
-        .map(ClaimCodec::decode)
-        .collect(Collectors.toUnmodifiableSet());
+    return take.getOverCount() == 0
+        ? Set.of()
+        : take.getOverList().stream()
+            .map(ClaimCodec::decode)
+            .collect(Collectors.toUnmodifiableSet());
   }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -56,13 +57,7 @@ class NameTableCostTest {
     var claims = new ArrayList<Claim>();
     for (int i = 1; i <= MANY / 2; i++) {
       table.handle(new NamesInput.MemberUp(SampleClaims.node("m" + i)), 0);
-      claims.add(
-          Claim.first(
-              new ProcessName("n" + i),
-              1,
-              new Pid(PEER, i),
-              new RegistrationId(PEER, i),
-              Map.of()));
+      claims.add(peerClaim(i));
     }
     table.handle(new NamesInput.MemberUp(PEER), 0);
     table.handle(new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, claims)), 0);
@@ -80,15 +75,95 @@ class NameTableCostTest {
   @Test
   void a_burst_of_changes_shares_one_frame_that_precedes_the_replies() {
     for (int i = 1; i <= 100; i++) {
-      var submit = (NamesEffect.Submit) register(i).getFirst();
-      table.handle(
-          new NamesInput.Stored(
-              submit.ticket(), submit.operation().apply(Optional.empty()).answer()),
-          0);
+      grant(register(i));
     }
 
     assertThat(table.wakeNanos()).isZero();
     assertThat(table.tick(0)).hasSize(101).first().isInstanceOf(NamesEffect.Send.class);
+  }
+
+  @Test
+  void a_steady_flow_of_changes_is_sent_in_batches_unless_a_message_refers_to_them() {
+    int frames = 0;
+    for (int i = 1; i <= 1_000; i++) {
+      grant(register(i));
+      var effects = table.tick(0);
+      assertThat(effects.getLast()).isInstanceOf(NamesEffect.Reply.class);
+      frames += effects.size() - 1;
+    }
+
+    assertThat(frames).isBetween(1, 101);
+    assertThat(table.wakeNanos()).isBetween(1L, 2_000_000L);
+    assertThat(table.handle(new NamesInput.Flush(), 0))
+        .isNotEmpty()
+        .hasOnlyElementsOfType(NamesEffect.Send.class);
+  }
+
+  @Test
+  void a_name_of_a_failed_node_can_be_registered_before_its_claim_is_removed() {
+    var claims = peerClaims();
+    table.handle(new NamesInput.MemberDown(PEER), 0);
+    int last = (int) claims.getLast().owner().serial();
+
+    grant(register(last));
+    while (table.wakeNanos() == 0) {
+      table.tick(0);
+    }
+
+    assertThat(table.table().claims("").map(Claim::owner)).containsExactly(new Pid(SELF, last));
+  }
+
+  @Test
+  void a_node_that_returns_while_its_claims_are_removed_has_only_its_new_ones() {
+    var kept = peerClaims().getLast();
+    table.handle(new NamesInput.MemberDown(PEER), 0);
+
+    table.handle(new NamesInput.MemberUp(PEER), 0);
+    table.handle(
+        new NamesInput.Received(PEER, new NamesMessage.Snapshot(2, 0, 1, List.of(kept))), 0);
+
+    assertThat(table.table().claims("")).containsExactly(kept);
+  }
+
+  @Test
+  void the_store_waits_for_a_large_snapshot_and_then_gets_few_operations_at_a_time() {
+    for (int i = MANY; i < MANY + 5_000; i++) {
+      grant(register(i));
+    }
+    peerClaims();
+    table.handle(new NamesInput.StoreRepaired(_ -> true), 0);
+    long until = table.busyUntilNanos().orElseThrow();
+
+    assertThat(submitsAt(until - 1)).isZero();
+    assertThat(submitsAt(until)).isBetween(1L, 1_000L);
+  }
+
+  private long submitsAt(long nanos) {
+    return IntStream.range(0, 100)
+        .mapToObj(_ -> table.tick(nanos))
+        .flatMap(List::stream)
+        .filter(NamesEffect.Submit.class::isInstance)
+        .count();
+  }
+
+  private void grant(List<NamesEffect> effects) {
+    var submit = (NamesEffect.Submit) effects.getFirst();
+    table.handle(
+        new NamesInput.Stored(submit.ticket(), submit.operation().apply(Optional.empty()).answer()),
+        0);
+  }
+
+  /** Gives the peer more claims than one step removes, and returns them in the table's order. */
+  private List<Claim> peerClaims() {
+    var claims = IntStream.rangeClosed(1, 20_000).mapToObj(NameTableCostTest::peerClaim).toList();
+    table.handle(new NamesInput.MemberUp(PEER), 0);
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, claims)), 0);
+    return table.table().claims("").toList();
+  }
+
+  private static Claim peerClaim(int i) {
+    return Claim.first(
+        new ProcessName("n" + i), 1, new Pid(PEER, i), new RegistrationId(PEER, i), Map.of());
   }
 
   @Test

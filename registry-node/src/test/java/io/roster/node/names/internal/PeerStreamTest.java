@@ -68,6 +68,38 @@ class PeerStreamTest {
     assertThat(state.index.table.count("")).isEqualTo(NAMES);
   }
 
+  @Test
+  void a_change_during_a_snapshot_is_not_undone_by_a_later_part() {
+    IntStream.rangeClosed(1, NAMES).forEach(i -> remote.hold(claim(PEER, i)));
+    var _ = remote.own.takeUnsent();
+    var parts = remote.own.snapshot();
+    stream.snapshot((Snapshot) parts.next());
+    var unsent = remote.index.table.claims("").skip(NAMES - 2).toList();
+
+    remote.drop(unsent.getFirst());
+    remote.hold(unsent.getLast().withEpoch(2));
+    stream.delta((Delta) remote.own.takeUnsent().getFirst());
+    parts.forEachRemaining(part -> stream.snapshot((Snapshot) part));
+
+    assertThat(state.index.winner(unsent.getFirst().name())).isEmpty();
+    assertThat(state.index.winner(unsent.getLast().name())).contains(unsent.getLast().withEpoch(2));
+    assertThat(state.index.table.count("")).isEqualTo(NAMES - 1);
+  }
+
+  @Test
+  void a_snapshot_removes_the_claims_that_it_lacks() {
+    remote.hold(claim(PEER, 1));
+    remote.hold(claim(PEER, 2));
+    stream.delta((Delta) remote.own.takeUnsent().getFirst());
+    remote.drop(claim(PEER, 1));
+
+    stream.snapshot((Snapshot) remote.own.snapshot().next());
+    stream.compare(remote.own.digest(false));
+
+    assertThat(state.index.table.claims("")).containsExactly(claim(PEER, 2));
+    assertThat(sent()).isEmpty();
+  }
+
   private List<NamesMessage> sent() {
     state.outbox.flush(List.of(), List.of());
     return state.outbox.take().stream()

@@ -1,11 +1,15 @@
 package io.roster.node.names.wire;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.roster.fuzz.Fuzz;
 import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +62,32 @@ class NamesFuzzTest {
             .toList(),
         StoreCodec::decodeAnswer,
         StoreCodec::encode,
+        MalformedNamesException.class);
+  }
+
+  @Test
+  void batches_of_operations_and_their_answers() throws Exception {
+    var claim = SampleClaims.claim("a", 3, 7);
+    var take = new StoreOperation.Take(claim, Set.of(claim.id()));
+    List<StoreOperation> operations =
+        List.of(take, take, new StoreOperation.Release(SampleClaims.NAME, claim.id()));
+    List<StoreAnswer> answers =
+        List.of(
+            new StoreAnswer.Granted(claim.withEpoch(9)),
+            new StoreAnswer.Granted(SampleClaims.claim("b", 3, 7)),
+            new StoreAnswer.Released());
+    byte[] encoded = StoreCodec.encodeAnswers(operations, answers);
+
+    assertThat(StoreCodec.decodeAnswers(operations, encoded)).isEqualTo(answers);
+    Fuzz.codec(
+        List.of(StoreCodec.encodeOperations(operations)),
+        StoreCodec::decodeOperations,
+        StoreCodec::encodeOperations,
+        MalformedNamesException.class);
+    Fuzz.codec(
+        List.of(encoded),
+        bytes -> StoreCodec.decodeAnswers(operations, bytes),
+        decoded -> StoreCodec.encodeAnswers(operations, decoded),
         MalformedNamesException.class);
   }
 
