@@ -63,7 +63,9 @@ final class ClusterExtension implements ParameterResolver, AfterEachCallback {
             ? defaultModules(context)
             : Stream.of(annotation.modules()).flatMap(ClusterExtension::modulesOf).toList();
     return TestCluster.start(
-        annotation.nodes(), annotation.store(), modules.toArray(RosterModule[]::new));
+        TestCluster.optionsOf(annotation.nodes(), annotation.quorum()),
+        TestStore.of(annotation.store()),
+        modules.toArray(RosterModule[]::new));
   }
 
   /** The contexts of the method, its class and the classes that enclose a nested test. */

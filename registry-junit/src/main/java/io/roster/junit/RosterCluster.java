@@ -44,6 +44,12 @@ public @interface RosterCluster {
   int nodes() default 3;
 
   /**
+   * Whether these nodes are the voters of a quorum, as with {@code NodeOptions.withQuorum}. Leases
+   * also end in real time, so a breakpoint that stops all threads makes the nodes lose the quorum.
+   */
+  boolean quorum() default false;
+
+  /**
    * The modules of every node. Each class is a {@code RosterModule} with a constructor without
    * parameters, or has static fields that hold modules, such as a {@code WorkerType}.
    *

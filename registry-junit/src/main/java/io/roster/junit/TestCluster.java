@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import io.roster.node.quorum.Quorum;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
@@ -74,6 +75,7 @@ public final class TestCluster implements AutoCloseable {
 
   private final List<RosterModule> modules;
   private final TestStore store;
+  private final List<String> voters;
   private final ClusterLoop loop = new ClusterLoop();
   private final Topology topology = new Topology(loop);
 
@@ -89,8 +91,9 @@ public final class TestCluster implements AutoCloseable {
   private long incarnations;
   private volatile boolean isClosed;
 
-  private TestCluster(List<RosterModule> modules, TestStore store) {
+  private TestCluster(List<RosterModule> modules, TestStore store, List<String> voters) {
     this.store = store;
+    this.voters = voters;
     this.modules = modules;
   }
 
@@ -101,11 +104,14 @@ public final class TestCluster implements AutoCloseable {
 
   /** Like {@link #start(int, RosterModule...)}, with a {@linkplain RosterCluster#store store}. */
   public static TestCluster start(int nodes, String store, RosterModule... modules) {
+    return start(optionsOf(nodes, false), TestStore.of(store), modules);
+  }
+
+  static List<NodeOptions> optionsOf(int nodes, boolean hasQuorum) {
     checkArgument(nodes >= 1, "expected one node or more, got: %s", nodes);
-    return start(
-        IntStream.range(0, nodes).mapToObj(i -> NodeOptions.loopback(nameAt(i))).toList(),
-        TestStore.of(store),
-        modules);
+    List<String> names = IntStream.range(0, nodes).mapToObj(TestCluster::nameAt).toList();
+    String[] voters = hasQuorum ? names.toArray(String[]::new) : new String[0];
+    return names.stream().map(name -> NodeOptions.loopback(name).withQuorum(voters)).toList();
   }
 
   /**
@@ -118,7 +124,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   static TestCluster start(List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
-    var cluster = new TestCluster(List.of(modules), store);
+    var voters = nodes.getFirst().quorumVoters().stream().map(NodeName::value).toList();
+    var cluster = new TestCluster(List.of(modules), store, voters);
     try {
       nodes.forEach(cluster::startNode);
       cluster.settle();
@@ -139,12 +146,14 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * The oldest node that runs, for calls that may start on any node. With a database, it is on the
+   * The oldest node that runs, for calls that may start on any node. With a database or a quorum, it is on the
    * working side of a split.
    */
   public RosterNode node() {
     return running()
-        .sorted(Comparator.comparing(node -> standing(node) == Standing.OUTSIDE))
+        .sorted(
+            Comparator.comparing((TestNode node) -> standing(node) == Standing.OUTSIDE)
+                .thenComparing(node -> !Quorum.of(node.system).isHeld()))
         .findFirst()
         .map(this::handle)
         .orElseThrow(() -> new IllegalStateException("expected a running node, got: " + this));
@@ -191,9 +200,9 @@ public final class TestCluster implements AutoCloseable {
     return addNode(nameAt(index));
   }
 
-  /** Adds a node, or restarts one that was killed or has left. */
+  /** Adds a node, or restarts one that was killed or has left. It has the first node's voters. */
   public RosterNode addNode(String name) {
-    return addNode(NodeOptions.loopback(name));
+    return addNode(NodeOptions.loopback(name).withQuorum(voters.toArray(String[]::new)));
   }
 
   /**
@@ -327,7 +336,7 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Separates these nodes from all others until {@link #heal}. With a database, only the larger
-   * side runs workers. Without one, both continue, and each has the states of all workers. Call it
+   * side runs workers, and with a quorum only the majority. Otherwise both continue, and each has the states of all workers. Call it
    * again to split a side further.
    */
   public synchronized void split(String... names) {

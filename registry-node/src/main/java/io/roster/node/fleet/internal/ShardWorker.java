@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import io.roster.core.internal.process.SignalGateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -162,15 +163,8 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   @Override
   public void onQuorumLost() {
     onReplaced();
-    var _ = fleet.part.after(LeaseTiming.GRACE, this::endByForce);
-  }
-
-  /** The kill is for a worker that traps exits. */
-  private void endByForce() {
-    if (!isExited) {
-      system.exit(pid(), Slot.QUORUM_LOST);
-      system.exit(pid(), ExitReason.killed());
-    }
+    Runnable end = () -> SignalGateway.of(system).terminate(pid(), Slot.QUORUM_LOST);
+    var _ = fleet.part.after(LeaseTiming.GRACE, end);
   }
 
   @Override

@@ -1,0 +1,129 @@
+package io.roster.testkit.operations;
+
+import io.roster.worker.WorkerType;
+import io.roster.worker.Worker;
+import io.roster.core.server.Next;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.identity.Pid;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import static io.roster.testkit.operations.OperatedNodes.BUSY;
+import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
+import static io.roster.testkit.operations.OperatedNodes.eventually;
+import static io.roster.testkit.operations.OperatedNodes.get;
+import static io.roster.testkit.operations.OperatedNodes.metric;
+import static io.roster.testkit.operations.OperatedNodes.request;
+import static io.roster.testkit.operations.OperatedNodes.run;
+import static io.roster.testkit.operations.OperatedNodes.sqlite;
+import static io.roster.testkit.operations.OperatedNodes.use;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
+import io.roster.testkit.cluster.JvmCluster;
+import io.roster.testkit.cluster.JvmLaunch;
+import io.roster.testkit.cluster.ReadyLine;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an operator sees of the quorum. */
+@Tag("slow")
+@Timeout(180)
+class QuorumOperationsIT {
+
+  private static final NodeOptions A = NodeOptions.loopback("a").withQuorum("a", "b", "c");
+
+  record Hang() {}
+
+  record Stuck(CompletableFuture<Boolean> entered) implements Worker<Integer, Hang> {
+    @Override
+    public Integer initialState() {
+      return 0;
+    }
+
+    @Override
+    public Next<Integer> handle(Hang message, Integer state) throws InterruptedException {
+      entered.complete(true);
+      new CountDownLatch(1).await();
+      return Next.proceed(state);
+    }
+  }
+
+  @AutoClose private final OperatedNodes nodes = new OperatedNodes();
+
+  @Test
+  void readiness_doctor_verdict_and_metrics_follow_the_quorum() throws Exception {
+    var a = nodes.launch(A);
+
+    var readiness = request(a, "GET", "/health/ready");
+    assertThat(readiness.status()).isEqualTo(503);
+    assertThat(readiness.body()).contains("of 3 voters and needs 2", "workers are refused");
+    assertThat(run(a, "doctor")).containsPattern("quorum +WRONG").endsWith("exit 1");
+    assertThat(a.view().verdict().headline()).startsWith("No quorum: a reaches");
+    assertThat(metric(a, "roster_quorum_held")).isZero();
+    assertThat(get(a, "/picture")).contains("\"held\":false");
+
+    var seed = HostPort.of(a.gossipAddress());
+    var _ = nodes.launch(NodeOptions.loopback("b", seed).withQuorum("a", "b", "c"));
+
+    eventually()
+        .untilAsserted(
+            () -> {
+              assertThat(run(a, "doctor"))
+                  .containsPattern("spare voters +warn .* one more voter")
+                  .doesNotContain("exit 1");
+              assertThat(get(a, "/health/ready")).contains("reaches 2 of 3 voters");
+              assertThat(get(a, "/quorum")).contains("\"held\":true", "[\"a\",\"b\"]");
+              assertThat(metric(a, "roster_quorum_held")).isEqualTo(1);
+              assertThat(metric(a, "roster_quorum_voters_reachable")).isEqualTo(2);
+            });
+  }
+
+  @Test
+  void a_handler_that_does_not_return_ends_with_the_quorum() throws Exception {
+    var entered = new CompletableFuture<Boolean>();
+    var type = WorkerType.perId("stuck", Stuck.class, _ -> new Stuck(entered));
+    var a = nodes.launch(A, type);
+    var seed = HostPort.of(a.gossipAddress());
+    var b = nodes.launch(NodeOptions.loopback("b", seed).withQuorum("a", "b", "c"));
+    eventually().until(() -> a.view().readiness().ready());
+    a.worker(type, "1").cast(new Hang(), TIMEOUT).orElseThrow();
+    var _ = entered.get();
+    var exit = new CompletableFuture<ExitReason>();
+    Pid pid = a.names().whereis(type.nameOf("1")).orElseThrow();
+    assertThat(a.system().onExit(pid, (_, reason) -> exit.complete(reason))).isTrue();
+
+    b.crash();
+
+    assertThat(exit).succeedsWithin(TIMEOUT).isInstanceOf(ExitReason.QuorumLost.class);
+  }
+
+  @Test
+  void workers_on_a_database_run_without_the_quorum_and_readiness_says_so(@TempDir Path folder)
+      throws Exception {
+    var a = nodes.launch(A.withStore(sqlite(folder.resolve("roster.db"))));
+
+    use(a, BUSY, 3);
+
+    assertThat(a.view().readiness().failing()).contains("workers follow the database");
+  }
+
+  @Test
+  void a_node_that_waits_for_the_quorum_outlasts_its_limit_for_readiness(@TempDir Path folder)
+      throws Exception {
+    var flags = List.of("--port=0", "--quorum=a,b,c", "--wait-for-quorum", "--ready-within=1");
+    try (var jvms = JvmCluster.open(folder, ReadyLine::is)) {
+      var a = jvms.start(JvmLaunch.node("a", flags));
+
+      eventually().until(() -> !a.isAlive() || a.logTail().contains("waits for the quorum"));
+      a.askToEnd();
+
+      assertThat(a.awaitExit(TIMEOUT)).as(a.logTail()).isZero();
+    }
+  }
+}
