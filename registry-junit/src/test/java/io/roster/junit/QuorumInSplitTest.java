@@ -13,7 +13,7 @@ import io.roster.node.locks.LockResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -39,8 +39,8 @@ class QuorumInSplitTest {
   }
 
   @Test
-  void the_minority_ends_its_owners_and_refuses_until_the_heal() {
-    List<Boolean> changes = new CopyOnWriteArrayList<>();
+  void the_minority_ends_its_owners_and_refuses_until_the_heal() throws InterruptedException {
+    var changes = new LinkedBlockingQueue<Boolean>();
     var _ = d.quorum().watch(changes::add);
     var owner = trapping(d, self -> d.names().register("n", self.pid()));
     var holder = trapping(d, _ -> d.locks().tryLock("l").orElseThrow());
@@ -60,7 +60,7 @@ class QuorumInSplitTest {
 
     cluster.heal();
 
-    assertThat(changes).containsExactly(false, true);
+    assertThat(List.of(changes.take(), changes.take())).containsExactly(false, true);
     assertThat(d.names().register("n", former.pid))
         .isInstanceOfSatisfying(
             Registration.AlreadyRegistered.class,

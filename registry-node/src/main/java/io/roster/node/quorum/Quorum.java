@@ -1,5 +1,6 @@
 package io.roster.node.quorum;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.quorum.internal.Leases;
@@ -16,9 +17,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * refuses registrations and locks, and their owners exit with {@code QuorumLost}.
  */
 public final class Quorum {
+  private final ProcessSystem system;
   private final Leases leases;
 
-  /** Called on a thread of the node, one change at a time. Must not block. */
+  /** Called on a virtual thread, one change at a time and in order. It may block. */
   @FunctionalInterface
   public interface Listener {
     void onChange(boolean isHeld);
@@ -26,18 +28,19 @@ public final class Quorum {
 
   @FunctionalInterface
   public interface Subscription extends AutoCloseable {
-    /** Stops the calls. One that is being delivered may still arrive. */
+    /** Stops the calls. Earlier changes may still arrive. */
     @Override
     void close();
   }
 
-  private Quorum(Leases leases) {
-    this.leases = leases;
+  private Quorum(ProcessSystem system) {
+    this.system = system;
+    leases = Leases.of(system);
   }
 
   /** The quorum of the node that runs {@code system}. */
   public static Quorum of(ProcessSystem system) {
-    return new Quorum(Leases.of(system));
+    return new Quorum(system);
   }
 
   /** Whether the node was started with voters. */
@@ -77,12 +80,14 @@ public final class Quorum {
 
   /** Subscribes to future changes of {@link #isHeld}. */
   public Subscription watch(Listener listener) {
+    // A listener that blocks must delay neither the renewal of the lease nor the end of the owners.
+    var calls = MoreExecutors.newSequentialExecutor(Thread::startVirtualThread);
     var wasHeld = new AtomicBoolean(leases.status().isHeld());
     Runnable onChange =
         () -> {
           boolean isHeld = leases.status().isHeld();
           if (wasHeld.getAndSet(isHeld) != isHeld) {
-            listener.onChange(isHeld);
+            calls.execute(() -> system.guarded("quorum listener", () -> listener.onChange(isHeld)));
           }
         };
     return leases.onChange(onChange)::run;

@@ -26,17 +26,22 @@ class QuorumScheduleTest {
   private static final Duration FAULTS_BEGIN_WITHIN = Duration.ofSeconds(10);
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
-  /** A cluster and its usual split: 2|1, 3|2, 2|2, 2|2|1, and more nodes than voters. */
-  private record Shape(int voters, List<Integer> sides) {}
+  /** A cluster and its usual split. If {@code isAdding}, every other node has one more voter. */
+  private record Shape(int voters, boolean isAdding, List<Integer> sides) {
+    int votersOf(int node) {
+      return voters + (isAdding ? node % 2 : 0);
+    }
+  }
 
   private static final List<Shape> SHAPES =
       List.of(
-          new Shape(3, List.of(0, 0, 1)),
-          new Shape(5, List.of(0, 0, 0, 1, 1)),
-          new Shape(4, List.of(0, 0, 1, 1)),
-          new Shape(5, List.of(0, 0, 1, 1, 2)),
-          new Shape(3, List.of(0, 0, 1, 1)),
-          new Shape(3, List.of(0, 0, 0, 1, 1)));
+          new Shape(3, false, List.of(0, 0, 1)),
+          new Shape(5, false, List.of(0, 0, 0, 1, 1)),
+          new Shape(4, false, List.of(0, 0, 1, 1)),
+          new Shape(5, false, List.of(0, 0, 1, 1, 2)),
+          new Shape(3, false, List.of(0, 0, 1, 1)),
+          new Shape(3, false, List.of(0, 0, 0, 1, 1)),
+          new Shape(3, true, List.of(0, 0, 1, 1)));
 
   private enum Fault {
     SPLIT,
@@ -73,7 +78,7 @@ class QuorumScheduleTest {
 
   private static void run(Simulation simulation, FaultSchedule<Fault> schedule) {
     var shape = SHAPES.get(Math.floorMod(simulation.seed(), SHAPES.size()));
-    var cluster = new QuorumSim(simulation, shape.sides.size(), shape.voters);
+    var cluster = new QuorumSim(simulation, shape.sides.size(), shape::votersOf);
     simulation.runUntil(
         "all holding the quorum",
         RECOVERY_MAX,
@@ -109,7 +114,7 @@ class QuorumScheduleTest {
     int one = fault.which() % size;
     int other = (one + 1 + fault.other() % (size - 1)) % size;
     var node = cluster.nodes.get(one);
-    Runnable restart = () -> cluster.restart(one, node.voters);
+    Runnable restart = () -> cluster.restart(one);
     return switch (fault.kind()) {
       case SPLIT -> cluster.split(shuffled(shape, fault.other()));
       case FLAP -> flap(cluster, shuffled(shape, fault.other()), fault);
@@ -166,14 +171,7 @@ class QuorumScheduleTest {
     var simulation = cluster.simulation;
     var sides = shuffled(shape, simulation.seed());
     var _ = cluster.split(sides);
-    var votes = sides.subList(0, shape.voters);
-    var deciding =
-        cluster.nodes.stream()
-            .filter(
-                node ->
-                    2 * Collections.frequency(votes, sides.get(QuorumSim.index(node.id)))
-                        > shape.voters)
-            .toList();
+    var deciding = cluster.nodes.stream().filter(node -> hasMajority(node, sides)).toList();
     simulation.runFor(Duration.ofSeconds(4));
     for (var name : deciding.isEmpty() ? List.<ProcessName>of() : NAMES) {
       takeOver(cluster, deciding, name);
@@ -192,6 +190,11 @@ class QuorumScheduleTest {
         assertThat(refused.outcome).isInstanceOf(Registration.Refused.class);
       }
     }
+  }
+
+  private static boolean hasMajority(SimQuorumNode node, List<Integer> sides) {
+    var votes = sides.subList(0, node.voters.size());
+    return 2 * Collections.frequency(votes, sides.get(QuorumSim.index(node.id))) > votes.size();
   }
 
   private static void takeOver(QuorumSim cluster, List<SimQuorumNode> deciding, ProcessName name) {

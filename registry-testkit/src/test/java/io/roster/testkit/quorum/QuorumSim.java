@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -49,12 +50,13 @@ final class QuorumSim {
     final Set<NodeId> members = new LinkedHashSet<>();
   }
 
-  QuorumSim(Simulation simulation, int size, int voters) {
+  /** {@code voters} gives the number of voters that each node is configured with. */
+  QuorumSim(Simulation simulation, int size, IntUnaryOperator voters) {
     this.simulation = simulation;
     random = simulation.fork();
     routes = new Route[size][size];
     for (int i = 0; i < size; i++) {
-      nodes.add(new SimQuorumNode(this, new NodeId(name(i), 1), firstNames(voters)));
+      nodes.add(new SimQuorumNode(this, new NodeId(name(i), 1), firstNames(voters.applyAsInt(i))));
       for (int j = 0; j < size; j++) {
         routes[i][j] = new Route();
       }
@@ -66,7 +68,7 @@ final class QuorumSim {
     return new NodeName(Character.toString('a' + index));
   }
 
-  static Set<NodeName> firstNames(int count) {
+  private static Set<NodeName> firstNames(int count) {
     return new LinkedHashSet<>(IntStream.range(0, count).mapToObj(QuorumSim::name).toList());
   }
 
@@ -83,11 +85,11 @@ final class QuorumSim {
     updateRoutes();
   }
 
-  void restart(int index, Set<NodeName> voters) {
+  void restart(int index) {
     var old = nodes.get(index);
     old.crash();
     var id = new NodeId(old.id.name(), old.id.incarnation() + 1);
-    nodes.set(index, new SimQuorumNode(this, id, voters));
+    nodes.set(index, new SimQuorumNode(this, id, old.voters));
     for (int other = 0; other < nodes.size(); other++) {
       routes[index][other].linked.clear();
       routes[index][other].members.clear();

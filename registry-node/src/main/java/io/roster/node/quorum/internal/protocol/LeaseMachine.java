@@ -80,7 +80,8 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     if (nowNanos >= renewNanos) {
       renewNanos = nowNanos + RENEW_NANOS;
       findDisagreeing(nowNanos);
-      if (!isLeaving) {
+      // A voter that is ready must grant too, because a rolling restart then stops the next one.
+      if (!isLeaving && !(voters.contains(self.name()) && voter.isSilent(nowNanos))) {
         renew(nowNanos);
       }
     }

@@ -24,9 +24,13 @@ final class Voter {
     silentUntilNanos = nowNanos + EXPIRY_NANOS;
   }
 
+  boolean isSilent(long nowNanos) {
+    return nowNanos < silentUntilNanos;
+  }
+
   /** Grants a lease and returns all nodes that have one, or does nothing shortly after a start. */
   Optional<Set<NodeId>> grant(NodeId to, long nowNanos) {
-    if (nowNanos < silentUntilNanos) {
+    if (isSilent(nowNanos)) {
       return Optional.empty();
     }
     boolean isNew = expiryNanos.put(to, nowNanos + EXPIRY_NANOS) == null;

@@ -1,0 +1,68 @@
+package io.roster.testkit.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
+import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** How a name gets from node c to node a. */
+class NextOwnerTest {
+  private static final ProcessName NAME = new ProcessName("n");
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private final Simulation simulation = new Simulation(1);
+  private final QuorumSim cluster = new QuorumSim(simulation, 3, _ -> 3);
+  private final SimQuorumNode a = cluster.nodes.getFirst();
+  private final SimQuorumNode c = cluster.nodes.getLast();
+
+  @BeforeEach
+  void waitForTheLeases() {
+    simulation.runFor(Duration.ofSeconds(6));
+  }
+
+  @Test
+  void a_node_that_leaves_frees_its_names_long_before_its_lease_expires() {
+    var owner = c.register(NAME, new Mode.Unique());
+    simulation.runUntil("registered on c", LIMIT, owner::isOwner);
+
+    c.leave();
+    simulation.runFor(Duration.ofMillis(600));
+    cluster.crash(2);
+    var heir = a.register(NAME, new Mode.Unique());
+
+    assertThat(simulation.runUntil("registered on a", LIMIT, heir::isOwner))
+        .isLessThan(Duration.ofSeconds(3));
+  }
+
+  static IntStream millis() {
+    return IntStream.range(1, 20);
+  }
+
+  @ParameterizedTest(name = "after {0} ms")
+  @MethodSource("millis")
+  void a_names_thread_that_stalls_during_a_registration_reports_no_late_success(int millis) {
+    var stalled = c.register(NAME, new Mode.Unique());
+    simulation.runFor(Duration.ofMillis(millis));
+    boolean wasRegistered = stalled.isOwner();
+    Runnable resume = c.stallNames();
+    var _ = cluster.split(List.of(0, 0, 1));
+    simulation.runFor(Duration.ofSeconds(6));
+    var heir = a.register(NAME, new Mode.Unique());
+    simulation.runUntil("registered on a", LIMIT, heir::isOwner);
+
+    resume.run();
+    simulation.runFor(Duration.ofSeconds(3));
+
+    assertThat(stalled.outcome instanceof Registration.Registered).isEqualTo(wasRegistered);
+    assertThat(cluster.owners.all()).containsExactly(heir);
+  }
+}
