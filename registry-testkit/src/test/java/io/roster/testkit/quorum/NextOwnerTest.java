@@ -43,6 +43,22 @@ class NextOwnerTest {
         .isLessThan(Duration.ofSeconds(3));
   }
 
+  @Test
+  void the_lease_of_a_node_with_many_owners_runs_longer() {
+    var owners =
+        IntStream.range(0, 40_000)
+            .mapToObj(i -> c.register(new ProcessName("n" + i), new Mode.Unique()))
+            .toList();
+    simulation.runFor(Duration.ofSeconds(6));
+    assertThat(owners).allMatch(Owners.Candidate::isOwner);
+
+    var _ = cluster.split(List.of(0, 0, 1));
+    var expiry =
+        simulation.runUntil("expired", LIMIT, () -> !a.status.otherHolders().contains(c.id));
+
+    assertThat(expiry).isBetween(Duration.ofMillis(5_000), Duration.ofMillis(6_200));
+  }
+
   static IntStream millis() {
     return IntStream.range(1, 20);
   }

@@ -2,18 +2,19 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.internal.NamesInput.Mode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Knows which running processes believe that they own a name, and checks that it is only one. */
 final class Owners {
-  private final List<Candidate> running = new ArrayList<>();
+  private final SetMultimap<ProcessName, Candidate> running = LinkedHashMultimap.create();
 
   /** A process that registers one name, and traps exits. */
   static final class Candidate {
@@ -57,19 +58,19 @@ final class Owners {
   }
 
   void started(Candidate candidate) {
-    running.add(candidate);
+    running.put(candidate.name, candidate);
   }
 
   void ended(Candidate candidate) {
-    running.remove(candidate);
+    running.remove(candidate.name, candidate);
   }
 
   List<Candidate> all() {
-    return running.stream().filter(Candidate::isOwner).toList();
+    return running.values().stream().filter(Candidate::isOwner).toList();
   }
 
   Optional<Candidate> of(ProcessName name) {
-    return running.stream().filter(one -> one.isOwner() && one.name.equals(name)).findFirst();
+    return running.get(name).stream().filter(Candidate::isOwner).findFirst();
   }
 
   /** The table has the claim. A process that it replaces on purpose keeps running. */
@@ -78,8 +79,8 @@ final class Owners {
       return;
     }
     heir.hasClaimed = true;
-    for (var other : running) {
-      if (other != heir && other.hasClaimed && other.name.equals(heir.name)) {
+    for (var other : running.get(heir.name)) {
+      if (other != heir && other.hasClaimed) {
         other.isReplaced |= heir.mayReplace(other);
       }
     }
@@ -88,8 +89,8 @@ final class Owners {
   /** Two owners can only begin to overlap here. */
   void registered(Candidate owner) {
     claimed(owner);
-    for (var other : running) {
-      if (other != owner && other.name.equals(owner.name) && other.isOwner() && owner.isOwner()) {
+    for (var other : running.get(owner.name)) {
+      if (other != owner && other.isOwner() && owner.isOwner()) {
         assertThat(other.node.isPaused())
             .as("%s has two owners: %s and %s", owner.name, other, owner)
             .isTrue();

@@ -206,6 +206,7 @@ final class SimQuorumNode {
       case NamesEffect.OfGate ofGate -> {
         switch ((GateEffect) ofGate) {
           case GateEffect.Send(var to, var message) -> send(to, message);
+          case GateEffect.ToLeases(var input) -> leases.send(input);
           case GateEffect.EndOwners(var owners) -> owners.forEach(this::end);
         }
       }

@@ -120,6 +120,10 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.own.claim(name).filter(claim -> !state.index.isReplaced(claim)).map(Claim::owner);
   }
 
+  public int localOwnerCount() {
+    return state.own.ownerCount();
+  }
+
   /** The local processes that have a claim. Unlike the other methods, it is thread-safe. */
   public List<Pid> localOwners() {
     return state.index.table.rows().stream()

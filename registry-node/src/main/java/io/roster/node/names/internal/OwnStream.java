@@ -53,6 +53,10 @@ final class OwnStream {
     return claim.isPresent() && claim.get().id().equals(id);
   }
 
+  int ownerCount() {
+    return namesByOwner.size();
+  }
+
   List<ProcessName> namesOf(Pid owner) {
     return namesByOwner.getOrDefault(owner, Set.of()).stream().map(ProcessName::new).toList();
   }

@@ -90,6 +90,7 @@ public final class QuorumPart {
       case GateEffect.Send(var to, var message) -> {
         var _ = transport.send(to.name(), Lane.control(), frame(to, message));
       }
+      case GateEffect.ToLeases(var input) -> host.send(input);
       case GateEffect.EndOwners(var pids) -> pids.forEach(leases::end);
     }
   }

@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Ownership;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Question;
@@ -46,7 +47,8 @@ public final class QuorumCodec {
     switch (addressed.message()) {
       case QuorumMessage.Hello(var voters) ->
           frame.getHelloBuilder().addAllVoters(voters.stream().map(NodeName::value).toList());
-      case QuorumMessage.Renew(long round) -> frame.getRenewBuilder().setRound(round);
+      case QuorumMessage.Renew(long round, int extensions) ->
+          frame.getRenewBuilder().setRound(round).setExtensions(extensions);
       case QuorumMessage.Grant(long round, var holders) -> {
         var grant = frame.getGrantBuilder().setRound(round);
         holders.forEach(node -> grant.addHolders(IdentityWire.toProto(node)));
@@ -95,7 +97,11 @@ public final class QuorumCodec {
         }
         yield new QuorumMessage.Hello(voters);
       }
-      case RENEW -> new QuorumMessage.Renew(frame.getRenew().getRound());
+      case RENEW -> {
+        long extensions = Integer.toUnsignedLong(frame.getRenew().getExtensions());
+        yield new QuorumMessage.Renew(
+            frame.getRenew().getRound(), Math.clamp(extensions, 0, LeaseTiming.EXTENSIONS_MAX));
+      }
       case GRANT -> {
         var holders = new LinkedHashSet<NodeId>();
         for (var holder : frame.getGrant().getHoldersList()) {

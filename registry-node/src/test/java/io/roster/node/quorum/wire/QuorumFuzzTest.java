@@ -28,7 +28,7 @@ class QuorumFuzzTest {
   private static final List<Addressed> SAMPLES =
       Stream.of(
               new QuorumMessage.Hello(Set.of(NODE.name())),
-              new QuorumMessage.Renew(-5),
+              new QuorumMessage.Renew(-5, 2),
               new QuorumMessage.Grant(5, Set.of(NODE)),
               new QuorumMessage.Leave(),
               new QuorumMessage.Ask(List.of(QUESTION)),

@@ -12,6 +12,9 @@ public sealed interface LeaseInput {
 
   record Received(NodeId from, QuorumMessage message) implements LeaseInput {}
 
+  /** The number of owners now needs so many {@linkplain LeaseTiming#EXTENSION extensions}. */
+  record Extend(int extensions) implements LeaseInput {}
+
   /** Gives up the lease for good, so that the other nodes need not wait for it to expire. */
   record Leave() implements LeaseInput {}
 }

@@ -35,6 +35,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   private final List<LeaseEffect> effects = new ArrayList<>();
   private Phase phase = Phase.WAITING;
   private boolean isLeaving;
+  private int extensions;
 
   /** The end of the phase {@code HELD} or {@code ENDING}. */
   private long untilNanos = NEVER;
@@ -69,6 +70,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
       }
       case LeaseInput.LinkDown(var peer) -> disagreesFromNanos.remove(peer);
       case LeaseInput.Received(var from, var message) -> receive(from, message, nowNanos);
+      case LeaseInput.Extend(int needed) -> extensions = needed;
       case LeaseInput.Leave() -> leave(nowNanos);
     }
     return takeEffects();
@@ -95,7 +97,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
 
   private void renew(long nowNanos) {
     grants.open(nowNanos);
-    var request = new QuorumMessage.Renew(nowNanos);
+    var request = new QuorumMessage.Renew(nowNanos, extensions);
     for (NodeId peer : disagreesFromNanos.keySet()) {
       if (voters.contains(peer.name())) {
         send(peer, request, nowNanos);
@@ -118,9 +120,9 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     switch (message) {
       case QuorumMessage.Hello(var theirs) ->
           disagreesFromNanos.replace(from, theirs.equals(voters) ? NEVER : nowNanos);
-      case QuorumMessage.Renew(long round) ->
+      case QuorumMessage.Renew(long round, int wanted) ->
           voter
-              .grant(from, nowNanos)
+              .grant(from, wanted, nowNanos)
               .ifPresent(holders -> send(from, new QuorumMessage.Grant(round, holders), nowNanos));
       case QuorumMessage.Grant grant -> {
         if (grants.add(from.name(), grant, nowNanos) && phase != Phase.ENDING && !isLeaving) {

@@ -22,5 +22,16 @@ public final class LeaseTiming {
    */
   public static final Duration EXPIRY = Duration.ofMillis(4_500);
 
+  /**
+   * A node with many owners needs longer to end them, so it asks for one extension for each so
+   * many.
+   */
+  public static final int OWNERS_PER_EXTENSION = 10_000;
+
+  /** What one extension adds to {@link #EXPIRY}. */
+  public static final Duration EXTENSION = Duration.ofMillis(250);
+
+  public static final int EXTENSIONS_MAX = 1_000;
+
   private LeaseTiming() {}
 }

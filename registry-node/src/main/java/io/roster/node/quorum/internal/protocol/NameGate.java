@@ -73,6 +73,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
 
   private GateInput.@Nullable Held lease;
   private boolean isEnding;
+  private int extensions;
   private long lastTicket;
   private long nowNanos;
   private long scanNanos;
@@ -114,6 +115,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     }
     advance();
     outbox.flushTo(effects);
+    extendLease();
     return takeEffects();
   }
 
@@ -122,6 +124,15 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     return outbox.isEmpty()
         ? Math.min(table.wakeNanos(), queues.isEmpty() ? NEVER : scanNanos)
         : nowNanos;
+  }
+
+  private void extendLease() {
+    int needed = table.localOwnerCount() / LeaseTiming.OWNERS_PER_EXTENSION;
+    if (needed != extensions) {
+      extensions = needed;
+      var input = new LeaseInput.Extend(Math.min(needed, LeaseTiming.EXTENSIONS_MAX));
+      effects.add(new GateEffect.ToLeases(input));
+    }
   }
 
   private void apply(GateInput input) {

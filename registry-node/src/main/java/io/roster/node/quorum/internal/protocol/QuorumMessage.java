@@ -13,8 +13,13 @@ public sealed interface QuorumMessage {
   /** The first message on a link. */
   record Hello(Set<NodeName> voters) implements QuorumMessage {}
 
-  /** Asks a voter for a lease. {@code round} is the time of sending, on the sender's clock. */
-  record Renew(long round) implements QuorumMessage {}
+  /**
+   * Asks a voter for a lease.
+   *
+   * @param round the time of sending, on the sender's clock
+   * @param extensions see {@link LeaseTiming#EXTENSION}
+   */
+  record Renew(long round, int extensions) implements QuorumMessage {}
 
   /** Grants a lease, and lists all nodes whose leases the voter counts as running. */
   record Grant(long round, Set<NodeId> holders) implements QuorumMessage {}

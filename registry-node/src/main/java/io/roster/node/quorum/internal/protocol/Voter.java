@@ -29,11 +29,12 @@ final class Voter {
   }
 
   /** Grants a lease and returns all nodes that have one, or does nothing shortly after a start. */
-  Optional<Set<NodeId>> grant(NodeId to, long nowNanos) {
+  Optional<Set<NodeId>> grant(NodeId to, int extensions, long nowNanos) {
     if (isSilent(nowNanos)) {
       return Optional.empty();
     }
-    boolean isNew = expiryNanos.put(to, nowNanos + EXPIRY_NANOS) == null;
+    long extraNanos = extensions * LeaseTiming.EXTENSION.toNanos();
+    boolean isNew = expiryNanos.put(to, nowNanos + EXPIRY_NANOS + extraNanos) == null;
     if (expiryNanos.values().removeIf(expiry -> expiry <= nowNanos) || isNew) {
       holders = ImmutableSet.copyOf(expiryNanos.keySet());
     }

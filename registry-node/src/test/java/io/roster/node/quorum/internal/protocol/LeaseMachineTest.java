@@ -28,14 +28,14 @@ class LeaseMachineTest {
   void a_restarted_voter_neither_grants_nor_holds_until_its_earlier_grants_have_expired() {
     machine = new LeaseMachine(A, VOTERS, 0);
     long early = tick(LeaseTiming.EXPIRY.minus(LeaseTiming.RENEW));
-    receive(OTHER, new QuorumMessage.Renew(1));
+    receive(OTHER, new QuorumMessage.Renew(1, 0));
     grant(B, early);
     grant(C, early);
     assertThat(sent).isEmpty();
     assertThat(status.isHeld()).isFalse();
 
     grant(B, tick(LeaseTiming.RENEW));
-    receive(OTHER, new QuorumMessage.Renew(2));
+    receive(OTHER, new QuorumMessage.Renew(2, 0));
 
     assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER)));
     assertThat(status.isHeld()).isTrue();
