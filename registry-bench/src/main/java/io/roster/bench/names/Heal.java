@@ -18,7 +18,7 @@ final class Heal {
         var cluster = new NamesCluster(plan, "split")) {
       cluster.start(host -> cluster.addNode(network.place(host), network.address(host), secret));
       network.split(List.of(List.of(1, 2), List.of(3)));
-      cluster.tell(index -> "members " + (index < 2 ? 2 : 1));
+      cluster.tell(index -> "sees " + (index < 2 ? 2 : 1));
       cluster.tell(index -> "grant " + NameRange.of("probe-" + index + "-", 1));
 
       var names = NameRange.of("conflict-", plan.tenth());

@@ -123,6 +123,8 @@ final class NamesNode {
                 briefOwners,
                 outcome -> !(outcome instanceof Registration.AlreadyRegistered)));
     requests.onList("sync", range -> sync(NameRange.parse(range)));
+    requests.on(
+        "sees", count -> Polling.await(count + " nodes", () -> sees(Integer.parseInt(count))));
     act("grant", range -> registrar.registerPatiently(NameRange.parse(range), owners, _ -> false));
     act("contend", range -> registrar.fill(NameRange.parse(range), briefOwners));
     act("owned", words -> awaitOwner(words.split(" ", -1)));
@@ -146,11 +148,12 @@ final class NamesNode {
   private double awaitMembers(int count) throws Exception {
     return Polling.await(
         count + " ready nodes with all copies",
-        () ->
-            node.transport().peers().size() == count - 1
-                && node.membership().members().stream().filter(Member::isUp).count() == count
-                && node.view().readiness().ready()
-                && node.hasAllCopies());
+        () -> sees(count) && node.view().readiness().ready() && node.hasAllCopies());
+  }
+
+  private boolean sees(int count) {
+    return node.transport().peers().size() == count - 1
+        && node.membership().members().stream().filter(Member::isUp).count() == count;
   }
 
   private void find(NameRange range) throws Exception {
