@@ -10,6 +10,7 @@ import io.roster.bench.local.SupervisionWorkloads;
 import io.roster.bench.names.NamesBench;
 import io.roster.bench.remote.BenchCluster;
 import io.roster.bench.remote.RemoteWorkloads;
+import io.roster.bench.scale.ScaleCommand;
 import io.roster.bench.store.StoreBench;
 import io.roster.bench.stress.StressWorkloads;
 import io.roster.bench.workers.CallWorkloads;
@@ -27,7 +28,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code roster bench} and its suites. */
-@Command(name = "bench", description = "Runs benchmarks and compares Roster with other systems.")
+@Command(
+    name = "bench",
+    description = "Runs benchmarks and compares Roster with other systems.",
+    subcommands = ScaleCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class BenchCommand implements RosterCommand {
   private static final String EXIT_CODES =
@@ -39,7 +43,7 @@ public final class BenchCommand implements RosterCommand {
   @Override
   public Integer call() {
     throw new ParameterException(
-        spec.commandLine(), "expected a suite: local, remote, names, workers or jmh");
+        spec.commandLine(), "expected a suite: local, remote, names, workers, scale or jmh");
   }
 
   @Command(description = "Processes on one node.", footer = EXIT_CODES)

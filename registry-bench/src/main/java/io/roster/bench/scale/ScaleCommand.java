@@ -1,0 +1,169 @@
+package io.roster.bench.scale;
+
+import io.roster.bench.BenchOptions;
+import io.roster.bench.Program;
+import io.roster.bench.load.BenchStore;
+import io.roster.bench.load.Plan;
+import io.roster.bench.load.Rig;
+import io.roster.node.cli.CommandFailure;
+import io.roster.node.cli.JsonOption;
+import io.roster.node.cli.RosterCommand;
+import io.roster.testkit.postgres.LocalPostgres;
+import io.roster.testkit.report.JsonLine;
+import io.roster.testkit.report.Numbers;
+import io.roster.testkit.report.ReportTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code roster bench scale}. */
+@Command(
+    name = "scale",
+    description =
+        "Measures the traffic, CPU and heap of a node in clusters of several sizes, and prints"
+            + " them beside the formulas. Needs Linux and its program ss.",
+    footer = "%nExit codes: 0 success; 1 a measurement failed; 2 invalid arguments.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
+public final class ScaleCommand implements RosterCommand {
+  private static final int CALLERS = 100;
+
+  /** Many nodes share one machine, so each gets one compiler and short, serial collections. */
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xms512m",
+          "-Xmx512m",
+          "-Xmn32m",
+          "-XX:MetaspaceSize=256m",
+          "-XX:-AlwaysPreTouch",
+          "-XX:-UseG1GC",
+          "-XX:+UseSerialGC",
+          "-XX:MarkSweepAlwaysCompactCount=1",
+          "-XX:TieredStopAtLevel=1");
+
+  @Spec private CommandSpec spec;
+  @Mixin private JsonOption json;
+
+  @Option(
+      names = "--nodes",
+      split = ",",
+      paramLabel = "N",
+      defaultValue = "3,6,9",
+      description = "The sizes of the clusters, from 3 to 32. Default: ${DEFAULT-VALUE}.")
+  private List<Integer> sizes;
+
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      defaultValue = "10000",
+      description =
+          "How many names, running workers and stored ids to add, from 100 to 50,000 of each."
+              + " Default: ${DEFAULT-VALUE}.")
+  private int count;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "30",
+      description = "How long to watch an idle cluster, up to 3,600. Default: ${DEFAULT-VALUE}.")
+  private int seconds;
+
+  @Option(names = "--rest", description = "Also watch each full cluster for a minute.")
+  private boolean hasRest;
+
+  @Option(names = "--postgres", description = "Store the workers in a temporary PostgreSQL.")
+  private boolean hasDatabase;
+
+  @Override
+  public Integer call() throws Exception {
+    check();
+    var measured = new TreeMap<Integer, Map<Cost, Double>>();
+    try (var server = hasDatabase ? LocalPostgres.start() : null) {
+      var rig = rig(server == null ? BenchStore.MEMORY : new BenchStore(server.url()));
+      Set<Integer> databasePorts = server == null ? Set.of() : Set.of(server.port());
+      for (int size : new TreeSet<>(sizes)) {
+        measured.put(size, ScaleRun.measure(rig, size, databasePorts, hasRest));
+      }
+    } catch (IllegalStateException e) {
+      throw CommandFailure.failed(String.valueOf(e.getMessage()));
+    }
+    var out = spec.commandLine().getOut();
+    out.println(json.isOn() ? json(measured) : table(measured).text().strip());
+    out.flush();
+    return OK;
+  }
+
+  private void check() {
+    sizes.forEach(size -> within("--nodes", size, 3, 32));
+    within("--count", count, 100, 50_000);
+    within("--seconds", seconds, 1, 3_600);
+    if (!Program.areInstalled("ss")) {
+      throw CommandFailure.failed("expected the program ss on the path: install iproute2");
+    }
+    if (hasDatabase && LocalPostgres.missing().isPresent()) {
+      throw CommandFailure.failed(LocalPostgres.missing().orElseThrow());
+    }
+  }
+
+  private static void within(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw CommandFailure.usage(
+          "expected %s from %d to %d, got: %d".formatted(option, min, max, value));
+    }
+  }
+
+  private Rig rig(BenchStore store) throws IOException {
+    var err = spec.commandLine().getErr();
+    var logs = Files.createTempDirectory("roster-bench");
+    BenchOptions.print(err, "logs: " + logs);
+    var plan = new Plan(CALLERS, count, count, Duration.ZERO, Duration.ofSeconds(seconds));
+    return new Rig(plan, store, JVM_OPTIONS, logs, line -> BenchOptions.print(err, line));
+  }
+
+  private ReportTable table(Map<Integer, Map<Cost, Double>> measured) {
+    var header = new ArrayList<>(List.of("for each node", "unit"));
+    var rows = new TreeMap<Cost, List<String>>();
+    measured.forEach(
+        (size, costs) -> {
+          header.addAll(List.of(size + " nodes: formula", "measured"));
+          costs.forEach(
+              (cost, value) -> {
+                var row =
+                    rows.computeIfAbsent(
+                        cost, _ -> new ArrayList<>(List.of(cost.title, cost.unit)));
+                row.add(Numbers.text(cost.predict(size, hasDatabase)));
+                row.add(Numbers.text(value));
+              });
+        });
+    return new ReportTable(header, List.copyOf(rows.values()));
+  }
+
+  private JsonLine json(Map<Integer, Map<Cost, Double>> measured) {
+    var rows = new ArrayList<JsonLine>();
+    measured.forEach(
+        (size, costs) ->
+            costs.forEach(
+                (cost, value) ->
+                    rows.add(
+                        new JsonLine()
+                            .put("cost", cost.title)
+                            .put("unit", cost.unit)
+                            .put("nodes", size)
+                            .put("formula", cost.predict(size, hasDatabase))
+                            .put("measured", value))));
+    return new JsonLine()
+        .put("suite", "scale")
+        .put("store", hasDatabase ? "postgres" : "memory")
+        .put("rows", rows);
+  }
+}
