@@ -6,13 +6,17 @@ import io.roster.core.process.ProcessContext;
 import io.roster.node.RosterNode;
 import io.roster.node.locks.HeldLock;
 import io.roster.node.locks.LockResult;
+import io.roster.node.locks.Locks;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.contest.Observation.Outcome;
 import io.roster.testkit.contest.Prize.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +29,8 @@ final class Contestant {
   private static final Duration BRIEFLY = Duration.ofMillis(300);
   private static final List<Kind> KINDS = List.of(Kind.NAME, Kind.LOCK);
 
+  private static final int PENDING_KEPT_MAX = 25;
+
   private final RosterNode node;
   private final int number;
   private final OwnerLog log;
@@ -32,6 +38,9 @@ final class Contestant {
 
   /** The prizes that a process of this node is asking for or owns. */
   private final Set<Prize> busy = ConcurrentHashMap.newKeySet();
+
+  /** Limits the undecided requests of each purpose and kind, so that a slow machine gets fewer. */
+  private final Map<String, Semaphore> pending = new ConcurrentHashMap<>();
 
   private volatile boolean takesOver;
 
@@ -81,20 +90,23 @@ final class Contestant {
   }
 
   private void askForKept(List<Prize> prizes, int nodes) {
+    var locked = node.locks().list().stream().map(Locks.Info::name).toList();
     for (int index = 0; index < prizes.size(); index++) {
       var prize = prizes.get(index);
-      boolean looksFree = prize.kind() == Kind.LOCK || node.names().whereis(prize.name()).isEmpty();
+      boolean looksFree =
+          !locked.contains(prize.name()) && node.names().whereis(prize.name()).isEmpty();
       if (looksFree && (takesOver || index % nodes == number - 1)) {
-        ask(prize, index / nodes % 2 == 0 ? Manner.KEEPS : Manner.IGNORES_EXITS);
+        ask("kept", prize, index / nodes % 2 == 0 ? Manner.KEEPS : Manner.IGNORES_EXITS);
       }
     }
   }
 
   private void askForBrief(long round) {
     for (var kind : KINDS) {
-      ask(new Prize(kind, "shared"), Manner.RELEASES);
+      ask("shared", new Prize(kind, "shared"), Manner.RELEASES);
       // In every second round the node has no rival, so that a slow node also gets its turn.
-      ask(Prize.fresh(kind, round % 2 == 0 ? "" + round : round + "-n" + number), Manner.RELEASES);
+      var suffix = round % 2 == 0 ? "" : "-n" + number;
+      ask("new" + suffix, Prize.fresh(kind, round + suffix), Manner.RELEASES);
     }
   }
 
@@ -107,22 +119,35 @@ final class Contestant {
       for (var kind : KINDS) {
         var prize = new Prize(kind, "home-n" + home);
         if (home == number) {
-          ask(prize, Manner.KEEPS);
+          ask("home", prize, Manner.KEEPS);
         } else if (round % 3 == 0) {
-          ask(prize, Manner.RELEASES);
+          ask(prize.name(), prize, Manner.RELEASES);
         }
       }
     }
   }
 
-  private void ask(Prize prize, Manner manner) {
-    if (busy.add(prize)) {
-      var pid = node.system().spawn(self -> compete(self, prize, manner));
-      node.system().whenExited(pid, _ -> busy.remove(prize));
+  private void ask(String purpose, Prize prize, Manner manner) {
+    int limit = purpose.equals("kept") ? PENDING_KEPT_MAX : 1;
+    var slots = pending.computeIfAbsent(purpose + " " + prize.kind(), _ -> new Semaphore(limit));
+    if (busy.contains(prize) || !slots.tryAcquire()) {
+      return;
     }
+    busy.add(prize);
+    var decided = new CompletableFuture<Boolean>();
+    var _ = decided.thenRun(slots::release);
+    var pid = node.system().spawn(self -> compete(self, prize, manner, decided));
+    node.system()
+        .whenExited(
+            pid,
+            _ -> {
+              decided.complete(true);
+              busy.remove(prize);
+            });
   }
 
-  private void compete(ProcessContext self, Prize prize, Manner manner) {
+  private void compete(
+      ProcessContext self, Prize prize, Manner manner, CompletableFuture<Boolean> decided) {
     self.trapExits(manner == Manner.IGNORES_EXITS);
     var entry = log.watch(self, prize);
     long from = System.nanoTime();
@@ -130,6 +155,7 @@ final class Contestant {
     if (outcome == Outcome.GRANTED) {
       entry.confirm();
     }
+    decided.complete(true);
     if (prize.isFresh()) {
       output.accept(
           new Observation.Request(number, from, System.nanoTime(), prize.kind(), outcome).toLine());

@@ -43,22 +43,13 @@ public final class QuorumDrill {
     startNodes();
     progress.accept("competing for names, locks and workers");
     writeAll(AgentLine.of("start", nodes.size(), options.partition().names()));
-    var whole = stage(Stage.Kind.WHOLE, STAGE_MIN);
-    if (!whole.missed().isEmpty()) {
-      throw new IllegalStateException(whole.kind() + ": " + String.join("; ", whole.missed()));
-    }
-    writeAll(AgentLine.of("take-over"));
-    cut();
-    if (options.partition().flap().isPositive()) {
-      flap();
-    }
-    progress.accept("healing the network");
-    hosts.heal();
-    if (stage(Stage.Kind.HEALED, Duration.ZERO).missed().isEmpty()) {
-      progress.accept("every node has recovered");
-      // Faults of the merge can show after the first grants.
-      Thread.sleep(STAGE_MIN);
-      stage(Stage.Kind.END, Duration.ZERO);
+    if (stage(Stage.Kind.WHOLE, STAGE_MIN).missed().isEmpty()) {
+      writeAll(AgentLine.of("take-over"));
+      cut();
+      if (options.partition().flap().isPositive()) {
+        flap();
+      }
+      heal();
     }
     flush();
     var verdict = QuorumChecker.check(options, history);
@@ -131,6 +122,17 @@ public final class QuorumDrill {
             });
     long to = System.nanoTime();
     history.add(new Stage(Stage.Kind.FLAPPING, from, to, to, missing(Stage.Kind.FLAPPING, from)));
+  }
+
+  private void heal() throws InterruptedException {
+    progress.accept("healing the network");
+    hosts.heal();
+    if (stage(Stage.Kind.HEALED, Duration.ZERO).missed().isEmpty()) {
+      progress.accept("every node has recovered");
+      // Faults of the merge can show after the first grants.
+      Thread.sleep(STAGE_MIN);
+      stage(Stage.Kind.END, Duration.ZERO);
+    }
   }
 
   /** Waits for the goals of a stage, and then for the rest of {@code least}. */

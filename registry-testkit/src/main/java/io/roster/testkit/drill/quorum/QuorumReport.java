@@ -26,7 +26,7 @@ final class QuorumReport {
   private static Chart timeline(QuorumHistory history) {
     var chart =
         new Chart(Chart.Scale.VALUE.axis("seconds after the cut"), Chart.Scale.CATEGORY.axis(""));
-    long cut = history.stage(Stage.Kind.CUT).orElseThrow().from();
+    long cut = history.stage(Stage.Kind.WHOLE).orElseThrow().to();
     chart.mark("cut", 0);
     history
         .stage(Stage.Kind.FLAPPING)
