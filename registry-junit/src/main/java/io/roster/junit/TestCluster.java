@@ -1,6 +1,5 @@
 package io.roster.junit;
 
-import io.roster.node.quorum.Quorum;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
@@ -18,6 +17,7 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
+import io.roster.node.quorum.Quorum;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
@@ -146,8 +146,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * The oldest node that runs, for calls that may start on any node. With a database or a quorum, it is on the
-   * working side of a split.
+   * The oldest node that runs, for calls that may start on any node. With a database or a quorum,
+   * it is on the working side of a split.
    */
   public RosterNode node() {
     return running()
@@ -336,8 +336,8 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Separates these nodes from all others until {@link #heal}. With a database, only the larger
-   * side runs workers, and with a quorum only the majority. Otherwise both continue, and each has the states of all workers. Call it
-   * again to split a side further.
+   * side runs workers, and with a quorum only the majority. Otherwise both continue, and each has
+   * the states of all workers. Call it again to split a side further.
    */
   public synchronized void split(String... names) {
     List<TestNode> separated = Stream.of(names).map(this::find).distinct().toList();

@@ -1,12 +1,5 @@
 package io.roster.testkit.operations;
 
-import io.roster.worker.WorkerType;
-import io.roster.worker.Worker;
-import io.roster.core.server.Next;
-import io.roster.core.signal.ExitReason;
-import io.roster.core.identity.Pid;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.CompletableFuture;
 import static io.roster.testkit.operations.OperatedNodes.BUSY;
 import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
 import static io.roster.testkit.operations.OperatedNodes.eventually;
@@ -18,13 +11,20 @@ import static io.roster.testkit.operations.OperatedNodes.sqlite;
 import static io.roster.testkit.operations.OperatedNodes.use;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.Pid;
+import io.roster.core.server.Next;
+import io.roster.core.signal.ExitReason;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.ReadyLine;
+import io.roster.worker.Worker;
+import io.roster.worker.WorkerType;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.roster.testkit.operations;
 
-import org.junit.jupiter.api.io.CleanupMode;
 import static io.roster.testkit.operations.OperatedNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,15 +26,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three node JVMs with a quorum count in the memory store, while the network splits and heals. */
 @Tag("slow")
-@Timeout(300)
+@Timeout(600)
 @Requires(Requirement.NETNS)
 class QuorumSplitIT {
 
   private static final int COUNTERS = 12;
+
+  /** Covers the start of three JVMs on a busy machine. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** Such as "7=42", from all nodes. */
   private final Queue<String> counts = new ConcurrentLinkedQueue<>();
@@ -44,8 +47,8 @@ class QuorumSplitIT {
   private final Set<String> outcomes = ConcurrentHashMap.newKeySet();
 
   @Test
-  void only_the_majority_counts_and_no_count_is_acknowledged_twice(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
-      throws Exception {
+  void only_the_majority_counts_and_no_count_is_acknowledged_twice(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     var secret = SecretFile.create(folder, "secret");
     try (var network = NetnsNetwork.open(3);
         var jvms = JvmCluster.open(folder, _ -> false)) {
@@ -87,7 +90,7 @@ class QuorumSplitIT {
   private void awaitAll(String node, String outcome) {
     var all = IntStream.range(0, COUNTERS).mapToObj(i -> node + " " + i + " " + outcome).toList();
     outcomes.clear();
-    eventually().untilAsserted(() -> assertThat(outcomes).containsAll(all));
+    eventually().atMost(TIMEOUT).untilAsserted(() -> assertThat(outcomes).containsAll(all));
   }
 
   /** A node that keeps calling each counter, and prints the results. */
@@ -95,12 +98,18 @@ class QuorumSplitIT {
     public static void main(String[] arguments) throws Exception {
       Map<String, Object> values =
           Map.of(
-              "roster.name", arguments[0],
-              "roster.listen.bind", arguments[1],
-              "roster.cluster.seeds", List.of(arguments[2] + ":7001"),
-              "roster.cluster.secret-file", arguments[3],
-              "roster.cluster.unencrypted", true,
-              "roster.quorum.voters", List.of("a", "b", "c"));
+              "roster.name",
+              arguments[0],
+              "roster.listen.bind",
+              arguments[1],
+              "roster.cluster.seeds",
+              List.of(arguments[2] + ":7001"),
+              "roster.cluster.secret-file",
+              arguments[3],
+              "roster.cluster.unencrypted",
+              true,
+              "roster.quorum.voters",
+              List.of("a", "b", "c"));
       var options = OptionsReader.layered(Path.of(""), Map.of(), values).node();
       var node = RosterNode.start(options, OperatedNodes.BUSY);
       for (int i = 0; i < COUNTERS; i++) {

@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal;
 
-import io.roster.core.internal.process.SignalGateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -10,6 +9,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ExitHook;
 import io.roster.core.server.Follow;
 import io.roster.core.server.Init;
