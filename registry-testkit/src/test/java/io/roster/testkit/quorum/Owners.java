@@ -23,6 +23,10 @@ final class Owners {
     final ProcessName name;
     final Mode mode;
     @Nullable Registration outcome;
+
+    /** Empty if there is none. A transfer passes it on. */
+    String fence;
+
     private boolean isReplaced;
     private boolean hasClaimed;
 
@@ -31,15 +35,11 @@ final class Owners {
       this.pid = pid;
       this.name = name;
       this.mode = mode;
+      fence = mode instanceof Mode.Supersede ? Long.toString(100_000 + pid.serial()) : "";
     }
 
     boolean isOwner() {
       return outcome instanceof Registration.Registered && !isReplaced;
-    }
-
-    /** Later processes mostly have greater fences. */
-    String fence() {
-      return mode instanceof Mode.Supersede ? Long.toString(100_000 + pid.serial()) : "";
     }
 
     private boolean mayReplace(Candidate other) {
@@ -47,7 +47,7 @@ final class Owners {
         case Mode.Unique() -> false;
         case Mode.Replace() -> true;
         case Mode.Transfer(Pid from) -> from.equals(other.pid);
-        case Mode.Supersede() -> !other.fence().isEmpty() && fence().compareTo(other.fence()) > 0;
+        case Mode.Supersede() -> !other.fence.isEmpty() && fence.compareTo(other.fence) > 0;
       };
     }
 
@@ -58,6 +58,11 @@ final class Owners {
   }
 
   void started(Candidate candidate) {
+    for (var other : running.get(candidate.name)) {
+      if (candidate.mode.equals(new Mode.Transfer(other.pid))) {
+        candidate.fence = other.fence;
+      }
+    }
     running.put(candidate.name, candidate);
   }
 

@@ -88,7 +88,9 @@ class QuorumScheduleTest {
     for (int at = 0; at < endMillis; at += cluster.random.nextInt(200)) {
       cluster.after(at, () -> operate(cluster));
     }
+    cluster.isStoreSlow = true;
     schedule.run(simulation, fault -> inject(cluster, shape, fault));
+    cluster.isStoreSlow = false;
     checkLastSplit(cluster, shape);
   }
 
@@ -173,6 +175,12 @@ class QuorumScheduleTest {
     var _ = cluster.split(sides);
     var deciding = cluster.nodes.stream().filter(node -> hasMajority(node, sides)).toList();
     simulation.runFor(Duration.ofSeconds(4));
+    simulation.runUntil(
+        "in agreement about the voters",
+        RECOVERY_MAX,
+        () ->
+            shape.isAdding
+                || cluster.nodes.stream().allMatch(it -> it.status.disagreeing().isEmpty()));
     for (var name : deciding.isEmpty() ? List.<ProcessName>of() : NAMES) {
       takeOver(cluster, deciding, name);
     }

@@ -37,6 +37,9 @@ final class QuorumSim {
   /** While above zero, each node has a name store of its own. */
   int storeSplits;
 
+  /** Whether the name store sometimes takes seconds. */
+  boolean isStoreSlow;
+
   private final Route[][] routes;
   private final Map<Integer, Map<ProcessName, StoredName>> stores = new HashMap<>();
 
@@ -149,7 +152,9 @@ final class QuorumSim {
     var applied = operation.apply(Optional.ofNullable(records.get(operation.name())));
     applied.next().ifPresent(next -> records.put(operation.name(), next));
     var reply = random.nextInt(50) == 0 ? new StoreAnswer.Indeterminate("lost") : applied.answer();
-    after(random.nextInt(1, random.nextInt(20) == 0 ? 2_000 : 8), () -> done.accept(reply));
+    after(
+        random.nextInt(1, isStoreSlow && random.nextInt(20) == 0 ? 2_000 : 8),
+        () -> done.accept(reply));
   }
 
   void loseRecords() {

@@ -140,7 +140,7 @@ final class SimQuorumNode {
     alive.put(candidate.pid, candidate);
     requests.put(serial, candidate);
     cluster.owners.started(candidate);
-    String fence = candidate.fence();
+    String fence = candidate.fence;
     Map<String, String> metadata = fence.isEmpty() ? Map.of() : Map.of(Claim.FENCE, fence);
     long time = cluster.simulation.now().toMillis() << 16;
     long deadline = namesThread.nowNanos() + REGISTER_NANOS;

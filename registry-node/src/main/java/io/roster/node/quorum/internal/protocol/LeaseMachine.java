@@ -22,7 +22,10 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   private static final long RENEW_NANOS = LeaseTiming.RENEW.toNanos();
   private static final long HOLD_NANOS = LeaseTiming.HOLD.toNanos();
   private static final long GRACE_NANOS = LeaseTiming.GRACE.toNanos();
-  private static final long HELLO_NANOS = LeaseTiming.EXPIRY.toNanos();
+  private static final long HELLO_NANOS = 2_000_000_000L;
+
+  /** A linked node that sends no Hello for this long has no quorum option. */
+  private static final long HELLO_TIMEOUT_NANOS = 5_000_000_000L;
 
   private final NodeId self;
   private final Set<NodeName> voters;
@@ -41,6 +44,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   private long untilNanos = NEVER;
 
   private long renewNanos;
+  private long helloNanos;
   private SortedSet<NodeName> disagreeing = ImmutableSortedSet.of();
   private LeaseStatus published = LeaseStatus.alone(false);
 
@@ -57,6 +61,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     voter = new Voter(nowNanos);
     grants = new Grants(self, voters);
     renewNanos = nowNanos;
+    helloNanos = nowNanos;
   }
 
   @Override
@@ -65,7 +70,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     switch (input) {
       case LeaseInput.Start() -> {}
       case LeaseInput.LinkUp(var peer) -> {
-        disagreesFromNanos.putIfAbsent(peer, nowNanos + HELLO_NANOS);
+        disagreesFromNanos.putIfAbsent(peer, nowNanos + HELLO_TIMEOUT_NANOS);
         effects.add(new LeaseEffect.Send(peer, new QuorumMessage.Hello(voters)));
       }
       case LeaseInput.LinkDown(var peer) -> disagreesFromNanos.remove(peer);
@@ -79,6 +84,10 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   @Override
   public List<LeaseEffect> tick(long nowNanos) {
     expire(nowNanos);
+    if (nowNanos >= helloNanos) {
+      helloNanos = nowNanos + HELLO_NANOS;
+      sendToAll(new QuorumMessage.Hello(voters));
+    }
     if (nowNanos >= renewNanos) {
       renewNanos = nowNanos + RENEW_NANOS;
       findDisagreeing(nowNanos);
@@ -114,6 +123,10 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     } else {
       effects.add(new LeaseEffect.Send(to, message));
     }
+  }
+
+  private void sendToAll(QuorumMessage message) {
+    disagreesFromNanos.keySet().forEach(peer -> effects.add(new LeaseEffect.Send(peer, message)));
   }
 
   private void receive(NodeId from, QuorumMessage message, long nowNanos) {
@@ -190,8 +203,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   }
 
   private void announceLeave() {
-    var leave = new QuorumMessage.Leave();
-    disagreesFromNanos.keySet().forEach(peer -> effects.add(new LeaseEffect.Send(peer, leave)));
+    sendToAll(new QuorumMessage.Leave());
     voter.forget(self);
     effects.add(new LeaseEffect.Left());
   }

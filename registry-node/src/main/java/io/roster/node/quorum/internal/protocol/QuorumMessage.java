@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** A message between two nodes that have the quorum enabled. Any of them may be lost. */
 public sealed interface QuorumMessage {
-  /** The first message on a link. */
+  /** The first message on a link. It is repeated, in case it was lost. */
   record Hello(Set<NodeName> voters) implements QuorumMessage {}
 
   /**
