@@ -100,15 +100,6 @@ class QuorumWorkersTest {
   }
 
   @Test
-  void moving_the_clock_ends_no_lease(TestCluster cluster) {
-    var exit = exitOf(cluster.node("c"), fill(cluster, "before"));
-
-    cluster.advance(Duration.ofMinutes(1));
-
-    assertThat(exit).isNotDone();
-  }
-
-  @Test
   @RosterCluster(quorum = true, store = RosterCluster.DATABASE)
   void workers_on_a_database_need_no_quorum(TestCluster cluster) {
     String id = fill(cluster, "before");

@@ -285,7 +285,10 @@ final class ShardHost implements ShardNode.Host {
     Standing now = node.side.standing();
     if (now == Standing.OUTSIDE && runtime.now() - sentAwayNanos >= SEND_AWAY_NANOS) {
       sentAwayNanos = runtime.now();
-      whileOutside.accept(node.side.nodes());
+      Set<NodeId> others = voters.isPresent() ? lostMembers() : node.side.nodes();
+      if (voters.isEmpty() || !others.isEmpty()) {
+        whileOutside.accept(others);
+      }
     }
     if (isWorking != (now == Standing.WORKING)) {
       isWorking = !isWorking;
@@ -295,6 +298,14 @@ final class ShardHost implements ShardNode.Host {
           isWorking ? "workers" : "no workers",
           new TreeSet<>(node.side.nodes()));
     }
+  }
+
+  /** If any side has the quorum, it is among these. */
+  private Set<NodeId> lostMembers() {
+    return membership.members().stream()
+        .filter(member -> member.state() == MemberState.DEAD)
+        .map(Member::id)
+        .collect(Collectors.toSet());
   }
 
   /** {@code listener} gets the working side again and again, while this node is cut off from it. */
