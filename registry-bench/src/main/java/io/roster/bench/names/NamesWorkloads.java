@@ -135,7 +135,12 @@ final class NamesWorkloads implements AutoCloseable {
 
   private Group heal() {
     String title = "heal of %,d conflicts: one owner each".formatted(plan.tenth());
-    return new Group("heal", List.of(atMost(6, title, Unit.SECONDS, _ -> Heal.seconds(plan))));
+    var times = new Once<>(() -> Heal.twice(plan));
+    return new Group(
+        "heal",
+        List.of(
+            Workload.of(title + ", in cold JVMs", Unit.SECONDS, _ -> times.get().first()),
+            atMost(6, title, Unit.SECONDS, _ -> times.get().second())));
   }
 
   private static Workload atMost(

@@ -38,7 +38,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private final StoreSync store;
   private final Registrations registrations;
   private final Disputes disputes;
-  private final Sweep sweep;
+  private final ClaimSweep sweep;
   private final DeltaPace pace;
 
   /** Filters for claims that the store may have lost, to write back at {@link #repairNanos}. */
@@ -53,7 +53,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     state = new TableState(self, resolver);
     state.nowNanos = nowNanos;
     store = new StoreSync(state);
-    sweep = new Sweep(state, store);
+    sweep = new ClaimSweep(state, store);
     pace = new DeltaPace(nowNanos);
     registrations = new Registrations(state, store);
     disputes = new Disputes(state, store);

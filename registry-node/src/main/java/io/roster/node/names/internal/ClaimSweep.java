@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * Removes the claims of nodes that are gone, a few at a time, so that registrations need not wait.
  * The index and lookups ignore those claims from the start.
  */
-final class Sweep {
+final class ClaimSweep {
 
   private static final int STEP_ROWS = 5_000;
 
@@ -20,7 +20,7 @@ final class Sweep {
   private Iterator<ClaimRow> rows = Collections.emptyIterator();
   private Predicate<ProcessName> share = _ -> false;
 
-  Sweep(TableState state, StoreSync store) {
+  ClaimSweep(TableState state, StoreSync store) {
     this.state = state;
     this.store = store;
   }
