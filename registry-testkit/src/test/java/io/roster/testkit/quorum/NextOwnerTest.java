@@ -19,13 +19,21 @@ class NextOwnerTest {
   private static final ProcessName NAME = new ProcessName("n");
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  private final Simulation simulation = new Simulation(1);
-  private final QuorumSim cluster = new QuorumSim(simulation, 3, _ -> 3);
-  private final SimQuorumNode a = cluster.nodes.getFirst();
-  private final SimQuorumNode c = cluster.nodes.getLast();
+  private Simulation simulation;
+  private QuorumSim cluster;
+  private SimQuorumNode a;
+  private SimQuorumNode c;
 
   @BeforeEach
-  void waitForTheLeases() {
+  void start() {
+    start(1);
+  }
+
+  private void start(long seed) {
+    simulation = new Simulation(seed);
+    cluster = new QuorumSim(simulation, 3, _ -> 3);
+    a = cluster.nodes.getFirst();
+    c = cluster.nodes.getLast();
     simulation.runFor(Duration.ofSeconds(6));
   }
 
@@ -35,12 +43,12 @@ class NextOwnerTest {
     simulation.runUntil("registered on c", LIMIT, owner::isOwner);
 
     c.leave();
-    simulation.runFor(Duration.ofMillis(600));
+    simulation.runFor(Duration.ofSeconds(1));
     cluster.crash(2);
     var heir = a.register(NAME, new Mode.Unique());
 
     assertThat(simulation.runUntil("registered on a", LIMIT, heir::isOwner))
-        .isLessThan(Duration.ofSeconds(3));
+        .isLessThan(Duration.ofSeconds(1));
   }
 
   @Test
@@ -59,15 +67,16 @@ class NextOwnerTest {
     assertThat(expiry).isBetween(Duration.ofMillis(5_000), Duration.ofMillis(6_200));
   }
 
-  static IntStream millis() {
-    return IntStream.range(1, 20);
+  static IntStream seeds() {
+    return IntStream.range(0, 60);
   }
 
-  @ParameterizedTest(name = "after {0} ms")
-  @MethodSource("millis")
-  void a_names_thread_that_stalls_during_a_registration_reports_no_late_success(int millis) {
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void a_names_thread_that_stalls_during_a_registration_reports_no_late_success(int seed) {
+    start(seed);
     var stalled = c.register(NAME, new Mode.Unique());
-    simulation.runFor(Duration.ofMillis(millis));
+    simulation.runFor(Duration.ofMillis(5 + seed % 10));
     boolean wasRegistered = stalled.isOwner();
     Runnable resume = c.stallNames();
     var _ = cluster.split(List.of(0, 0, 1));
