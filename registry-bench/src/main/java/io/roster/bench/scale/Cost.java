@@ -46,7 +46,7 @@ enum Cost {
     return switch (this) {
       case IDLE_GOSSIP -> 1_450 * probing;
       case IDLE_LINKS -> 70 * (n - 1);
-      case IDLE_HAZELCAST -> 100 * (n - 1) + 145 * commands;
+      case IDLE_HAZELCAST -> 170 * (n - 1) + 142 * commands;
       case IDLE_DATABASE -> 10 * n * n * NODE_ID_BYTES + 3_000;
       case IDLE_PACKETS -> 20 * probing + 5 * (n - 1) + (hasDatabase ? 12 : 2 * commands);
       case IDLE_CPU -> 60;
