@@ -56,10 +56,8 @@ public final class HazelcastArbiter implements AutoCloseable {
   private static final long FOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LOOKING_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
-  /** How long a join and a merge may wait for the names. Both are well below their timeouts. */
+  /** How long a join may wait for the names. It is well below Hazelcast's timeout. */
   private static final Duration JOIN_YIELD = Duration.ofSeconds(20);
-
-  private static final Duration MERGE_YIELD = Duration.ofSeconds(10);
 
   private final HazelcastOptions options;
   private final InetSocketAddress listen;
@@ -578,7 +576,9 @@ public final class HazelcastArbiter implements AutoCloseable {
       repair = repair.ended(ticker.nowNanos());
     } else if (!views.missing().isEmpty()) {
       internals.connect(readyAddresses());
-      if (!names.shouldYield() || disagreement().compareTo(MERGE_YIELD) > 0) {
+      // A third of the time until a rebuild is for the names, and the rest for the merge.
+      if (!names.shouldYield()
+          || disagreement().compareTo(options.rebuildAfter().dividedBy(3)) > 0) {
         startMergeSearch(internals);
       }
     }

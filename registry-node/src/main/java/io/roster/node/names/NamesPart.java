@@ -251,8 +251,9 @@ final class NamesPart {
       host.send(new NamesInput.MemberUp(node));
     } else if (event instanceof MemberEvent.Down) {
       // Queued before lookups change, so a caller that finds a name free can register it.
-      handleThen(new NamesInput.MemberDown(node), () -> replica.table.unhide(node));
+      host.send(new NamesInput.MemberDown(node));
       replica.table.hide(node);
+      part.execute(() -> replica.table.unhide(node));
       registrations.nodeDown(node);
       removals.nodeDown(node);
     }

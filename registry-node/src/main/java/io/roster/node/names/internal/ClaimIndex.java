@@ -186,6 +186,10 @@ final class ClaimIndex {
         .replaces()
         .ifPresent(id -> replaced.put(id, new Replaced(claim.name(), nowNanos + REPLACED_NANOS)));
     ClaimRow row = table.row(claim.name().value());
+    // Watchers see a release and a registration, whether or not the sweep has come first.
+    if (row != null && hasDeparted() && !removeDeparted(row).isEmpty()) {
+      row = table.row(claim.name().value());
+    }
     if (row == null) {
       set(claim.name(), null, List.of(claim));
       return;

@@ -23,7 +23,7 @@ public final class ClaimTable {
   /** This map stays fast when users' names have colliding hash codes. */
   private final Map<String, ClaimRow> rows = new ConcurrentHashMap<>();
 
-  /** For each pid or node, the calls of hide minus those of unhide. Usually empty. */
+  /** For each pid or node, the calls of hide that unhide has not matched. Usually empty. */
   private final Map<Object, Integer> hidden = new ConcurrentHashMap<>();
 
   /** The exact size of {@link #hidden}; the map only estimates it. */
@@ -71,7 +71,8 @@ public final class ClaimTable {
     boolean locks = prefix.startsWith(Claim.LOCK_PREFIX);
     return rows.values().stream()
         .filter(row -> row.name().startsWith(prefix) && (locks || !isLock(row)))
-        .filter(row -> row.owner() != null && !isHidden(row));
+        .flatMap(row -> Stream.ofNullable(visibleRow(row.name())))
+        .filter(row -> row.owner() != null);
   }
 
   private boolean isHidden(ClaimRow row) {
@@ -83,12 +84,12 @@ public final class ClaimTable {
         && (hidden.getOrDefault(owner, 0) > 0 || hidden.getOrDefault(owner.node(), 0) > 0);
   }
 
-  /** Hides the names of a process until a matching {@code unhide}, which may come first. */
+  /** Hides the names of a process until a matching {@code unhide}. */
   public void hide(Pid process) {
     addHidden(process, 1);
   }
 
-  /** Hides the names of a node until a matching {@code unhide}, which may come first. */
+  /** Hides the names of a node until a matching {@code unhide}. */
   public void hide(NodeId node) {
     addHidden(node, 1);
   }

@@ -34,7 +34,7 @@ final class Disputes {
   /** More open contests would wait longer than it takes to repeat them. */
   private static final int CONTESTED_MAX = 2_000;
 
-  /** Much longer than a large heal or the reply of a slow node takes. */
+  /** Much longer than the reply of a slow node takes. */
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
   private final TableState state;
@@ -54,7 +54,10 @@ final class Disputes {
 
   private final SequencedMap<RegistrationId, Claim> losses = new LinkedHashMap<>();
 
+  private long progressNanos;
+
   Disputes(TableState state, StoreSync store) {
+    progressNanos = state.nowNanos - TIMEOUT_NANOS;
     this.state = state;
     this.store = store;
   }
@@ -198,7 +201,16 @@ final class Disputes {
 
   private boolean hasTimedOut(ProcessName name) {
     var since = conflictSinceNanos.get(name);
-    return since != null && state.nowNanos - since >= TIMEOUT_NANOS;
+    return since != null
+        && state.nowNanos - since >= TIMEOUT_NANOS
+        && state.nowNanos - progressNanos >= TIMEOUT_NANOS;
+  }
+
+  /** A conflict that only waits for its turn in a large heal must not time out. */
+  private void noteProgress(ProcessName name) {
+    if (state.isBusy() && !hasTimedOut(name)) {
+      progressNanos = state.nowNanos;
+    }
   }
 
   private boolean isReachable(Claim claim) {
@@ -216,6 +228,7 @@ final class Disputes {
   }
 
   private Claim win(Claim mine, Claim theirs) {
+    noteProgress(mine.name());
     var raised = mine.withEpoch(Math.max(mine.epoch(), theirs.epoch() + 1));
     state.hold(raised);
     store.writeBack(raised.name(), Set.of(theirs.id()));
@@ -224,6 +237,7 @@ final class Disputes {
   }
 
   private void lose(Claim lost, Claim winner) {
+    noteProgress(lost.name());
     contested.remove(lost.name());
     losses.put(lost.id(), lost);
     if (losses.size() > LOSSES_MAX) {

@@ -204,7 +204,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
 
   private void release(Claim claim) {
     state.drop(claim);
-    store.release(claim.name(), claim.id());
+    store.release(claim);
   }
 
   private void memberDown(NodeId node, PeerStream stream) {

@@ -144,6 +144,15 @@ final class StoreSync {
     }
   }
 
+  /** Releases a local claim. Its last epoch must reach the store first, or the next could be lower. */
+  void release(Claim claim) {
+    Set<RegistrationId> over = toWrite.remove(claim.name());
+    if (over != null) {
+      write(claim, over);
+    }
+    release(claim.name(), claim.id());
+  }
+
   /** For releases that come in masses and that nobody waits for. */
   void releaseLater(ProcessName name, RegistrationId id) {
     toRelease.putIfAbsent(new Registered(name, id), 0);

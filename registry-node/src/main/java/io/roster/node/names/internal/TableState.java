@@ -14,7 +14,9 @@ import java.util.function.BiPredicate;
 /** The state shared by the components of a {@link NameTable}. */
 final class TableState {
 
-  private static final long BULK_GAP_NANOS = 1_000_000_000L;
+  private static final long BUSY_NANOS = 1_000_000_000L;
+
+  /** So many claims within two seconds make the table busy for one. */
   private static final int BULK_MIN = 4_000;
 
   final NodeId self;
@@ -29,6 +31,8 @@ final class TableState {
   private long registrations;
   private long bulk;
   private long bulkNanos;
+  private boolean wasBusy;
+  private long busyUntilNanos;
 
   /** The time of the current input or tick. */
   long nowNanos;
@@ -65,8 +69,17 @@ final class TableState {
 
   /** Counts the claims of a snapshot, or the conflicts of a message. */
   void countBulk(int claims) {
-    bulk = (nowNanos - bulkNanos < BULK_GAP_NANOS ? bulk : 0) + claims;
-    bulkNanos = nowNanos;
+    if (nowNanos - bulkNanos >= 2 * BUSY_NANOS) {
+      bulk = 0;
+      bulkNanos = nowNanos;
+    }
+    bulk += claims;
+    if (bulk >= BULK_MIN) {
+      bulk = 0;
+      bulkNanos = nowNanos;
+      wasBusy = true;
+      busyUntilNanos = nowNanos + BUSY_NANOS;
+    }
   }
 
   /**
@@ -74,11 +87,11 @@ final class TableState {
    * meanwhile, because lookups do not depend on it.
    */
   boolean isBusy() {
-    return bulk >= BULK_MIN && nowNanos - bulkNanos < BULK_GAP_NANOS;
+    return wasBusy && nowNanos - busyUntilNanos < 0;
   }
 
   long busyUntilNanos() {
-    return bulkNanos + BULK_GAP_NANOS;
+    return busyUntilNanos;
   }
 
   void forgetReplaced() {

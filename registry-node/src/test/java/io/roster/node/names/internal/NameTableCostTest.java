@@ -2,6 +2,7 @@ package io.roster.node.names.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -22,8 +23,9 @@ class NameTableCostTest {
   private static final NodeId SELF = SampleClaims.node("a");
   private static final NodeId PEER = SampleClaims.node("b");
   private static final int MANY = 100_000;
+  private static final long SECOND = 1_000_000_000L;
 
-  private final NameTable table = new NameTable(SELF, Resolver.KEEP_OLDER, 0);
+  private NameTable table = new NameTable(SELF, Resolver.KEEP_OLDER, 0);
 
   private List<NamesEffect> register(int i) {
     return table.handle(
@@ -136,6 +138,63 @@ class NameTableCostTest {
 
     assertThat(submitsAt(until - 1)).isZero();
     assertThat(submitsAt(until)).isBetween(1L, 1_000L);
+  }
+
+  @Test
+  void a_trickle_of_conflicts_does_not_keep_the_table_busy() {
+    var rival = peerClaims().getFirst();
+    var contest = new NamesMessage.Contest(List.of(new NamesMessage.Dispute(rival, rival.id())));
+
+    for (long nanos = 0; nanos <= 2 * SECOND; nanos += SECOND / 2) {
+      table.handle(new NamesInput.Received(PEER, contest), nanos);
+    }
+
+    assertThat(table.busyUntilNanos()).isEmpty();
+  }
+
+  @Test
+  void the_epoch_of_a_conflict_reaches_the_store_before_the_release() {
+    grant(register(MANY));
+    var mine = table.claims(peerClaim(MANY).name()).getFirst();
+    var theirs = Claim.first(mine.name(), 2, new Pid(PEER, 1), new RegistrationId(PEER, 0), Map.of());
+    peerClaims();
+    var dispute = new NamesMessage.Dispute(theirs.withEpoch(5), mine.id());
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Contest(List.of(dispute))), 0);
+
+    Optional<StoredName> stored = Optional.of(new StoredName.Held(mine));
+    for (var effect : table.handle(new NamesInput.Exited(mine.owner()), 0)) {
+      if (effect instanceof NamesEffect.Submit(_, var operation)) {
+        stored = operation.apply(stored).next();
+      }
+    }
+
+    assertThat(stored).contains(new StoredName.Freed(mine.name(), 7, mine.id()));
+  }
+
+  @Test
+  void conflicts_that_wait_for_their_turn_are_still_decided_by_the_resolver() {
+    table = new NameTable(SELF, Resolver.KEEP_NEWER, 0);
+    var rivals = new ArrayList<Claim>();
+    for (int i = 1; i <= 13 * 4_000; i++) {
+      grant(register(i));
+      var rival = peerClaim(i);
+      rivals.add(Claim.first(rival.name(), 0, rival.owner(), rival.id(), Map.of()));
+    }
+    table.handle(new NamesInput.MemberUp(PEER), 0);
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, rivals)), 0);
+
+    long nanos = 0;
+    for (var batch : Lists.partition(rivals, 4_000)) {
+      nanos += SECOND;
+      var disputes =
+          batch.stream()
+              .map(it -> new NamesMessage.Dispute(it, new RegistrationId(SELF, it.id().number())))
+              .toList();
+      var contest = new NamesMessage.Contest(disputes);
+      assertThat(table.handle(new NamesInput.Received(PEER, contest), nanos))
+          .filteredOn(NamesEffect.Resolved.class::isInstance)
+          .hasSameSizeAs(batch);
+    }
   }
 
   private long submitsAt(long nanos) {
