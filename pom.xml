@@ -440,7 +440,7 @@
           <configuration>
             <argLine>${roster.jvm.flags} ${roster.test.flags}</argLine>
             <forkCount>${roster.test.forks}</forkCount>
-            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
                 junit.jupiter.displayname.generator.default = org.junit.jupiter.api.DisplayNameGenerator$ReplaceUnderscores

@@ -30,7 +30,7 @@ final class ClusterLoop implements Executor, AutoCloseable {
   final MovableTimers testTime = new MovableTimers(() -> 0);
 
   /** For Roster's retries and delays. It also follows real time, so that no call waits forever. */
-  final MovableTimers protocolTime = new MovableTimers(Ticker.SYSTEM);
+  final MovableTimers protocolTime;
 
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
@@ -40,8 +40,15 @@ final class ClusterLoop implements Executor, AutoCloseable {
   private final AtomicLong submitted = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
 
-  ClusterLoop() {
-    var _ = thread.scheduleWithFixedDelay(protocolTime::fireDue, 5, 5, TimeUnit.MILLISECONDS);
+  ClusterLoop(boolean skipsPauses) {
+    var pauseless = new PauselessTicker(Ticker.SYSTEM);
+    protocolTime = new MovableTimers(skipsPauses ? pauseless : Ticker.SYSTEM);
+    Runnable tick =
+        () -> {
+          pauseless.beat();
+          protocolTime.fireDue();
+        };
+    var _ = thread.scheduleWithFixedDelay(tick, 5, 5, TimeUnit.MILLISECONDS);
   }
 
   @Override

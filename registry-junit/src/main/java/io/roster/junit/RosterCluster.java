@@ -43,10 +43,7 @@ public @interface RosterCluster {
   /** The number of nodes. They are named a, b, c and so on. */
   int nodes() default 3;
 
-  /**
-   * Whether these nodes are the voters of a quorum, as with {@code NodeOptions.withQuorum}. Leases
-   * also end in real time, so a breakpoint that stops all threads makes the nodes lose the quorum.
-   */
+  /** Whether these nodes are the voters of a quorum, as with {@code NodeOptions.withQuorum}. */
   boolean quorum() default false;
 
   /**

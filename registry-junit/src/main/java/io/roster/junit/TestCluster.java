@@ -76,15 +76,10 @@ public final class TestCluster implements AutoCloseable {
   private final List<RosterModule> modules;
   private final TestStore store;
   private final List<String> voters;
-  private final ClusterLoop loop = new ClusterLoop();
-  private final Topology topology = new Topology(loop);
-
-  /** Starts at a whole millisecond, which is the precision of durable timers. */
-  private final TestClock clock =
-      new TestClock(Instant.ofEpochMilli(System.currentTimeMillis()), loop.testTime);
-
-  private final IdleWait idle =
-      new IdleWait(loop, () -> topology.nodes().stream().map(node -> node.system).toList());
+  private final ClusterLoop loop;
+  private final Topology topology;
+  private final TestClock clock;
+  private final IdleWait idle;
   private final Map<TestNode, RosterNode> handles = new ConcurrentHashMap<>();
   private final Map<TestNode, NodeFleet> fleets = new ConcurrentHashMap<>();
   private final Set<NodeName> usedNames = new HashSet<>();
@@ -95,6 +90,11 @@ public final class TestCluster implements AutoCloseable {
     this.store = store;
     this.voters = voters;
     this.modules = modules;
+    loop = new ClusterLoop(!voters.isEmpty());
+    topology = new Topology(loop);
+    // Starts at a whole millisecond, which is the precision of durable timers.
+    clock = new TestClock(Instant.ofEpochMilli(System.currentTimeMillis()), loop.testTime);
+    idle = new IdleWait(loop, () -> topology.nodes().stream().map(node -> node.system).toList());
   }
 
   /** Starts nodes named a, b, c and so on, each with these modules. */

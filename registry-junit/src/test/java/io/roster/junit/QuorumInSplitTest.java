@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three voters, and a fourth node that does not vote. */
-@Timeout(120)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class QuorumInSplitTest {
   private static final ExitReason LOST = new ExitReason.QuorumLost("default");
 

@@ -173,11 +173,13 @@ final class NamesNode {
     return LoadCluster.secondsSince(started);
   }
 
-  private void registerServer() {
-    var outcome = node.names().register(SERVER + node.id().name(), Harness.idle(node.system()));
-    if (!registrar.check(outcome)) {
-      throw new IllegalStateException("expected a registration, got: " + outcome);
-    }
+  private void registerServer() throws Exception {
+    String name = SERVER + node.id().name();
+    Pid server = Harness.idle(node.system());
+    var _ =
+        Polling.await(
+            "the registration of " + name,
+            () -> registrar.check(node.names().register(name, server)));
   }
 
   /** The words are names that will stay, and the node whose server to call. */

@@ -187,7 +187,8 @@ final class NodeCommand implements RosterCommand {
     long deadline = start + limit.toNanos();
     boolean hasTold = false;
     while (!node.view().readiness().ready()) {
-      if (!node.quorum().isHeld()) {
+      boolean lacksQuorum = !node.quorum().isHeld();
+      if (lacksQuorum) {
         long now = System.nanoTime();
         deadline = waitsForQuorum ? now + limit.toNanos() : deadline;
         if (!hasTold && now - start >= QUIET_WAIT.toNanos()) {
@@ -198,7 +199,8 @@ final class NodeCommand implements RosterCommand {
       if (stopRequested.await(20, TimeUnit.MILLISECONDS)) {
         return true;
       }
-      if (limit.isPositive() && System.nanoTime() - deadline > 0) {
+      boolean hasLimit = limit.isPositive() && !(waitsForQuorum && lacksQuorum);
+      if (hasLimit && System.nanoTime() - deadline > 0) {
         return false;
       }
     }

@@ -11,7 +11,6 @@ import static io.roster.testkit.operations.OperatedNodes.sqlite;
 import static io.roster.testkit.operations.OperatedNodes.use;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.Pid;
 import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.config.HostPort;
@@ -25,6 +24,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class QuorumOperationsIT {
 
   record Hang() {}
 
-  record Stuck(CompletableFuture<Boolean> entered) implements Worker<Integer, Hang> {
+  record Stuck(Semaphore entered) implements Worker<Integer, Hang> {
     @Override
     public Integer initialState() {
       return 0;
@@ -48,7 +49,7 @@ class QuorumOperationsIT {
 
     @Override
     public Next<Integer> handle(Hang message, Integer state) throws InterruptedException {
-      entered.complete(true);
+      entered.release();
       new CountDownLatch(1).await();
       return Next.proceed(state);
     }
@@ -86,17 +87,25 @@ class QuorumOperationsIT {
 
   @Test
   void a_handler_that_does_not_return_ends_with_the_quorum() throws Exception {
-    var entered = new CompletableFuture<Boolean>();
+    var entered = new Semaphore(0);
     var type = WorkerType.perId("stuck", Stuck.class, _ -> new Stuck(entered));
     var a = nodes.launch(A, type);
     var seed = HostPort.of(a.gossipAddress());
     var b = nodes.launch(NodeOptions.loopback("b", seed).withQuorum("a", "b", "c"));
     eventually().until(() -> a.view().readiness().ready());
-    a.worker(type, "1").cast(new Hang(), TIMEOUT).orElseThrow();
-    var _ = entered.get();
     var exit = new CompletableFuture<ExitReason>();
-    Pid pid = a.names().whereis(type.nameOf("1")).orElseThrow();
-    assertThat(a.system().onExit(pid, (_, reason) -> exit.complete(reason))).isTrue();
+    // Repeats, because a pause of the machine also ends the quorum.
+    eventually()
+        .ignoreExceptions()
+        .until(
+            () -> {
+              a.worker(type, "1").cast(new Hang(), TIMEOUT).orElseThrow();
+              return entered.tryAcquire(10, TimeUnit.SECONDS)
+                  && a.system()
+                      .onExit(
+                          a.names().whereis(type.nameOf("1")).orElseThrow(),
+                          (_, reason) -> exit.complete(reason));
+            });
 
     b.crash();
 

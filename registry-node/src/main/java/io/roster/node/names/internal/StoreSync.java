@@ -144,7 +144,9 @@ final class StoreSync {
     }
   }
 
-  /** Releases a local claim. Its last epoch must reach the store first, or the next could be lower. */
+  /**
+   * Releases a local claim. Its last epoch must reach the store first, or the next could be lower.
+   */
   void release(Claim claim) {
     Set<RegistrationId> over = toWrite.remove(claim.name());
     if (over != null) {

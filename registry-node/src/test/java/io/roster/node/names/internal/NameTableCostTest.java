@@ -156,7 +156,8 @@ class NameTableCostTest {
   void the_epoch_of_a_conflict_reaches_the_store_before_the_release() {
     grant(register(MANY));
     var mine = table.claims(peerClaim(MANY).name()).getFirst();
-    var theirs = Claim.first(mine.name(), 2, new Pid(PEER, 1), new RegistrationId(PEER, 0), Map.of());
+    var theirs =
+        Claim.first(mine.name(), 2, new Pid(PEER, 1), new RegistrationId(PEER, 0), Map.of());
     peerClaims();
     var dispute = new NamesMessage.Dispute(theirs.withEpoch(5), mine.id());
     table.handle(new NamesInput.Received(PEER, new NamesMessage.Contest(List.of(dispute))), 0);

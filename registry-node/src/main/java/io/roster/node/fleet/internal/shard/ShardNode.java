@@ -16,6 +16,7 @@ import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -443,6 +444,9 @@ public final class ShardNode {
     if (header == null) {
       return true;
     }
+    if (host.voters().isPresent() && mayStillRun(id)) {
+      return false;
+    }
     boolean isFree = header.owner().filter(it -> !it.equals(self) && side.contains(it)).isEmpty();
     if (isFree && placement.place(header.type(), id).equals(Optional.of(self))) {
       if (awaitsLease(header)) {
@@ -454,6 +458,14 @@ public final class ShardNode {
       errands.add(releases, id, header);
     }
     return true;
+  }
+
+  /** Whether workers that lost the quorum here may not have been killed yet. */
+  private boolean mayStillRun(ShardId id) {
+    long since = host.nowNanos() - 2 * LeaseTiming.GRACE.toNanos();
+    return lingering.entrySet().stream()
+        .filter(lost -> lost.getValue() - since > 0 && lost.getKey().size() > 0)
+        .anyMatch(lost -> lost.getKey().lease().shard().equals(id));
   }
 
   /** Whether the owner of a shard has left the side, and may still run its workers. */
