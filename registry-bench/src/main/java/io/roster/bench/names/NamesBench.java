@@ -24,7 +24,7 @@ public final class NamesBench {
   private static final int NAMES_QUICK = 10_000;
   private static final int NAMES_MIN = 1_000;
   private static final int NAMES_MAX = 10_000_000;
-  private static final int WARM_UP_SECONDS = 90;
+  private static final int WARM_UP_SECONDS = 150;
   private static final int WARM_UP_SECONDS_MAX = 3_600;
   private static final Duration ROUND = Duration.ofSeconds(2);
   private static final Duration ROUND_QUICK = Duration.ofMillis(50);

@@ -46,7 +46,7 @@ final class ClaimIndex {
     void changed(ProcessName name, Optional<Claim> before, Optional<Claim> now, boolean hasRivals);
   }
 
-  final ClaimTable table = new ClaimTable();
+  final ClaimTable table;
 
   /** Nodes that are gone, but still have claims in the table. */
   private final Set<NodeId> departed = new HashSet<>();
@@ -66,7 +66,8 @@ final class ClaimIndex {
 
   private record Replaced(ProcessName name, long untilNanos) {}
 
-  ClaimIndex(Resolver resolver, Listener listener) {
+  ClaimIndex(ClaimTable table, Resolver resolver, Listener listener) {
+    this.table = table;
     this.listener = listener;
     this.resolver = resolver;
   }
@@ -216,7 +217,7 @@ final class ClaimIndex {
   private void set(ProcessName name, @Nullable ClaimRow before, List<Claim> claims) {
     Optional<Claim> winner = winner(claims);
     ClaimRow row = claims.isEmpty() ? null : ClaimRow.of(claims, winner);
-    table.set(name.value(), row);
+    table.set(name.value(), before, row);
     boolean hasRivals = before instanceof ClaimRow.Full || row instanceof ClaimRow.Full;
     listener.changed(name, before == null ? Optional.empty() : before.winner(), winner, hasRivals);
   }

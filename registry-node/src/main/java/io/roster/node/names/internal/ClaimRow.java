@@ -1,7 +1,5 @@
 package io.roster.node.names.internal;
 
-import com.google.common.collect.Interner;
-import com.google.common.collect.Interners;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -41,7 +39,7 @@ sealed interface ClaimRow {
     return isPlain
         ? new Packed(
             first.name().value(),
-            Packed.NODES.intern(owner.node()),
+            owner.node(),
             owner.serial(),
             first.epoch(),
             first.since(),
@@ -49,12 +47,9 @@ sealed interface ClaimRow {
         : new Full(List.copyOf(claims), winner);
   }
 
-  /** The usual row, in one object instead of six: a single claim without optional fields. */
+  /** The usual row: a single claim without optional fields. {@link RowMap} stores it as bytes. */
   record Packed(String name, NodeId node, long serial, long epoch, long since, long number)
       implements ClaimRow {
-
-    /** Each decoded claim has its own copy of the node id. */
-    private static final Interner<NodeId> NODES = Interners.newWeakInterner();
 
     private Claim claim() {
       var id = new RegistrationId(node, number);

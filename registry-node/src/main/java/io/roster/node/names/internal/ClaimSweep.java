@@ -49,6 +49,7 @@ final class ClaimSweep {
     }
     for (int i = 0; i < STEP_ROWS && rows.hasNext(); i++) {
       for (Claim claim : state.index.removeDeparted(rows.next())) {
+        state.countBulk(1); // the store has its own failover to do first
         if (share.test(claim.name())) {
           store.releaseLater(claim.name(), claim.id());
         }

@@ -1,9 +1,9 @@
 package io.roster.node.names.internal;
 
+import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.node.names.claim.Claim;
-import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClaimTable {
 
-  /** This map stays fast when users' names have colliding hash codes. */
-  private final Map<String, ClaimRow> rows = new ConcurrentHashMap<>();
+  private final RowMap rows;
 
   /** For each pid or node, the calls of hide that unhide has not matched. Usually empty. */
   private final Map<Object, Integer> hidden = new ConcurrentHashMap<>();
@@ -32,7 +31,14 @@ public final class ClaimTable {
   /** The rows with a winner, except locks. */
   private volatile int names;
 
+  ClaimTable(long seed) {
+    rows = new RowMap(seed);
+  }
+
   public @Nullable Pid owner(String name) {
+    if (hiddenSize.get() == 0) {
+      return rows.owner(name);
+    }
     ClaimRow row = visibleRow(name);
     return row == null ? null : row.owner();
   }
@@ -69,7 +75,7 @@ public final class ClaimTable {
 
   private Stream<ClaimRow> visible(String prefix) {
     boolean locks = prefix.startsWith(Claim.LOCK_PREFIX);
-    return rows.values().stream()
+    return Streams.stream(rows)
         .filter(row -> row.name().startsWith(prefix) && (locks || !isLock(row)))
         .flatMap(row -> Stream.ofNullable(visibleRow(row.name())))
         .filter(row -> row.owner() != null);
@@ -117,13 +123,22 @@ public final class ClaimTable {
   }
 
   /** A live view. An iteration may go on while rows change, and misses none that stays. */
-  Collection<ClaimRow> rows() {
-    return rows.values();
+  Iterable<ClaimRow> rows() {
+    return rows;
+  }
+
+  /** The rows as they are now. */
+  Iterable<ClaimRow> frozenRows() {
+    return rows.frozen();
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
-  void set(String name, @Nullable ClaimRow row) {
-    ClaimRow before = row == null ? rows.remove(name) : rows.put(name, row);
+  void set(String name, @Nullable ClaimRow before, @Nullable ClaimRow row) {
+    if (row == null) {
+      rows.remove(name);
+    } else {
+      rows.put(row);
+    }
     names += weight(row) - weight(before);
   }
 

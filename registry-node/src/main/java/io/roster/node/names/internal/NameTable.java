@@ -1,5 +1,6 @@
 package io.roster.node.names.internal;
 
+import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -126,7 +127,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
 
   /** The local processes that have a claim. Unlike the other methods, it is thread-safe. */
   public List<Pid> localOwners() {
-    return state.index.table.rows().stream()
+    return Streams.stream(state.index.table.rows())
         .flatMap(row -> row.claimOf(state.self).stream())
         .map(Claim::owner)
         .toList();
@@ -230,7 +231,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
           disputes.reconnected(from);
         }
       }
-      case NamesMessage.Want(long sequence) -> stream.sendSince(sequence);
+      case NamesMessage.Want(long sequence, boolean inColumns) ->
+          stream.sendSince(sequence, inColumns);
       case NamesMessage.Delta delta -> stream.delta(delta);
       case NamesMessage.Snapshot snapshot -> stream.snapshot(snapshot);
       case NamesMessage.Verify(var all) -> {

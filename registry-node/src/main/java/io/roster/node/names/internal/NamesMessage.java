@@ -22,13 +22,22 @@ public sealed interface NamesMessage {
    * Requests the changes after {@code sequence}, or a snapshot if it is negative. During a snapshot
    * it requests the next parts.
    */
-  record Want(long sequence) implements NamesMessage {}
+  record Want(long sequence, boolean takesColumns) implements NamesMessage {
+    public Want(long sequence) {
+      this(sequence, true);
+    }
+  }
 
   /** The changes that follow sequence number {@code after}. */
   record Delta(long after, List<Change> changes) implements NamesMessage {}
 
   /** One part, counted from zero, of all the sender's claims at {@code sequence}. */
-  record Snapshot(long sequence, int part, int parts, List<Claim> claims) implements NamesMessage {}
+  record Snapshot(long sequence, int part, int parts, List<Claim> claims, boolean inColumns)
+      implements NamesMessage {
+    public Snapshot(long sequence, int part, int parts, List<Claim> claims) {
+      this(sequence, part, parts, claims, false);
+    }
+  }
 
   /** Asks whether registrations of the receiver are still valid. */
   record Verify(List<Registered> registrations) implements NamesMessage {}

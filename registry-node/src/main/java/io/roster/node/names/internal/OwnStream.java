@@ -1,6 +1,5 @@
 package io.roster.node.names.internal;
 
-import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -36,6 +35,7 @@ final class OwnStream {
   private final List<Change> unsent = new ArrayList<>();
   private long sequence;
   private long hash;
+  private int count;
 
   /** Each change must be reported here before it is made in {@code table}. */
   OwnStream(NodeId self, ClaimTable table) {
@@ -75,6 +75,7 @@ final class OwnStream {
           more.add(name);
           return more;
         });
+    count++;
     hash += hash(claim);
     append(new Change.Hold(claim));
   }
@@ -112,21 +113,26 @@ final class OwnStream {
   }
 
   /** The current claims. Each part is built when it is read. */
-  Iterator<NamesMessage> snapshot() {
-    List<ClaimRow> own =
-        namesByOwner.isEmpty()
-            ? List.of()
-            : table.rows().stream().filter(row -> row.hasClaimOf(self)).toList();
-    List<List<ClaimRow>> parts = own.isEmpty() ? List.of(own) : Lists.partition(own, BATCH_MAX);
+  Iterator<NamesMessage> snapshot(boolean inColumns) {
+    Iterator<ClaimRow> rows = table.frozenRows().iterator();
     long at = sequence;
-    return IntStream.range(0, parts.size())
+    int claims = count;
+    int parts = Math.max(1, Math.ceilDiv(claims, BATCH_MAX));
+    return IntStream.range(0, parts)
         .<NamesMessage>mapToObj(
-            part -> new NamesMessage.Snapshot(at, part, parts.size(), claimsIn(parts.get(part))))
+            part -> {
+              var batch = nextClaims(rows, Math.min(BATCH_MAX, claims - part * BATCH_MAX));
+              return new NamesMessage.Snapshot(at, part, parts, batch, inColumns);
+            })
         .iterator();
   }
 
-  private List<Claim> claimsIn(List<ClaimRow> rows) {
-    return rows.stream().map(row -> row.claimOf(self).orElseThrow()).toList();
+  private List<Claim> nextClaims(Iterator<ClaimRow> rows, int size) {
+    var claims = new ArrayList<Claim>(size);
+    while (claims.size() < size) {
+      rows.next().claimOf(self).ifPresent(claims::add);
+    }
+    return claims;
   }
 
   private static List<NamesMessage> deltas(long after, List<Change> changes) {
@@ -141,6 +147,7 @@ final class OwnStream {
   private void forget(ProcessName name) {
     var before = claim(name);
     if (before.isPresent()) {
+      count--;
       hash -= hash(before.get());
       namesByOwner.computeIfPresent(
           before.get().owner(),
@@ -173,7 +180,7 @@ final class OwnStream {
   }
 
   /** The SplitMix64 finalizer. */
-  private static long mix(long value) {
+  static long mix(long value) {
     long z = value + 0x9e3779b97f4a7c15L;
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

@@ -1,5 +1,6 @@
 package io.roster.node.names.internal;
 
+import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
@@ -68,13 +69,13 @@ final class PeerStream {
   }
 
   /** Sends the local changes that the peer lacks, or the next window of a snapshot. */
-  void sendSince(long sequence) {
+  void sendSince(long sequence, boolean inColumns) {
     if (!unsentParts.hasNext()) {
       if (state.own.hasChangesSince(sequence)) {
         state.own.since(sequence).forEach(delta -> state.outbox.send(peer, delta));
         return;
       }
-      unsentParts = state.own.snapshot();
+      unsentParts = state.own.snapshot(inColumns);
     }
     for (int i = 0; i < WINDOW && unsentParts.hasNext(); i++) {
       state.outbox.send(peer, unsentParts.next());
@@ -136,7 +137,7 @@ final class PeerStream {
   private void begin(long sequence) {
     var snapshot = new IncomingSnapshot(sequence);
     if (hasClaims()) {
-      state.index.table.rows().stream()
+      Streams.stream(state.index.table.rows())
           .filter(row -> row.hasClaimOf(peer))
           .forEach(row -> snapshot.stale.add(row.name()));
     }

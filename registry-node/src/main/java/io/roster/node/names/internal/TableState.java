@@ -40,7 +40,7 @@ final class TableState {
   TableState(NodeId self, Resolver resolver) {
     this.self = self;
     this.peers = new Peers(self);
-    this.index = new ClaimIndex(resolver, this::rowChanged);
+    this.index = new ClaimIndex(new ClaimTable(self.incarnation()), resolver, this::rowChanged);
     this.own = new OwnStream(self, index.table);
   }
 
@@ -67,7 +67,7 @@ final class TableState {
     outbox.hurry();
   }
 
-  /** Counts the claims of a snapshot, or the conflicts of a message. */
+  /** Counts the claims of a snapshot or a sweep, or the conflicts of a message. */
   void countBulk(int claims) {
     if (nowNanos - bulkNanos >= 2 * BUSY_NANOS) {
       bulk = 0;

@@ -7,6 +7,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.IdentityWire;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
+import io.roster.proto.names.ClaimColumns;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,53 @@ final class ClaimCodec {
         decode(claim.getId()),
         claim.hasReplaces() ? Optional.of(decode(claim.getReplaces())) : Optional.empty(),
         claim.getMetadataCount() == 0 ? Map.of() : claim.getMetadataMap());
+  }
+
+  /** Returns false if the claim has optional fields, or another node than the earlier ones. */
+  static boolean addTo(ClaimColumns.Builder columns, Claim claim) {
+    NodeId node = claim.owner().node();
+    if (claim.replaces().isPresent()
+        || !claim.metadata().isEmpty()
+        || !claim.id().node().equals(node)) {
+      return false;
+    }
+    if (!columns.hasNode()) {
+      columns.setNode(known(node).encoded);
+    } else if (!decode(columns.getNode()).equals(node)) {
+      return false;
+    }
+    columns
+        .addNames(claim.name().value())
+        .addEpochs(claim.epoch())
+        .addSince(claim.since())
+        .addSerials(claim.owner().serial())
+        .addNumbers(claim.id().number());
+    return true;
+  }
+
+  /** Returns a list that the caller may change. */
+  static List<Claim> decode(ClaimColumns columns) {
+    int count = columns.getNamesCount();
+    if (columns.getEpochsCount() != count
+        || columns.getSinceCount() != count
+        || columns.getSerialsCount() != count
+        || columns.getNumbersCount() != count) {
+      throw new IllegalArgumentException("expected columns of equal length");
+    }
+    var claims = new ArrayList<Claim>(count);
+    for (int i = 0; i < count; i++) {
+      NodeId node = decode(columns.getNode());
+      claims.add(
+          new Claim(
+              new ProcessName(columns.getNames(i)),
+              columns.getEpochs(i),
+              columns.getSince(i),
+              new Pid(node, columns.getSerials(i)),
+              new RegistrationId(node, columns.getNumbers(i)),
+              Optional.empty(),
+              Map.of()));
+    }
+    return claims;
   }
 
   static io.roster.proto.names.RegistrationId encode(RegistrationId id) {

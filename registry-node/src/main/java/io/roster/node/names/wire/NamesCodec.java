@@ -26,15 +26,21 @@ public final class NamesCodec {
     switch (message) {
       case NamesMessage.Digest(long sequence, long hash, boolean answer) ->
           frame.getDigestBuilder().setSequence(sequence).setHash(hash).setAnswer(answer);
-      case NamesMessage.Want(long sequence) -> frame.getWantBuilder().setSequence(sequence);
+      case NamesMessage.Want(long sequence, boolean takesColumns) ->
+          frame.getWantBuilder().setSequence(sequence).setTakesColumns(takesColumns);
       case NamesMessage.Delta(long after, var changes) -> {
         var delta = frame.getDeltaBuilder().setAfter(after);
         changes.forEach(change -> delta.addChanges(encode(change)));
       }
-      case NamesMessage.Snapshot(long sequence, int part, int parts, var claims) -> {
+      case NamesMessage.Snapshot(long sequence, int part, int parts, var claims, var inColumns) -> {
         var snapshot =
             frame.getSnapshotBuilder().setSequence(sequence).setPart(part).setParts(parts);
-        claims.forEach(claim -> snapshot.addClaims(ClaimCodec.encode(claim)));
+        var columns = inColumns ? snapshot.getColumnsBuilder() : null;
+        for (Claim claim : claims) {
+          if (columns == null || !ClaimCodec.addTo(columns, claim)) {
+            snapshot.addClaims(ClaimCodec.encode(claim));
+          }
+        }
       }
       case NamesMessage.Verify(var registrations) -> {
         var verify = frame.getVerifyBuilder();
@@ -96,18 +102,22 @@ public final class NamesCodec {
         var digest = frame.getDigest();
         yield new NamesMessage.Digest(digest.getSequence(), digest.getHash(), digest.getAnswer());
       }
-      case WANT -> new NamesMessage.Want(frame.getWant().getSequence());
+      case WANT ->
+          new NamesMessage.Want(frame.getWant().getSequence(), frame.getWant().getTakesColumns());
       case DELTA ->
           new NamesMessage.Delta(
               frame.getDelta().getAfter(),
               frame.getDelta().getChangesList().stream().map(NamesCodec::decode).toList());
       case SNAPSHOT -> {
         var snapshot = frame.getSnapshot();
+        var claims = ClaimCodec.decode(snapshot.getColumns());
+        snapshot.getClaimsList().forEach(claim -> claims.add(ClaimCodec.decode(claim)));
         yield new NamesMessage.Snapshot(
             snapshot.getSequence(),
             snapshot.getPart(),
             snapshot.getParts(),
-            snapshot.getClaimsList().stream().map(ClaimCodec::decode).toList());
+            claims,
+            snapshot.hasColumns());
       }
       case VERIFY ->
           new NamesMessage.Verify(

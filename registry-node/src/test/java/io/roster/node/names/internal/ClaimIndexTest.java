@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 class ClaimIndexTest {
   @Test
   void a_fault_is_logged_once_with_the_rule_that_applies_instead() {
-    var index = new ClaimIndex(_ -> Optional.of(SampleClaims.claim("z", 1, 1)), (_, _, _, _) -> {});
+    var index =
+        new ClaimIndex(
+            new ClaimTable(1), _ -> Optional.of(SampleClaims.claim("z", 1, 1)), (_, _, _, _) -> {});
     index.add(SampleClaims.claim("a", 1, 10), 0);
 
     try (var log = new LogLines(ClaimIndex.class)) {

@@ -37,7 +37,7 @@ class NamesCodecTest {
     return Stream.of(
         new NamesMessage.Digest(7, -1, true),
         new NamesMessage.Want(-1),
-        new NamesMessage.Want(9),
+        new NamesMessage.Want(9, false),
         new NamesMessage.Delta(
             4,
             List.of(
@@ -46,6 +46,17 @@ class NamesCodecTest {
                 new Change.Lost(CLAIM, SUCCESSOR))),
         new NamesMessage.Snapshot(4, 1, 2, List.of(CLAIM, SUCCESSOR)),
         new NamesMessage.Snapshot(0, 0, 1, List.of()),
+        new NamesMessage.Snapshot(0, 0, 1, List.of(), true),
+        new NamesMessage.Snapshot(
+            4,
+            1,
+            2,
+            List.of(
+                SampleClaims.claim("a", 1, 2),
+                SampleClaims.claim("a", 3, 4),
+                SampleClaims.claim("b", 5, 6),
+                SUCCESSOR),
+            true),
         new NamesMessage.Verify(List.of(REGISTERED)),
         new NamesMessage.Verify(List.of()),
         new NamesMessage.Verified(List.of(REGISTERED), List.of(true)),
