@@ -1,0 +1,33 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  ci:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # The script installs Debian's packages, and creates network namespaces and containers.
+    container:
+      image: debian:12
+      options: --privileged
+    steps:
+      - name: Install what the actions need
+        run: apt-get update && apt-get install -y bzip2 ca-certificates git maven
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the compatibility checks build the released commit
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Run all checks
+        run: |
+          git config --global --add safe.directory "$PWD"
+          bash .ci/run
