@@ -55,7 +55,7 @@ final class TestNode {
             .ticker(loop.testTime)
             .timers((delay, action) -> loop.testTime.after(delay, () -> inbox.execute(action)))
             .build();
-    Part.runAllOn(system, inbox);
+    var _ = system.extension(Part.Schedulers.class, () -> _ -> inbox);
     var metadata =
         NodeMetadata.PLAIN
             .withArbiterReady(true)

@@ -15,7 +15,6 @@ import io.roster.core.supervisor.SupervisorRef;
 import io.roster.core.time.Timers;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,26 +55,39 @@ public final class Part implements Scheduler, AutoCloseable {
     }
   }
 
-  /** The scheduler that replaces the threads of a node's parts, if any. */
-  private record Shared(Optional<Scheduler> scheduler) {}
+  /**
+   * Gives each part of a node its thread and its clock. By default each has its own thread. To
+   * choose others, install them as a {@link ProcessSystem#extension} before the first part starts.
+   */
+  @FunctionalInterface
+  public interface Schedulers {
+    Scheduler forPart(String name);
+  }
+
+  private record Shared(Scheduler scheduler) implements Schedulers {
+    @Override
+    public Scheduler forPart(String name) {
+      return scheduler;
+    }
+  }
 
   private Part(ProcessSystem system, String name) {
     this.system = system;
     this.name = "roster." + name;
-    scheduler =
-        system
-            .extension(Shared.class, () -> new Shared(Optional.empty()))
-            .scheduler()
-            .orElseGet(() -> new PartThread(name + "@" + system.node().name()));
+    Schedulers ownThreads = part -> new PartThread(part + "@" + system.node().name());
+    scheduler = system.extension(Schedulers.class, () -> ownThreads).forPart(name);
   }
 
   /**
-   * Makes all parts of a node use the thread and the clock of {@code scheduler}. For tests. Call it
-   * before the first part starts.
+   * Makes all parts of a node use the thread and the clock of {@code scheduler}. Call it before the
+   * first part starts.
+   *
+   * @deprecated install {@link Schedulers}
    */
+  @Deprecated
   public static void runAllOn(ProcessSystem system, Scheduler scheduler) {
-    var shared = new Shared(Optional.of(scheduler));
-    if (!system.extension(Shared.class, () -> shared).equals(shared)) {
+    var shared = new Shared(scheduler);
+    if (!system.extension(Schedulers.class, () -> shared).equals(shared)) {
       throw new IllegalStateException("expected a node without parts, got: " + system.node());
     }
   }

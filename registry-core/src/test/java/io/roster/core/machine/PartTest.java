@@ -1,6 +1,7 @@
 package io.roster.core.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -27,6 +28,19 @@ class PartTest {
 
   private static void fail() {
     throw new IllegalStateException("a bug");
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // programs may still call it
+  void schedulers_can_be_chosen_only_before_the_first_part_starts() throws Exception {
+    try (var other = ProcessSystem.local("other")) {
+      Part.runAllOn(other, part);
+
+      Part.start(other, "guest").execute(() -> events.add(Thread.currentThread().getName()));
+
+      assertThat(events.take()).isEqualTo("test@" + system.node().name());
+    }
+    assertThatIllegalStateException().isThrownBy(() -> Part.runAllOn(system, part));
   }
 
   @Test
