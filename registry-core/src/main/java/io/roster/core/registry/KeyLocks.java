@@ -44,8 +44,4 @@ final class KeyLocks<K> {
       locks.computeIfPresent(key, (_, lock) -> --lock.users == 0 ? null : lock);
     }
   }
-
-  int size() {
-    return locks.size();
-  }
 }

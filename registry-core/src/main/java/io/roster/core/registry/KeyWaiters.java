@@ -61,8 +61,4 @@ final class KeyWaiters<K> {
       }
     }
   }
-
-  int size() {
-    return gates.size();
-  }
 }

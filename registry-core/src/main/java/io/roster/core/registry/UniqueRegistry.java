@@ -300,14 +300,6 @@ public final class UniqueRegistry<K, V> {
     return metadata;
   }
 
-  int waiting() {
-    return waiters.size();
-  }
-
-  int locksInUse() {
-    return locks.size();
-  }
-
   /** A view of this registry that maps each name to a key. */
   public NameRegistry asNames(Function<ProcessName, K> keyOf, V value) {
     return new RegistryNames<>(this, keyOf, value);

@@ -8,7 +8,9 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.stress.Race;
 import io.roster.core.support.LocalNode;
+import io.roster.core.support.PrivateField;
 import io.roster.core.support.Probe;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -28,10 +30,14 @@ class RegistryLocksTest {
     return node.system();
   }
 
+  private int locksInUse() {
+    return PrivateField.read(registry, "locks.locks", Map.class).size();
+  }
+
   /** A killed process releases its lock when its code returns, which may be later. */
   @AfterEach
   void no_lock_is_left() {
-    LocalNode.eventually("no lock is left", () -> registry.locksInUse() == 0);
+    LocalNode.eventually("no lock is left", () -> locksInUse() == 0);
   }
 
   /** A process that holds the lock of {@code k} until released. */
@@ -72,9 +78,9 @@ class RegistryLocksTest {
 
   @Test
   void a_lock_that_nobody_uses_is_gone() {
-    assertThat(registry.locked("k", registry::locksInUse)).isOne();
+    assertThat(registry.locked("k", this::locksInUse)).isOne();
 
-    assertThat(registry.locksInUse()).isZero();
+    assertThat(locksInUse()).isZero();
   }
 
   @Test
@@ -104,7 +110,7 @@ class RegistryLocksTest {
 
     assertThat(registry.locked("other", () -> "inside")).isEqualTo("inside");
 
-    assertThat(registry.locksInUse()).isOne();
+    assertThat(locksInUse()).isOne();
     release.put(true);
   }
 
@@ -121,7 +127,7 @@ class RegistryLocksTest {
                       throw exception;
                     }))
         .isSameAs(exception);
-    assertThat(registry.locksInUse()).isZero();
+    assertThat(locksInUse()).isZero();
     assertThatThrownBy(
             () ->
                 registry.locked(
@@ -133,7 +139,7 @@ class RegistryLocksTest {
                               throw error;
                             })))
         .isSameAs(error);
-    assertThat(registry.locksInUse()).isZero();
+    assertThat(locksInUse()).isZero();
   }
 
   @Test
@@ -207,7 +213,7 @@ class RegistryLocksTest {
         .hasMessage("interrupted while waiting for the lock of k");
 
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(registry.locksInUse()).isOne();
+    assertThat(locksInUse()).isOne();
     release.put(true);
   }
 
@@ -228,7 +234,7 @@ class RegistryLocksTest {
       race.run(() -> release.put(true), () -> system().exit(waiter, ExitReason.killed()));
 
       assertThat(registry.locked("k", () -> "free")).as("%s", race).isEqualTo("free");
-      LocalNode.eventually("no lock is left, " + race, () -> registry.locksInUse() == 0);
+      LocalNode.eventually("no lock is left, " + race, () -> locksInUse() == 0);
       assertThat(entered.all()).as("entered once at most, %s", race).hasSizeLessThan(2);
     }
   }

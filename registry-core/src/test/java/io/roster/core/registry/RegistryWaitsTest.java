@@ -6,8 +6,10 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.support.LocalNode;
+import io.roster.core.support.PrivateField;
 import io.roster.core.support.Probe;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,7 +48,8 @@ class RegistryWaitsTest {
 
     system().exit(waiter, ExitReason.killed());
 
-    LocalNode.eventually("nobody waits", () -> registry.waiting() == 0);
+    LocalNode.eventually(
+        "nobody waits", () -> PrivateField.read(registry, "waiters.gates", Map.class).isEmpty());
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.net.transport.internal.netty.OpenTransport;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,7 +54,7 @@ final class ClientNode implements AutoCloseable {
     var id = new NodeId(new NodeName(name), incarnation);
     system = ProcessSystem.builder(id).reporter(_ -> {}).build();
     links =
-        NettyTransport.start(
+        OpenTransport.start(
             id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OPTIONS);
     RemoteSignals.connect(system, links, types);
     acceptor = ClientAcceptor.start(system, links, types, names);

@@ -10,7 +10,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.server.CallResult;
 import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.ClientPort.ClientSession;
-import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.net.transport.internal.netty.OpenTransport;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
@@ -38,7 +38,7 @@ class OlderEntryNodeIT {
             "log", ClientMessages.Log.class, String.class, (_, _) -> new ClientMessages.Log());
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (var node =
-        NettyTransport.start(new NodeId(new NodeName("a"), 1), loopback, ClientNode.OPTIONS)) {
+        OpenTransport.start(new NodeId(new NodeName("a"), 1), loopback, ClientNode.OPTIONS)) {
       node.onClients(new ReleasedAcceptor());
       try (var client =
           RosterClient.builder(ClientNode.OPTIONS).address(node.localAddress()).open()) {

@@ -1,6 +1,7 @@
 package io.roster.net.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeName;
@@ -216,7 +217,7 @@ class RosterClientIT {
         .contains("foreign");
     assertThat(client.<Integer>call(LOG, ClientMessages.Count::new, TIMEOUT))
         .isEqualTo(new CallResult.Replied<>(0));
-    assertThat(a.acceptor.clients()).isEqualTo(1);
+    assertThat(a.acceptor).extracting("conversations", MAP).hasSize(1);
   }
 
   @Test

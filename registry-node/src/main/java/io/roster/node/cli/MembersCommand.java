@@ -82,11 +82,7 @@ final class MembersCommand implements RosterCommand {
         : Watch.Form.TEXT;
   }
 
-  static String text(NodeView.Members members) {
-    return text(members, members.members());
-  }
-
-  private static String text(NodeView.Members members, List<NodeView.MemberRow> listed) {
+  static String text(NodeView.Members members, List<NodeView.MemberRow> listed) {
     var text = new StringWriter();
     var out = new PrintWriter(text);
     var table =

@@ -138,16 +138,22 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   /**
-   * Returns immediately. The stores are unavailable until the member has joined.
+   * Listens on the address in the options.
    *
-   * @throws IOException if the address cannot be bound
+   * @deprecated pass the address to listen on
    */
+  @Deprecated
   public static HazelcastArbiter start(
       HazelcastOptions options, Membership membership, Ticker ticker) throws IOException {
     return start(options, options.bind(), membership, ticker);
   }
 
-  /** Listens on a wildcard, or on an address to which NAT translates the one in the options. */
+  /**
+   * Returns immediately. The stores are unavailable until the member has joined.
+   *
+   * @param listen the address in the options, a wildcard, or one to which NAT translates it
+   * @throws IOException if the address cannot be bound
+   */
   public static HazelcastArbiter start(
       HazelcastOptions options, InetSocketAddress listen, Membership membership, Ticker ticker)
       throws IOException {
@@ -360,14 +366,6 @@ public final class HazelcastArbiter implements AutoCloseable {
       }
     } finally {
       instance = null;
-    }
-  }
-
-  /** Simulates a fatal error in Hazelcast. */
-  void failMember() {
-    var current = instance;
-    if (current != null) {
-      current.getLifecycleService().terminate();
     }
   }
 

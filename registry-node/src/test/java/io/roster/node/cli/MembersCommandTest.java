@@ -56,7 +56,7 @@ class MembersCommandTest {
             1,
             3);
 
-    assertThat(MembersCommand.text(members).lines().toList())
+    assertThat(text(members).lines().toList())
         .satisfiesExactly(
             line -> assertThat(line).contains("name", "state", "version", "round trip"),
             line -> assertThat(line).containsPattern("a \\*.*alive +2 +- +up +member"),
@@ -81,7 +81,7 @@ class MembersCommandTest {
             0,
             0);
 
-    assertThat(MembersCommand.text(members)).contains("alive, leaving").doesNotContain("left,");
+    assertThat(text(members)).contains("alive, leaving").doesNotContain("left,");
   }
 
   @Test
@@ -89,21 +89,21 @@ class MembersCommandTest {
     var members =
         new Members("a", 7, List.of(member("b", "alive", 5, 1_234, false, false)), true, 0, 0, 0);
 
-    assertThat(MembersCommand.text(members)).containsPattern("1\\.2 ms +up +starting");
+    assertThat(text(members)).containsPattern("1\\.2 ms +up +starting");
   }
 
   @Test
   void a_dead_member_has_no_round_trip() {
     var members = new Members("a", 7, List.of(member("b", "dead", 5, 1_234)), true, 0, 0, 0);
 
-    assertThat(MembersCommand.text(members)).doesNotContain("1.2 ms");
+    assertThat(text(members)).doesNotContain("1.2 ms");
   }
 
   @Test
   void the_summary_shows_health_and_agreement() {
     var members = new Members("a", 7, List.of(member("a", "alive", 0, -1)), true, 0, 0, 0);
 
-    assertThat(MembersCommand.text(members))
+    assertThat(text(members))
         .endsWith("1 of 1 up; a is healthy; gossip and Hazelcast agree" + System.lineSeparator());
   }
 
@@ -119,7 +119,7 @@ class MembersCommandTest {
             0,
             0);
 
-    assertThat(MembersCommand.text(members).lines().toList())
+    assertThat(text(members).lines().toList())
         .satisfiesExactly(
             line -> assertThat(line).startsWith("name"),
             line -> assertThat(line).matches("192.0.2.9:5701 +- +NO NODE +- +- +- +member.*"),
@@ -156,11 +156,15 @@ class MembersCommandTest {
             0,
             0);
 
-    assertThat(MembersCommand.text(members).lines().toList())
+    assertThat(text(members).lines().toList())
         .satisfiesExactly(
             line -> assertThat(line).startsWith("name"),
             line -> assertThat(line).containsPattern("a \\* +7 +alive"),
             line -> assertThat(line).matches("a +5 +unknown to gossip +- +- +- +member +- +-"),
             line -> assertThat(line).startsWith("1 of 2 up;"));
+  }
+
+  private static String text(Members members) {
+    return MembersCommand.text(members, members.members());
   }
 }

@@ -61,14 +61,14 @@ class HazelcastFounderIT {
   }
 
   private HazelcastArbiter start(String name, int port) throws IOException {
+    var options =
+        HazelcastOptions.of(
+            "founder-" + ProcessHandle.current().pid(),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+            Protection.SECRET_ONLY.security());
     var arbiter =
         HazelcastArbiter.start(
-            HazelcastOptions.of(
-                "founder-" + ProcessHandle.current().pid(),
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                Protection.SECRET_ONLY.security()),
-            cluster.start(name, 1).membership(),
-            Ticker.SYSTEM);
+            options, options.bind(), cluster.start(name, 1).membership(), Ticker.SYSTEM);
     arbiters.add(arbiter);
     return arbiter;
   }

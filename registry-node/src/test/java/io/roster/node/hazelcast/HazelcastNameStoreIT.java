@@ -51,8 +51,8 @@ class HazelcastNameStoreIT implements NameStoreContract {
 
   static HazelcastArbiter arbiter(
       InMemoryCluster.Node node, Protection protection, Duration rebuildAfter) throws IOException {
-    return HazelcastArbiter.start(
-        options(protection).withRebuildAfter(rebuildAfter), node.membership(), Ticker.SYSTEM);
+    var options = options(protection).withRebuildAfter(rebuildAfter);
+    return HazelcastArbiter.start(options, options.bind(), node.membership(), Ticker.SYSTEM);
   }
 
   @BeforeAll

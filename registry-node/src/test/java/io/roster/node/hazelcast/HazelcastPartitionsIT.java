@@ -69,7 +69,7 @@ class HazelcastPartitionsIT {
 
   private void crash(Peer peer) {
     peers.remove(peer);
-    peer.arbiter.failMember();
+    MemberFaults.terminate(peer.arbiter);
     peer.arbiter.close();
     cluster.crash(peer.node);
   }

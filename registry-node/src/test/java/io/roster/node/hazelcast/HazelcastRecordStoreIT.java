@@ -260,7 +260,7 @@ class HazelcastRecordStoreIT {
     }
     awaitPartitions(3);
 
-    arbiters.get(2).failMember();
+    MemberFaults.terminate(arbiters.get(2));
 
     for (var record : opened) {
       assertThat(retry(arbiters.get(0), write(record, "a")))
@@ -281,7 +281,7 @@ class HazelcastRecordStoreIT {
         .map()
         .onRepair(affected -> repaired.addAll(names.stream().filter(affected).toList()));
 
-    arbiters.getFirst().failMember();
+    MemberFaults.terminate(arbiters.getFirst());
     arbiters.getFirst().close();
     cluster.crash(nodes.getFirst());
 

@@ -144,7 +144,7 @@ class HazelcastSplitIT {
     var pid = a.spawn();
     a.names().register(name, pid);
 
-    arbiters.forEach(HazelcastArbiter::failMember);
+    arbiters.forEach(MemberFaults::terminate);
 
     await()
         .atMost(TIMEOUT)

@@ -167,7 +167,7 @@ final class SimProcess implements Slot.Body {
 
   void passivate() {
     if (isAlive && !isScheduled && !slot.lease().shard().isDeclared()) {
-      var _ = slot.passivate(mailbox::isEmpty);
+      var _ = slot.passivate(mailbox::isEmpty, false);
     }
   }
 

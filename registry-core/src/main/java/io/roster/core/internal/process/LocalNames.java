@@ -15,11 +15,6 @@ final class LocalNames implements NameRegistry {
   private final ProcessRuntime system;
   private final ConcurrentHashMap<ProcessName, ProcessCell> holders;
 
-  LocalNames(ProcessRuntime system) {
-    this(system, new ConcurrentHashMap<>());
-  }
-
-  /** Lets tests inject a map that provokes a race. */
   LocalNames(ProcessRuntime system, ConcurrentHashMap<ProcessName, ProcessCell> holders) {
     this.system = system;
     this.holders = holders;

@@ -61,7 +61,7 @@ public final class ProcessRuntime implements ProcessSystem {
   final Dispatcher dispatcher;
   final ProcessTable<ProcessCell> processes;
   final ForwardingTable forwards;
-  final LocalNames names = new LocalNames(this);
+  final LocalNames names = new LocalNames(this, new ConcurrentHashMap<>());
   final Aliases aliases = new Aliases();
   final SignalGateway gateway = new SignalGateway(this);
   final RemoteLinks remoteLinks = new RemoteLinks(this);

@@ -43,11 +43,6 @@ public final class SendOrder<K> {
     this.executor = executor;
   }
 
-  /** Whether a message can skip the queue, because no earlier one is unsent or unanswered. */
-  public boolean isEmpty(K recipient) {
-    return !queues.containsKey(recipient);
-  }
-
   /** Adds a message to the end of the queue. The caller must close the ticket. */
   public Ticket add(K recipient) {
     synchronized (lock) {

@@ -94,11 +94,6 @@ public final class ClientAcceptor {
     }
   }
 
-  /** The number of connected clients. */
-  public int clients() {
-    return conversations.size();
-  }
-
   private void announceToAll() {
     conversations.values().forEach(this::announce);
   }

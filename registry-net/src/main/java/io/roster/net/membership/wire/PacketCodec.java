@@ -43,10 +43,6 @@ public final class PacketCodec {
     return builder.build().toByteArray();
   }
 
-  public static Packet decode(byte[] bytes) throws MalformedGossip {
-    return decode(bytes, () -> {});
-  }
-
   /** Skips rumors of unknown types and runs {@code onUnknown} for each. */
   public static Packet decode(byte[] bytes, Runnable onUnknown) throws MalformedGossip {
     try {

@@ -1,6 +1,7 @@
 package io.roster.net.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -75,10 +76,10 @@ class SendOrderTest {
   @Test
   void nothing_remains_of_closed_tickets() {
     send(first, OLD, "1");
-    assertThat(order.isEmpty("worker")).isFalse();
+    assertThat(order).extracting("queues", MAP).containsOnlyKeys("worker");
 
     List.of(first, second).forEach(ticket -> ticket.close());
 
-    assertThat(order.isEmpty("worker")).isTrue();
+    assertThat(order).extracting("queues", MAP).isEmpty();
   }
 }

@@ -10,6 +10,7 @@ import io.roster.core.process.Report;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.net.transport.internal.netty.OpenTransport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
@@ -36,8 +37,8 @@ class NettySignalsIT implements RemoteSignalsContract {
   NettySignalsIT() throws Exception {
     var options = LinkOptions.of("test", Cookie.of("a cookie for tests"));
     var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    hereLinks = NettyTransport.start(hereId, anyPort, options);
-    thereLinks = NettyTransport.start(thereId, anyPort, options);
+    hereLinks = OpenTransport.start(hereId, anyPort, options);
+    thereLinks = OpenTransport.start(thereId, anyPort, options);
   }
 
   @BeforeEach

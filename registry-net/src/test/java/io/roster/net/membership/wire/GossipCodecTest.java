@@ -55,7 +55,7 @@ class GossipCodecTest {
   @ParameterizedTest
   @MethodSource("packets")
   void a_packet_round_trips(Packet packet) throws MalformedGossip {
-    assertThat(PacketCodec.decode(PacketCodec.encode(packet))).isEqualTo(packet);
+    assertThat(decode(PacketCodec.encode(packet))).isEqualTo(packet);
   }
 
   @ParameterizedTest
@@ -90,7 +90,7 @@ class GossipCodecTest {
     var rumor = new Rumor.Accused(ID, Long.MAX_VALUE, MemberState.DEAD, List.of());
     byte[] bytes = PacketCodec.encode(new Packet(ID, new Packet.RumorsOnly(), List.of(rumor)));
 
-    assertThatThrownBy(() -> PacketCodec.decode(bytes))
+    assertThatThrownBy(() -> decode(bytes))
         .isInstanceOf(MalformedGossip.class)
         .hasMessageContaining("expected a version");
   }
@@ -110,7 +110,7 @@ class GossipCodecTest {
     var packet = io.roster.proto.gossip.Packet.parseFrom(bytes).toBuilder();
     packet.getFromBuilder().setIncarnation(Long.MAX_VALUE);
 
-    assertThatThrownBy(() -> PacketCodec.decode(packet.build().toByteArray()))
+    assertThatThrownBy(() -> decode(packet.build().toByteArray()))
         .isInstanceOf(MalformedGossip.class)
         .hasMessageContaining("expected an incarnation");
   }
@@ -125,7 +125,7 @@ class GossipCodecTest {
     byte[] bytes =
         PacketCodec.encode(new Packet(ID, new Packet.RumorsOnly(), List.of(new Rumor.Told(fat))));
 
-    assertThatThrownBy(() -> PacketCodec.decode(bytes))
+    assertThatThrownBy(() -> decode(bytes))
         .isInstanceOf(MalformedGossip.class)
         .hasMessageContaining("at most 512 bytes");
   }
@@ -201,9 +201,9 @@ class GossipCodecTest {
       var compare = stream(new StreamMessage.Compare(member(), new StreamMessage.Digest(7, -9)));
       compare.getCompareBuilder().getSelfBuilder().setStateValue(9);
 
-      assertThatThrownBy(() -> PacketCodec.decode(packet.build().toByteArray()))
+      assertThatThrownBy(() -> decode(packet.build().toByteArray()))
           .isInstanceOf(MalformedGossip.class);
-      assertThatThrownBy(() -> PacketCodec.decode(unsaid.build().toByteArray()))
+      assertThatThrownBy(() -> decode(unsaid.build().toByteArray()))
           .isInstanceOf(MalformedGossip.class);
       assertThatThrownBy(() -> received(compare)).isInstanceOf(MalformedGossip.class);
     }
@@ -242,5 +242,9 @@ class GossipCodecTest {
             .withWeight(Integer.MAX_VALUE)
             .withRoles(new TreeSet<>(Set.of("workers", "ä-ö")))
             .withProtocols(new ProtocolVersions(ProtocolVersions.MAX, ProtocolVersions.MAX)));
+  }
+
+  private static Packet decode(byte[] bytes) throws MalformedGossip {
+    return PacketCodec.decode(bytes, () -> {});
   }
 }

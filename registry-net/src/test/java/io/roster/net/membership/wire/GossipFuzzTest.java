@@ -14,7 +14,7 @@ class GossipFuzzTest {
   void packets() {
     Fuzz.codec(
         GossipCodecTest.packets().map(PacketCodec::encode).toList(),
-        PacketCodec::decode,
+        bytes -> PacketCodec.decode(bytes, () -> {}),
         PacketCodec::encode,
         MalformedGossip.class);
   }

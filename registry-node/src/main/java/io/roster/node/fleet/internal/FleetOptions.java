@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Settings of one node's fleet.
  *
- * @param startTimeout how long {@code Fleet.start} waits. Only tests change it
+ * @param startTimeout how long {@code Fleet.start} waits
  * @param dataDirectory an existing directory for the list of declared workers
  * @param messageBytesMax the size limit of the links
  */

@@ -30,11 +30,6 @@ public final class HeldOutput implements Executor {
 
   private final int sendsMax;
 
-  /** Output that waits for a write. */
-  public HeldOutput() {
-    this(true);
-  }
-
   HeldOutput(boolean waitsForWrite) {
     sendsMax = waitsForWrite ? Integer.MAX_VALUE : BRIEFLY_HELD_MAX;
   }

@@ -58,11 +58,7 @@ public final class MessageCodec {
         .concat(encoded.value());
   }
 
-  public Object decode(ByteString bytes) throws Exception {
-    return decode(bytes, _ -> {});
-  }
-
-  /** Also passes each reply address in the message to {@code restored}. */
+  /** Passes each reply address in the message to {@code restored}. */
   public Object decode(ByteString bytes, Consumer<Alias> restored) throws Exception {
     if (bytes.isEmpty() || bytes.size() < 1 + bytes.byteAt(0) || bytes.byteAt(0) < 1) {
       throw new IllegalArgumentException(
@@ -178,7 +174,7 @@ public final class MessageCodec {
     return decodeState(type, state, _ -> {});
   }
 
-  /** Also passes each reply address in the state to {@code restored}. */
+  /** Passes each reply address in the state to {@code restored}. */
   <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state, Consumer<Alias> restored)
       throws CodecException {
     Traits.Migration<S> reader = readerOf(type, state.version(type));

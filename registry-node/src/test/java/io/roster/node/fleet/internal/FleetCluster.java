@@ -456,7 +456,7 @@ final class FleetCluster implements AutoCloseable {
 
     private Object read(ByteString bytes) {
       try {
-        return codec.decode(bytes);
+        return codec.decode(bytes, _ -> {});
       } catch (Exception e) {
         throw new IllegalStateException("a message cannot be read", e);
       }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class HeldOutputTest {
 
-  private final HeldOutput output = new HeldOutput();
+  private final HeldOutput output = new HeldOutput(true);
   private final List<String> sent = new CopyOnWriteArrayList<>();
 
   @Test

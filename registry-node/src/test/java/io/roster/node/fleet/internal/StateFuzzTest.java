@@ -22,7 +22,7 @@ class StateFuzzTest {
 
       Fuzz.codec(
           samples,
-          bytes -> messages.decode(ByteString.copyFrom(bytes)),
+          bytes -> messages.decode(ByteString.copyFrom(bytes), _ -> {}),
           message -> messages.encode(message).toByteArray(),
           CodecException.class,
           IllegalArgumentException.class);

@@ -87,14 +87,6 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     return new NettyTransport(self, address, options);
   }
 
-  /** Binds and opens. */
-  public static NettyTransport start(NodeId self, InetSocketAddress address, LinkOptions options)
-      throws BindException {
-    var transport = bind(self, address, options);
-    transport.open();
-    return transport;
-  }
-
   public void open() {
     server.config().setAutoRead(true);
     Runnable log = () -> AcceptHandshake.logRefusals(self, refusals);

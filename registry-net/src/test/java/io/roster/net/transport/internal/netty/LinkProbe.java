@@ -71,7 +71,7 @@ final class LinkProbe implements AutoCloseable {
   static LinkProbe start(String name, long incarnation, LinkOptions options) throws BindException {
     var self = new NodeId(new NodeName(name), incarnation);
     return new LinkProbe(
-        NettyTransport.start(
+        OpenTransport.start(
             self, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), options));
   }
 

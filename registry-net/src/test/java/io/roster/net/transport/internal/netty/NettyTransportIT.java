@@ -304,7 +304,7 @@ class NettyTransportIT {
     var a = start("a", 1);
     var b = new NodeId(new NodeName("b"), 1);
 
-    assertThatThrownBy(() -> NettyTransport.start(b, a.transport.localAddress(), LinkProbe.OPTIONS))
+    assertThatThrownBy(() -> OpenTransport.start(b, a.transport.localAddress(), LinkProbe.OPTIONS))
         .isInstanceOf(BindException.class)
         .hasMessageContaining(Integer.toString(a.transport.localAddress().getPort()))
         .hasMessageContaining("in use");

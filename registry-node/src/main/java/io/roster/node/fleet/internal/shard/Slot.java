@@ -520,12 +520,10 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     }
   }
 
-  /** Ends an idle worker. {@code isIdle} runs while no parcel can arrive. */
-  public boolean passivate(BooleanSupplier isIdle) {
-    return passivate(isIdle, false);
-  }
-
-  /** Like {@link #passivate(BooleanSupplier)}. If that is final, the row is deleted. */
+  /**
+   * Ends an idle worker, and deletes its row if that is final. {@code isIdle} runs while no parcel
+   * can arrive.
+   */
   public boolean passivate(BooleanSupplier isIdle, boolean isFinal) {
     synchronized (shard) {
       boolean isWanted = waiting != null && !waiting.isEmpty();
