@@ -20,6 +20,7 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.input.Secrets;
+import io.roster.net.internal.input.UserAddresses;
 import io.roster.net.internal.input.UserValues;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.topic.TopicListeners;
@@ -403,15 +404,10 @@ public final class RosterClient implements Workers, AutoCloseable {
     }
 
     private static HostAndPort parse(String text) {
-      String expected = "expected host:port, such as localhost:7101, got: \"" + text + "\"";
-      HostAndPort parsed;
-      try {
-        parsed = HostAndPort.fromString(text);
-      } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(expected, e);
-      }
-      if (parsed.getHost().isEmpty() || parsed.getPortOrDefault(0) == 0) {
-        throw new IllegalArgumentException(expected);
+      String expected = "host:port, such as localhost:7101";
+      HostAndPort parsed = UserAddresses.parse(text, expected);
+      if (parsed.getPortOrDefault(0) == 0) {
+        throw new IllegalArgumentException("expected " + expected + ", got: \"" + text + "\"");
       }
       return parsed;
     }

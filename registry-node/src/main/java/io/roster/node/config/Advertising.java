@@ -1,9 +1,8 @@
 package io.roster.node.config;
 
-import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.toSet;
 
-import com.google.common.net.HostAndPort;
+import io.roster.net.internal.input.UserAddresses;
 import io.roster.net.membership.internal.discovery.DnsSeeds;
 import io.roster.net.membership.internal.discovery.SeedName;
 import io.roster.node.config.AddressChoice.Candidate;
@@ -38,24 +37,12 @@ final class Advertising {
     if (text.isBlank()) {
       return options.withAddress(options.bind(), bind.isAnyLocalAddress() ? find(options) : bind);
     }
-    var given = parse(text.strip());
+    var given = UserAddresses.parse(text.strip(), "HOST, HOST:PORT or [IPV6]:PORT");
     var advertised = options.withAddress(options.bind(), address(given.getHost()));
     if (bind.isLoopbackAddress() && !advertised.advertise().isLoopbackAddress()) {
       LOG.warn("advertising {}, but listening only on loopback; set --bind", given);
     }
     return given.hasPort() ? advertised.withPublishedPort(given.getPort()) : advertised;
-  }
-
-  private static HostAndPort parse(String text) {
-    var expected = "expected HOST, HOST:PORT or [IPV6]:PORT, got: \"" + text + "\"";
-    HostAndPort parsed;
-    try {
-      parsed = HostAndPort.fromString(text);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(expected, e);
-    }
-    checkArgument(!parsed.getHost().isEmpty(), expected);
-    return parsed;
   }
 
   static InetAddress address(String host) {

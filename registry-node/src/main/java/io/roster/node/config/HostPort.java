@@ -1,6 +1,7 @@
 package io.roster.node.config;
 
 import com.google.common.net.InetAddresses;
+import io.roster.net.internal.input.UserAddresses;
 import io.roster.node.config.internal.IpAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,18 +27,14 @@ public record HostPort(String host, int port) {
     if (trimmed.contains("://")) {
       throw new IllegalArgumentException("expected host:port, not a URL, got: \"" + text + "\"");
     }
-    int colon = trimmed.lastIndexOf(':');
-    if (colon <= 0 || !trimmed.substring(colon + 1).matches("\\d{1,5}")) {
-      throw new IllegalArgumentException("expected host:port, got: \"" + text + "\"");
-    }
-    var host = trimmed.substring(0, colon);
-    if (host.startsWith("[") && host.endsWith("]")) {
-      host = host.substring(1, host.length() - 1);
-    } else if (host.indexOf(':') >= 0) {
+    var parsed = UserAddresses.parse(trimmed, "host:port");
+    if (!parsed.hasPort()) {
+      boolean lacksBrackets = parsed.getHost().contains(":") && !trimmed.startsWith("[");
       throw new IllegalArgumentException(
-          "expected an IPv6 address in brackets, got: \"" + text + "\"");
+          "expected %s, got: \"%s\""
+              .formatted(lacksBrackets ? "an IPv6 address in brackets" : "host:port", text));
     }
-    return new HostPort(host, Integer.parseInt(trimmed.substring(colon + 1)));
+    return new HostPort(parsed.getHost(), parsed.getPort());
   }
 
   /** Writes an IPv6 address in its short form, with a scope only if it needs one. */
