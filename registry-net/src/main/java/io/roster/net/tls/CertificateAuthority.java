@@ -17,6 +17,10 @@ import java.util.List;
 /**
  * A certificate authority for development. It issues the files that {@link Certificates} reads. It
  * runs {@code keytool} and blocks, because the JDK has no public API for signing certificates.
+ *
+ * <p>A library would be a dependency of every client. {@code netty-pkitesting} with Bouncy Castle
+ * adds four jars and 10.8 MB to a client's 18 jars and 11.6 MB. In a new JVM, it creates an
+ * authority and one certificate in 0.55 s of CPU time, and {@code keytool} does so in 0.85 s.
  */
 public final class CertificateAuthority {
 
@@ -111,6 +115,10 @@ public final class CertificateAuthority {
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:TieredStopAtLevel=1",
                 "-J-XX:+UseSerialGC",
+                // The password is public, so stretching it would only take time.
+                "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                "-J-Dkeystore.pkcs12.macIterationCount=1",
                 "-genkeypair",
                 "-keyalg",
                 "EC",
