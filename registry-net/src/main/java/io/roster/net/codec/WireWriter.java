@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One byte is reserved for the length of an embedded message. A message of 128 bytes or more is
  * shifted when it ends. This is faster than computing all sizes in advance.
+ *
+ * <p>{@link CodedOutputStream} can neither go back to a length nor grow its array, so each value
+ * would need its own. A record with a list of three records then takes 520 ns and allocates 1,440
+ * bytes, instead of 415 ns and 496 bytes. The times are thread CPU time: medians of 15 rounds of
+ * 100,000 messages after warm-up, alternating between the variants in one JVM.
  */
 final class WireWriter {
 

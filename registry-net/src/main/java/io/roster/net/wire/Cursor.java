@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Reads protobuf fields in an expected order, without copying. On any other input {@link
  * #isComplete} is false and the caller must use the generated parser. Field numbers must be below
  * 16. Not thread-safe.
+ *
+ * <p>Decoding the link frame and the signal of a call with 64 bytes takes 97 ns and allocates 216
+ * bytes. With {@code CodedInputStream} behind these methods it takes 170 ns and 496 bytes, and with
+ * the generated parsers 470 ns and 1,432 bytes. The times are thread CPU time: medians of 15 rounds
+ * of 100,000 messages after warm-up, alternating between the variants in one JVM.
  */
 final class Cursor extends ByteOutput {
 

@@ -98,23 +98,18 @@ public final class LinkWire {
             + 1
             + CodedOutputStream.computeUInt32SizeNoTag(payloadBytes)
             + payloadBytes;
-    int at = putVarint(header, from, DATA_TAG);
-    at = putVarint(header, at, inner);
-    at = putVarint(header, at, FEATURE_TAG);
-    at = putVarint(header, at, feature);
-    at = putVarint(header, at, PAYLOAD_TAG);
-    return putVarint(header, at, payloadBytes);
-  }
-
-  private static int putVarint(byte[] into, int at, int value) {
-    int rest = value;
-    int next = at;
-    while ((rest & ~0x7f) != 0) {
-      into[next++] = (byte) ((rest & 0x7f) | 0x80);
-      rest >>>= 7;
+    var out = CodedOutputStream.newInstance(header, from, header.length - from);
+    try {
+      out.writeUInt32NoTag(DATA_TAG);
+      out.writeUInt32NoTag(inner);
+      out.writeUInt32NoTag(FEATURE_TAG);
+      out.writeUInt32NoTag(feature);
+      out.writeUInt32NoTag(PAYLOAD_TAG);
+      out.writeUInt32NoTag(payloadBytes);
+    } catch (IOException e) {
+      throw new IllegalStateException("invariant: the caller makes room for the header", e);
     }
-    into[next++] = (byte) rest;
-    return next;
+    return from + out.getTotalBytesWritten();
   }
 
   /** The payload of the result is a view of {@code frame}. */

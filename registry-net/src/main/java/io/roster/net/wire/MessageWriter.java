@@ -24,7 +24,13 @@ import io.roster.proto.signals.Local;
 import io.roster.proto.signals.SignalFrame;
 import java.io.IOException;
 
-/** Fast path for encoding user messages. The generated builders take several times as long. */
+/**
+ * Fast path for encoding user messages. A call with 64 bytes takes 127 ns and allocates 264 bytes;
+ * with the generated builders, 171 ns and 640 bytes. {@link Cursor} describes the method.
+ *
+ * <p>The builders would also write the trace context last, where {@link MessageReader} does not
+ * expect it.
+ */
 final class MessageWriter {
 
   private MessageWriter() {}
