@@ -1,8 +1,8 @@
 package io.roster.testkit.cluster;
 
+import io.roster.testkit.internal.Signals;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,15 +171,9 @@ public final class JvmNode implements NodeHandle {
     return process.waitFor(1, TimeUnit.SECONDS) ? String.valueOf(process.exitValue()) : "unknown";
   }
 
-  private void signal(String signal) throws InterruptedException {
-    try {
-      // The shell's own kill, because a minimal system has no such program.
-      int code = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid()).start().waitFor();
-      if (code != 0) {
-        throw new IllegalStateException("node %s: cannot send SIG%s".formatted(name, signal));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private void signal(String signal) {
+    if (!Signals.send(signal, List.of(process.toHandle()))) {
+      throw new IllegalStateException("node %s: cannot send SIG%s".formatted(name, signal));
     }
   }
 

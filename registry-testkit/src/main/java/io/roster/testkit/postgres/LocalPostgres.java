@@ -3,6 +3,7 @@ package io.roster.testkit.postgres;
 import static java.nio.file.StandardOpenOption.APPEND;
 
 import io.roster.testkit.cluster.ChildProcesses;
+import io.roster.testkit.internal.Signals;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

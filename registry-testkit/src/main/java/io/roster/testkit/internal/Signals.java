@@ -1,4 +1,4 @@
-package io.roster.testkit.postgres;
+package io.roster.testkit.internal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,14 +11,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** Sends the signals that the JDK lacks. */
-final class Signals {
+public final class Signals {
 
   private static final int WAIT_SECONDS = 120;
 
   private Signals() {}
 
   /** Stops a process and its children, and returns them with the parent first. */
-  static List<ProcessHandle> stopWithChildren(ProcessHandle parent) {
+  public static List<ProcessHandle> stopWithChildren(ProcessHandle parent) {
     var all = new ArrayList<>(List.of(parent));
     send("STOP", all);
     // A fork that has begun goes on after the signal, and its child would not be listed yet.
@@ -28,15 +28,17 @@ final class Signals {
     return all;
   }
 
-  /** Skips the processes that have ended. */
-  static void send(String signal, List<ProcessHandle> processes) {
+  /** Skips the processes that have ended. Returns false if none is left, or one did not get it. */
+  public static boolean send(String signal, List<ProcessHandle> processes) {
     String pids =
         processes.stream()
             .filter(ProcessHandle::isAlive)
             .map(it -> " " + it.pid())
             .collect(Collectors.joining());
     try {
-      var _ = new ProcessBuilder("sh", "-c", "kill -" + signal + pids).start().onExit().join();
+      // The shell's own kill, because a minimal system has no such program.
+      Process kill = new ProcessBuilder("sh", "-c", "kill -" + signal + pids).start();
+      return kill.onExit().join().exitValue() == 0;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot send SIG" + signal + ": " + e.getMessage(), e);
     }
