@@ -9,6 +9,7 @@ import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
 import java.net.BindException;

@@ -13,6 +13,7 @@ import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.claim.Claim;

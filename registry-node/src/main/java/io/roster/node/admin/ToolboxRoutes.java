@@ -12,6 +12,7 @@ import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.config.HostPort;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.text.Words;
 import io.roster.node.locks.Locks;
 import java.net.InetSocketAddress;

@@ -14,6 +14,7 @@ import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.mail.StoredOutbox;
 import io.roster.node.fleet.internal.mail.StoredTimer;
+import io.roster.node.internal.json.JsonMessages;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.fuzz.Fuzz;
 import io.roster.net.codec.MessageTypes;
 import io.roster.node.config.HostPort;
+import io.roster.node.internal.json.JsonMessages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.roster.node.internal.clients;
+package io.roster.node.internal;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;

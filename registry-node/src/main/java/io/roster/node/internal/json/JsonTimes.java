@@ -1,4 +1,4 @@
-package io.roster.node.admin;
+package io.roster.node.internal.json;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Map.entry;

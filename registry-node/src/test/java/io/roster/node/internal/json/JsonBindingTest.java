@@ -1,4 +1,4 @@
-package io.roster.node.admin;
+package io.roster.node.internal.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,4 +1,4 @@
-package io.roster.node.admin;
+package io.roster.node.internal.json;
 
 import com.google.common.primitives.Primitives;
 import com.google.gson.Gson;
@@ -18,9 +18,9 @@ import java.util.Optional;
  * Converts between JSON and the registered message types. A record is named by its alias, a variant
  * of a sealed interface by {@code alias.Variant}. Thread-safe.
  */
-record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
+public record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
 
-  List<String> names() {
+  public List<String> names() {
     var names = new ArrayList<String>();
     types.forEach(
         (alias, type) -> {
@@ -40,7 +40,7 @@ record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
    *
    * @throws IllegalArgumentException if the type is unknown or the JSON does not match it
    */
-  Object read(String name, String json, Optional<ReplyTo<Object>> replyTo) {
+  public Object read(String name, String json, Optional<ReplyTo<Object>> replyTo) {
     return bind(name, find(name), json.isBlank() ? "{}" : json, replyTo);
   }
 
@@ -62,7 +62,7 @@ record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
   }
 
   /** Parses the argument of the function {@code name}. */
-  <T> T argument(String name, Class<T> type, String json) {
+  public <T> T argument(String name, Class<T> type, String json) {
     return Primitives.wrap(type).cast(bind(name, type, json, Optional.empty()));
   }
 
@@ -76,12 +76,12 @@ record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
     }
   }
 
-  JsonElement write(Object answer) {
+  public JsonElement write(Object answer) {
     return gson().toJsonTree(answer);
   }
 
   /** Like {@link #write}, but names variants, and shows NaN and infinity as text. */
-  JsonElement writeState(Object state) {
+  public JsonElement writeState(Object state) {
     JsonSerializer<Number> numbers =
         (number, _, _) ->
             Double.isFinite(number.doubleValue())

@@ -1,4 +1,4 @@
-package io.roster.node.internal.gossip;
+package io.roster.node.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

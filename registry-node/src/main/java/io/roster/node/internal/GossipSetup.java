@@ -1,4 +1,4 @@
-package io.roster.node.internal.gossip;
+package io.roster.node.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Part;

@@ -1,4 +1,4 @@
-package io.roster.node.admin;
+package io.roster.node.internal.json;
 
 import com.google.common.base.Ascii;
 import com.google.gson.JsonElement;
