@@ -12,21 +12,21 @@
   <description>Supervised processes with cluster-wide names, on the JVM</description>
 
   <modules>
-    <module>registry-bom</module>
+    <module>integrations/registry-bom</module>
     <module>proto</module>
     <module>registry-core</module>
-    <module>registry-fuzz</module>
+    <module>tools/registry-fuzz</module>
     <module>registry-net</module>
-    <module>registry-client</module>
+    <module>integrations/registry-client</module>
     <module>registry-node</module>
-    <module>registry-sql</module>
-    <module>registry-junit</module>
-    <module>registry-spring-boot-starter</module>
-    <module>registry-testkit</module>
-    <module>registry-demo</module>
-    <module>registry-app</module>
-    <module>registry-bench</module>
-    <module>launcher</module>
+    <module>integrations/registry-sql</module>
+    <module>integrations/registry-junit</module>
+    <module>integrations/registry-spring-boot-starter</module>
+    <module>tools/registry-testkit</module>
+    <module>examples/registry-demo</module>
+    <module>deploy/registry-app</module>
+    <module>tools/registry-bench</module>
+    <module>tools/launcher</module>
     <module>deploy</module>
   </modules>
 
@@ -610,7 +610,7 @@
                 <available property="marked" file="${since}"/>
                 <touch file="${since}" mkdirs="true" verbose="false" if:true="${skipTests}" unless:set="marked"/>
                 <delete unless:true="${skipTests}" if:set="marked">
-                  <fileset dir="." includes="registry-*/target/classes/**/*.class">
+                  <fileset dir="." includes="registry-*/target/classes/**/*.class,*/registry-*/target/classes/**/*.class">
                     <depend targetdir="." granularity="0"><mergemapper to="${since}"/></depend>
                   </fileset>
                 </delete>

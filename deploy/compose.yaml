@@ -8,7 +8,7 @@
 
 x-shop: &shop
   type: bind
-  source: ../example/target/shop.jar
+  source: ../examples/shop/target/shop.jar
   target: /modules/shop.jar
   read_only: true
   # Fails if the example has not been built, instead of creating an empty folder.

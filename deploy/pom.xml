@@ -122,7 +122,7 @@
             <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
           </environmentVariables>
           <systemPropertyVariables>
-            <roster.archive>${project.basedir}/../registry-app/target/roster-${project.version}.tar.gz</roster.archive>
+            <roster.archive>${project.basedir}/registry-app/target/roster-${project.version}.tar.gz</roster.archive>
             <roster.image>${project.build.directory}/image</roster.image>
           </systemPropertyVariables>
         </configuration>

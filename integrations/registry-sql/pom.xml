@@ -8,6 +8,7 @@
     <groupId>io.roster</groupId>
     <artifactId>roster</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>registry-sql</artifactId>

@@ -130,7 +130,7 @@ class OperatorCommandsIT {
     Path home = folder.resolve("archive");
     Files.createDirectories(home.resolve("bin"));
     Files.createDirectories(home.resolve("conf"));
-    Files.copy(root().resolve("registry-app/src/roster"), home.resolve("bin/roster"));
+    Files.copy(root().resolve("deploy/registry-app/src/roster"), home.resolve("bin/roster"));
     // This java skips the options of the script, and runs the six arguments with our classes.
     Files.writeString(
         home.resolve("bin/java"),

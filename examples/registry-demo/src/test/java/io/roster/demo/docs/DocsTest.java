@@ -161,7 +161,7 @@ class DocsTest {
 
   /** The script .ci/examples runs the example projects. */
   private static boolean isExecuted(String file) {
-    return file.contains("src/test/java") || file.startsWith("example");
+    return file.contains("src/test/java") || file.matches("examples/(shop|auctions)/.*");
   }
 
   /** Skips build output and hidden directories, which may change during the test. */

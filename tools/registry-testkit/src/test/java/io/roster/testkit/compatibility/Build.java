@@ -6,13 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A source tree in which Maven has packaged all modules. */
 record Build(String label, Path root) {
 
   /** Maven runs the tests in the folder of their module. */
   static Build current() {
-    return new Build("new", Path.of("..").toAbsolutePath().normalize());
+    return new Build("new", Path.of("../..").toAbsolutePath().normalize());
   }
 
   static Build released() {
@@ -31,23 +32,32 @@ record Build(String label, Path root) {
 
   Path jar(String artifact) throws IOException {
     var version = inBom("<version>(.*?)</version>").getFirst();
-    return root.resolve(artifact, "target", artifact + "-" + version + ".jar");
+    return module(artifact).resolve("target", artifact + "-" + version + ".jar");
   }
 
   /** The class path of {@code ./roster}. */
   List<String> classPath() throws IOException {
     return List.of(
-        Files.readString(root.resolve("launcher/target/classpath")).split(File.pathSeparator));
+        Files.readString(module("launcher").resolve("target/classpath")).split(File.pathSeparator));
   }
 
   /** The argument file with the JVM options of {@code ./roster}. */
   Path jvmArguments() {
-    return root.resolve("launcher/target/jvm.args");
+    return module("launcher").resolve("target/jvm.args");
+  }
+
+  /** The released tree may keep a module in another folder than this one does. */
+  private Path module(String artifact) {
+    return Stream.of("", "integrations", "tools", "examples", "deploy")
+        .map(folder -> root.resolve(folder, artifact))
+        .filter(folder -> Files.exists(folder.resolve("pom.xml")))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("expected the module " + artifact + " in " + root));
   }
 
   private List<String> inBom(String regex) throws IOException {
     return Pattern.compile(regex, Pattern.DOTALL)
-        .matcher(Files.readString(root.resolve("registry-bom/pom.xml")))
+        .matcher(Files.readString(module("registry-bom").resolve("pom.xml")))
         .results()
         .map(found -> found.group(1))
         .toList();
