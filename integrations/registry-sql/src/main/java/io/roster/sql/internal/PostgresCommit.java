@@ -69,7 +69,7 @@ final class PostgresCommit {
     var part = new int[shard.length];
     var typeKey = new long[shard.length];
     var generation = new long[shard.length];
-    var epoch = new long[shard.length];
+    var term = new long[shard.length];
     var owner = new String[shard.length];
     var inserts = new int[shard.length];
     for (int i = 0; i < shard.length; i++) {
@@ -79,7 +79,7 @@ final class PostgresCommit {
       part[i] = header.shard().index();
       typeKey[i] = isSameType ? typeKey[i - 1] : cluster.typeKey(header.type());
       generation[i] = header.generation();
-      epoch[i] = header.epoch();
+      term[i] = header.term();
       owner[i] = Columns.owner(header);
     }
     var lease = new int[writes.size()];
@@ -116,7 +116,7 @@ final class PostgresCommit {
       part,
       typeKey,
       generation,
-      epoch,
+      term,
       owner,
       inserts,
       lease,

@@ -173,7 +173,7 @@ final class SqlDatabase implements Database {
                 it.shard().name(),
                 it.shard().index(),
                 it.generation(),
-                it.epoch(),
+                it.term(),
                 Columns.owner(it));
     backend.call(WRITE, session -> write(session, SqlRequest.RELEASE, leases, it -> it, columns));
   }
@@ -193,7 +193,7 @@ final class SqlDatabase implements Database {
   private List<Object> columns(Header header, Object... more) {
     return ImmutableList.builder()
         .add(header.shard().name(), header.shard().index())
-        .add(header.type(), cluster.typeKey(header.type()), header.generation(), header.epoch())
+        .add(header.type(), cluster.typeKey(header.type()), header.generation(), header.term())
         .add(more)
         .build();
   }

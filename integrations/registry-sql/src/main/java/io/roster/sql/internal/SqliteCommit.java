@@ -123,7 +123,7 @@ final class SqliteCommit {
             header.type(),
             type,
             header.generation(),
-            header.epoch(),
+            header.term(),
             worker.args().orElseThrow().toByteArray());
     return rows > 0;
   }

@@ -113,12 +113,12 @@ final class Parcels implements Router.Host {
 
   @Override
   public boolean offer(Header lease, Parcel parcel) {
-    return offer(lease.shard(), lease.epoch(), parcel);
+    return offer(lease.shard(), lease.term(), parcel);
   }
 
-  private boolean offer(ShardId id, long epoch, Parcel parcel) {
+  private boolean offer(ShardId id, long term, Parcel parcel) {
     Shard shard = host.node.find(id).orElse(null);
-    return shard != null && shard.offer(epoch, parcel);
+    return shard != null && shard.offer(term, parcel);
   }
 
   @Override
@@ -197,8 +197,8 @@ final class Parcels implements Router.Host {
         Signal.Message.withBudget(body, contents.budgetMillis())
             .withMonitor(letter.call() == 0 ? null : new Ref(from, letter.call()))
             .withTrace(contents.traceparent());
-    if (!offer(letter.shard(), letter.epoch(), new Incoming(from, letter, message))) {
-      giveBack(from, letter, letter.epoch(), false);
+    if (!offer(letter.shard(), letter.term(), new Incoming(from, letter, message))) {
+      giveBack(from, letter, letter.term(), false);
     }
   }
 
@@ -208,12 +208,12 @@ final class Parcels implements Router.Host {
         : types.decode(contents.type(), contents.value(), replies);
   }
 
-  private void giveBack(NodeId to, Letter letter, long epoch, boolean wasHandled) {
+  private void giveBack(NodeId to, Letter letter, long term, boolean wasHandled) {
     Contents contents = letter.call() == 0 ? letter.contents() : Contents.NONE;
     var back =
         new Letter(
             letter.shard(),
-            epoch,
+            term,
             letter.worker(),
             letter.kind(),
             letter.type(),
@@ -238,7 +238,7 @@ final class Parcels implements Router.Host {
     } else {
       parcel = reread(to, letter);
     }
-    parcel.ifPresent(it -> host.router.onReturned(letter.shard(), letter.epoch(), it));
+    parcel.ifPresent(it -> host.router.onReturned(letter.shard(), letter.term(), it));
   }
 
   private Optional<Parcel> reread(Address to, Letter cast) {
@@ -350,7 +350,7 @@ final class Parcels implements Router.Host {
       Letter letter;
       try {
         long call = request == null ? 0 : request.alias().id();
-        letter = new Letter(to.shard, lease.epoch(), to.worker, kind, to.type, call, contents());
+        letter = new Letter(to.shard, lease.term(), to.worker, kind, to.type, call, contents());
       } catch (CodecException e) {
         fail(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
         return true;
@@ -426,7 +426,7 @@ final class Parcels implements Router.Host {
 
     @Override
     public void giveBack(Header lease) {
-      host.router.onReturned(to.shard, lease.epoch(), this);
+      host.router.onReturned(to.shard, lease.term(), this);
     }
 
     @Override
@@ -498,7 +498,7 @@ final class Parcels implements Router.Host {
 
     @Override
     public void giveBack(Header lease) {
-      Parcels.this.giveBack(from, letter, lease.epoch(), wasHandled);
+      Parcels.this.giveBack(from, letter, lease.term(), wasHandled);
     }
 
     @Override

@@ -135,7 +135,7 @@ final class ShardLinks {
           host.parcels.onReturned(letter, wasHandled);
       case ShardTraffic.Refusal refusal -> host.parcels.onRefusal(refusal);
       case ShardTraffic.Marker(Header lease, boolean isBack) when isBack ->
-          host.router.onMarker(lease.shard(), lease.epoch());
+          host.router.onMarker(lease.shard(), lease.term());
       case ShardTraffic.Marker marker -> send(from, new ShardTraffic.Marker(marker.lease(), true));
       case ShardTraffic.Names(boolean isFirst, boolean isLast, var updates) -> {
         // Not on the part: a reply may follow, and its receiver may look the name up.

@@ -154,7 +154,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     return system.isAlive(process) || isInheriting || !process.equals(pid());
   }
 
-  /** After a split, its name could otherwise hide that of a process with a lower epoch. */
+  /** After a split, its name could otherwise hide that of a process with a lower term. */
   @Override
   public void onReplaced() {
     host.names.remove(name, pid(), false);
@@ -555,7 +555,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     isPublished = true;
     Pid process = pid();
     host.names.add(
-        new WorkerNames.Update(name, process.serial(), slot.lease().epoch(), startMicros));
+        new WorkerNames.Update(name, process.serial(), slot.lease().term(), startMicros));
     if (!system.isAlive(process)) {
       host.names.remove(name, process, false); // it was killed before it had the name
     }

@@ -92,10 +92,10 @@ final class StoreLanes implements StoreClient {
 
   /** A shard that was lost and opened again may still write under both leases. */
   private static Predicate<Change> oneLeasePerShard() {
-    var epochs = new HashMap<ShardId, Header>();
+    var terms = new HashMap<ShardId, Header>();
     return change -> {
-      Header first = epochs.putIfAbsent(change.lease().shard(), change.lease());
-      return first == null || first.epoch() == change.lease().epoch();
+      Header first = terms.putIfAbsent(change.lease().shard(), change.lease());
+      return first == null || first.term() == change.lease().term();
     };
   }
 

@@ -75,7 +75,7 @@ final class DirectWriter implements AutoCloseable {
         IntStream.range(0, database.shardsPerType())
             .mapToObj(index -> new ShardId(type.alias(), index))
             .map(shard -> stored.getOrDefault(shard, Header.unopened(shard)))
-            .map(old -> new WorkerStore.Opening(old.epoch(), old.openedBy(OWNER, old.epoch() + 1)))
+            .map(old -> new WorkerStore.Opening(old.term(), old.openedBy(OWNER, old.term() + 1)))
             .toList();
     database.open(openings).forEach(header -> leases.put(header.shard(), header));
   }

@@ -94,7 +94,7 @@ final class SimParcel implements Parcel {
     Consumer<SimShardNode> back =
         node -> {
           at = node;
-          node.router.onReturned(lease.shard(), lease.epoch(), this);
+          node.router.onReturned(lease.shard(), lease.term(), this);
         };
     if (at.equals(router)) {
       back.accept(router);

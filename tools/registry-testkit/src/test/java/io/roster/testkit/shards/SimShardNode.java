@@ -218,7 +218,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
 
   @Override
   public boolean offer(Header lease, Parcel parcel) {
-    return node.find(lease.shard()).filter(it -> it.offer(lease.epoch(), parcel)).isPresent();
+    return node.find(lease.shard()).filter(it -> it.offer(lease.term(), parcel)).isPresent();
   }
 
   @Override
@@ -227,7 +227,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
     return send(
         lease.owner().orElseThrow(),
         shard,
-        owner -> owner.send(id, shard, _ -> router.onMarker(shard, lease.epoch())));
+        owner -> owner.send(id, shard, _ -> router.onMarker(shard, lease.term())));
   }
 
   @Override

@@ -110,7 +110,7 @@ final class RandomRequests {
     var openings =
         some(SHARDS).stream()
             .map(this::header)
-            .map(it -> new Opening(it.epoch(), it.openedBy(any(NODES), step)))
+            .map(it -> new Opening(it.term(), it.openedBy(any(NODES), step)))
             .toList();
     same(it -> Set.copyOf(it.open(openings)));
   }

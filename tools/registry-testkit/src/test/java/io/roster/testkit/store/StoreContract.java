@@ -504,7 +504,7 @@ abstract class StoreContract {
   }
 
   static Opening opening(Header over, NodeId node) {
-    return new Opening(over.epoch(), over.openedBy(node, over.epoch() + 1));
+    return new Opening(over.term(), over.openedBy(node, over.term() + 1));
   }
 
   static Change put(Header lease, String name, long base, String state) {

@@ -59,8 +59,8 @@ final class CopyJoin {
     for (ShardId shard : changed) {
       ShardHeader own = ours.headers.get(shard);
       if (own != null) {
-        long epoch = Math.max(own.getEpoch(), theirs.headers.getOrDefault(shard, own).getEpoch());
-        record.accept(Facts.of(own.toBuilder().clearOwner().setEpoch(epoch + 1).build()));
+        long term = Math.max(own.getEpoch(), theirs.headers.getOrDefault(shard, own).getEpoch());
+        record.accept(Facts.of(own.toBuilder().clearOwner().setEpoch(term + 1).build()));
       }
     }
     if (isRepeat) { // the backups may have missed what the first attempt has changed

@@ -62,11 +62,11 @@ final class Facts {
     return MemoryFact.newBuilder().setRepeat(hash).build();
   }
 
-  /** Identifies a write on every copy that has taken it. The epoch is zero if it is unknown. */
-  static long hash(String key, long epoch, long version, ByteString state) {
+  /** Identifies a write on every copy that has taken it. The term is zero if it is unknown. */
+  static long hash(String key, long term, long version, ByteString state) {
     return Hashing.murmur3_128()
         .newHasher()
-        .putLong(epoch)
+        .putLong(term)
         .putLong(version)
         .putInt(key.length())
         .putUnencodedChars(key)

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 
 /**
  * The store in the nodes' memory, as one node uses it. Thread-safe. A shard's header and rows are
- * in one partition, so one command checks the epoch and writes.
+ * in one partition, so one command checks the term and writes.
  */
 public final class MemoryStore implements WorkerStore {
 
@@ -62,7 +62,7 @@ public final class MemoryStore implements WorkerStore {
   public MemoryStore(MemoryPartitions partitions, Supplier<Collection<Header>> known) {
     this.partitions = partitions;
     this.known = known;
-    census = new Census(partitions, () -> known.get().stream().anyMatch(it -> it.epoch() != 0));
+    census = new Census(partitions, () -> known.get().stream().anyMatch(it -> it.term() != 0));
   }
 
   @Override
@@ -155,7 +155,7 @@ public final class MemoryStore implements WorkerStore {
   }
 
   private static Header later(Header stored, Header known) {
-    return known.generation() == stored.generation() && known.epoch() > stored.epoch()
+    return known.generation() == stored.generation() && known.term() > stored.term()
         ? known
         : stored;
   }
@@ -217,7 +217,7 @@ public final class MemoryStore implements WorkerStore {
               case DELETE -> Kind.DELETE;
               case ERASE -> Kind.ERASE;
             });
-    var value = MemoryValue.newBuilder().setKey(key).setEpoch(lease.epoch());
+    var value = MemoryValue.newBuilder().setKey(key).setEpoch(lease.term());
     value.setVersion(change.base());
     if (restores) {
       var base = value.clone();

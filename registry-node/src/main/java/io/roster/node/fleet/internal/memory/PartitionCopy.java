@@ -55,15 +55,10 @@ public final class PartitionCopy {
 
   /** {@code writer} is zero if the row only stands in for one that this copy has missed. */
   record Entry(
-      long version,
-      long epoch,
-      long generation,
-      long writer,
-      long seq,
-      @Nullable ByteString state) {
+      long version, long term, long generation, long writer, long seq, @Nullable ByteString state) {
 
     MemoryValue.Builder toValue(String key) {
-      var value = MemoryValue.newBuilder().setKey(key).setVersion(version).setEpoch(epoch);
+      var value = MemoryValue.newBuilder().setKey(key).setVersion(version).setEpoch(term);
       value.setGeneration(generation).setWriter(writer).setSeq(seq);
       return state == null ? value : value.setState(state);
     }

@@ -35,7 +35,7 @@ public final class Directory {
   /** The generations of stopped workers, whose headers may still be in the store or in a frame. */
   private final SequencedMap<ShardId, Long> buried = new LinkedHashMap<>();
 
-  private long lastEpoch;
+  private long lastTerm;
   private long declarations;
 
   public Optional<Header> find(ShardId shard) {
@@ -51,10 +51,10 @@ public final class Directory {
     return declarations;
   }
 
-  /** An epoch above all known ones. The clock keeps it so after a restore of the store. */
-  long nextEpoch(long nowMicros) {
-    lastEpoch = Math.max(lastEpoch + 1, nowMicros);
-    return lastEpoch;
+  /** A term above all known ones. The clock keeps it so after a restore of the store. */
+  long nextTerm(long nowMicros) {
+    lastTerm = Math.max(lastTerm + 1, nowMicros);
+    return lastTerm;
   }
 
   /** Takes a header that the store has just returned. */
@@ -67,7 +67,7 @@ public final class Directory {
         && (before == null || before.generation() != header.generation())) {
       declarations++;
     }
-    lastEpoch = Math.max(lastEpoch, header.epoch());
+    lastTerm = Math.max(lastTerm, header.term());
     touch(header.shard());
   }
 
@@ -76,8 +76,8 @@ public final class Directory {
     Header known = headers.get(header.shard());
     boolean isNewer =
         known == null
-            || header.epoch() > known.epoch()
-            || (header.epoch() == known.epoch() && header.owner().isEmpty());
+            || header.term() > known.term()
+            || (header.term() == known.term() && header.owner().isEmpty());
     if (isNewer) {
       put(header);
     }

@@ -180,7 +180,7 @@ final class Handovers {
     retries.remove(move.lease.shard());
     enter(move, Stage.FORWARDING, FORWARD_NANOS);
     shard.moveTo(move.workers, taken.serials().stream().map(it -> new Pid(move.peer, it)).toList());
-    node.learn(move.lease.openedBy(move.peer, taken.epoch()));
+    node.learn(move.lease.openedBy(move.peer, taken.term()));
     onChanged(shard);
   }
 
@@ -227,7 +227,7 @@ final class Handovers {
     }
   }
 
-  /** Whether the source has offered the shard, and expects to hear of a later epoch. */
+  /** Whether the source has offered the shard, and expects to hear of a later term. */
   boolean isOffered(ShardId shard) {
     Move move = leaving.get(shard);
     return move != null && (move.stage == Stage.OFFERED || move.stage == Stage.FORWARDING);
@@ -260,13 +260,13 @@ final class Handovers {
     }
     Shard shard = opened.get();
     enter(move, Stage.ARRIVING, FORWARD_NANOS);
-    long epoch = shard.lease().epoch();
+    long term = shard.lease().term();
     Optional<ShardMessage> taken =
         shard
             .receive(move.workers)
             .map(
                 pids ->
-                    new ShardMessage.Taken(move.lease, epoch, Lists.transform(pids, Pid::serial)));
+                    new ShardMessage.Taken(move.lease, term, Lists.transform(pids, Pid::serial)));
     // Told otherwise, the source finds that it has lost the shard, and gives its messages back.
     if (!(host.send(move.peer, taken.orElse(new ShardMessage.Declined(move.lease)))
             instanceof Sent.Queued)

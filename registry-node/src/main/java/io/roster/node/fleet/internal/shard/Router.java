@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends parcels to the owners of their shards, and holds them while a shard has none. Thread-safe.
  *
- * <p>A parcel names the epoch that it is meant for, and an owner that has closed an epoch gives
- * back all later parcels for it. Before the router turns to the next owner, it sends a marker to
- * the last one. The marker returns behind all that was given back, so no parcel overtakes another.
+ * <p>A parcel names the term that it is meant for, and an owner that has closed a term gives back
+ * all later parcels for it. Before the router turns to the next owner, it sends a marker to the
+ * last one. The marker returns behind all that was given back, so no parcel overtakes another.
  */
 public final class Router {
 
@@ -33,7 +33,7 @@ public final class Router {
   /** What a router needs of its node. Thread-safe and non-blocking. */
   public interface Host {
 
-    /** Offers a parcel to a shard of this node. Returns false if that epoch is not open. */
+    /** Offers a parcel to a shard of this node. Returns false if that term is not open. */
     boolean offer(Header lease, Parcel parcel);
 
     /** Sends a marker behind the parcels for {@code lease}. Returns false if there is no link. */
@@ -74,14 +74,14 @@ public final class Router {
     withRoute(lease.shard(), route -> route.turnTo(lease));
   }
 
-  /** The owner of an epoch has not taken a parcel. */
-  public void onReturned(ShardId shard, long epoch, Parcel parcel) {
-    withRoute(shard, route -> route.takeBack(epoch, parcel));
+  /** The owner of a term has not taken a parcel. */
+  public void onReturned(ShardId shard, long term, Parcel parcel) {
+    withRoute(shard, route -> route.takeBack(term, parcel));
   }
 
-  /** The marker for an epoch has returned. */
-  public void onMarker(ShardId shard, long epoch) {
-    endFlush(routes.get(shard), lease -> lease.epoch() == epoch);
+  /** The marker for a term has returned. */
+  public void onMarker(ShardId shard, long term) {
+    endFlush(routes.get(shard), lease -> lease.term() == term);
   }
 
   /** Markers to this node will not return. */
@@ -98,7 +98,7 @@ public final class Router {
   }
 
   /**
-   * Leaves an owner whose epoch the store does not have, as after a split or a restore. Returns
+   * Leaves an owner whose term the store does not have, as after a split or a restore. Returns
    * whether there was one.
    */
   boolean rewind(Header stored) {
@@ -107,16 +107,16 @@ public final class Router {
       return false;
     }
     synchronized (route) {
-      // Two sides of a split can use the same epoch.
+      // Two sides of a split can use the same term.
       Header target = route.target;
       boolean isRival =
           target != null
-              && target.epoch() == stored.epoch()
+              && target.term() == stored.term()
               && stored.owner().isPresent()
               && !target.equals(stored);
-      boolean isAhead = route.epoch > stored.epoch() || isRival;
+      boolean isAhead = route.term > stored.term() || isRival;
       if (isAhead) {
-        route.epoch = 0;
+        route.term = 0;
         route.target = null;
       }
       return isAhead;
@@ -196,7 +196,7 @@ public final class Router {
     /** The lease whose marker is on its way. */
     private @Nullable Header flushing;
 
-    private long epoch;
+    private long term;
     private boolean isRemoved;
 
     Route(ShardId shard) {
@@ -235,18 +235,18 @@ public final class Router {
     }
 
     void turnTo(Header lease) {
-      if (lease.epoch() >= epoch) {
-        if (lease.epoch() > epoch) {
+      if (lease.term() >= term) {
+        if (lease.term() > term) {
           beginFlush();
         }
-        epoch = lease.epoch();
+        term = lease.term();
         target = lease;
         drain();
       }
     }
 
     void takeBack(long closed, Parcel parcel) {
-      if (closed == epoch) {
+      if (closed == term) {
         target = null;
         beginFlush();
       }

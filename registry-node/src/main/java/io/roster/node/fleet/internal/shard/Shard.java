@@ -108,9 +108,9 @@ public final class Shard {
     return Optional.ofNullable(slots.get(worker));
   }
 
-  /** Takes a parcel, unless {@code epoch} is closed. */
-  public synchronized boolean offer(long epoch, Parcel parcel) {
-    if (epoch != lease.epoch() || !takesParcels()) {
+  /** Takes a parcel, unless {@code term} is closed. */
+  public synchronized boolean offer(long term, Parcel parcel) {
+    if (term != lease.term() || !takesParcels()) {
       return false;
     }
     if (!failIfOtherType(parcel, lease.type())) {
@@ -202,7 +202,7 @@ public final class Shard {
   /** Opens or continues, perhaps under a new lease that has followed the last one directly. */
   synchronized void open(Header current) {
     if (phase != Phase.LOST && phase != Phase.ENDING) {
-      if (current.epoch() != lease.epoch()) {
+      if (current.term() != lease.term()) {
         uncertain.clear();
       }
       lease = current;

@@ -46,7 +46,7 @@ public sealed interface ShardMessage extends ShardTraffic {
   record Offer(Header lease, List<ProcessName> workers) implements Handover {}
 
   /** The target has opened the shard, with one process for each worker of the offer. */
-  record Taken(Header lease, long epoch, List<Long> serials) implements Handover {}
+  record Taken(Header lease, long term, List<Long> serials) implements Handover {}
 
   /** The target has not opened the shard. */
   record Declined(Header lease) implements Handover {}

@@ -301,7 +301,7 @@ public final class ShardNode {
     if (errands.size() >= BATCHES_MAX) {
       return Optional.empty();
     }
-    long generation = directory.nextEpoch(host.nowMicros());
+    long generation = directory.nextTerm(host.nowMicros());
     var header = new Header(ShardId.declared(name), type, generation, generation, Optional.empty());
     errands.add(
         declarations,
@@ -321,7 +321,7 @@ public final class ShardNode {
     // Its owner hears of the stop before the store fences it, and so knows the reason.
     Optional<Header> known = directory.find(shard);
     long generation =
-        known.map(Header::generation).orElseGet(() -> directory.nextEpoch(host.nowMicros()));
+        known.map(Header::generation).orElseGet(() -> directory.nextTerm(host.nowMicros()));
     errands.add(removals, shard, new Removal(shard, generation));
     known.ifPresent(this::bury);
   }
@@ -514,9 +514,9 @@ public final class ShardNode {
 
   void open(Header over) {
     var _ = directory.merge(over);
-    Header next = over.openedBy(self, directory.nextEpoch(host.nowMicros()));
+    Header next = over.openedBy(self, directory.nextTerm(host.nowMicros()));
     busy.add(over.shard());
-    errands.add(openings, over.shard(), new WorkerStore.Opening(over.epoch(), next));
+    errands.add(openings, over.shard(), new WorkerStore.Opening(over.term(), next));
   }
 
   private void onOpened(List<WorkerStore.Opening> tried, List<Header> stored) {
@@ -529,7 +529,7 @@ public final class ShardNode {
         onOwned(opening.next());
         continue;
       }
-      if (opening.over() == (header == null ? 0 : header.epoch())) {
+      if (opening.over() == (header == null ? 0 : header.term())) {
         side.onRefused();
       }
       find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
@@ -541,7 +541,7 @@ public final class ShardNode {
   private void onOwned(Header lease) {
     ShardId id = lease.shard();
     boolean isOutdated =
-        directory.find(id).map(it -> it.epoch() > lease.epoch()).orElse(directory.isBuried(lease));
+        directory.find(id).map(it -> it.term() > lease.term()).orElse(directory.isBuried(lease));
     if (isOutdated || !side.contains(self) || !host.mayAcknowledge()) {
       find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());

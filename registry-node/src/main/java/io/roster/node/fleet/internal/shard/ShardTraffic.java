@@ -27,7 +27,7 @@ public sealed interface ShardTraffic
    */
   record Letter(
       ShardId shard,
-      long epoch,
+      long term,
       ProcessName worker,
       Parcel.Kind kind,
       String type,
@@ -42,7 +42,7 @@ public sealed interface ShardTraffic
   }
 
   /**
-   * Its epoch is closed. The router still has the message of a call.
+   * Its term is closed. The router still has the message of a call.
    *
    * @param wasHandled whether a handler has run it, without a trace in the store
    */

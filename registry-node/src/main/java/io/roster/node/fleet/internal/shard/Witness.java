@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  *
  * <p>Each node refreshes a row. The largest group of nodes that reach each other and the store
  * works; in a tie, the one with more of the nodes that work already. This only stops two sides from
- * taking shards from each other without end. Epochs keep the states safe in any case.
+ * taking shards from each other without end. Terms keep the states safe in any case.
  *
  * <p>A row counts as refreshed when its number of beats has changed, so no two clocks are compared.
  */

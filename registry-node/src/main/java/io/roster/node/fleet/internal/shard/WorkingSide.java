@@ -130,7 +130,7 @@ public final class WorkingSide {
   }
 
   /**
-   * Whether to believe what a node announces. Until the memory store has merged, the epochs of
+   * Whether to believe what a node announces. Until the memory store has merged, the terms of
    * another side mean nothing here.
    */
   public boolean heeds(NodeId peer) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A write to one worker's row. It applies only while the store's header has the epoch and the owner
+ * A write to one worker's row. It applies only while the store's header has the term and the owner
  * of {@code lease}. Repeating it is harmless.
  *
  * @param base the version that it builds on; zero if there is no row

@@ -107,7 +107,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
       boolean isExpected =
           stored == null
               ? opening.over() == 0 && !next.shard().isDeclared()
-              : opening.over() == stored.epoch();
+              : opening.over() == stored.term();
       if (isExpected && side.nodes().contains(next.owner().orElseThrow())) {
         headers.put(next.shard(), next);
       }

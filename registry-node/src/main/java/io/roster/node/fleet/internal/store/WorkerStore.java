@@ -24,7 +24,7 @@ public interface WorkerStore {
   /** A new declared worker. Its header has no owner. */
   record Declaration(Header header, ByteString args) {}
 
-  /** Replaces the header of epoch {@code over} by {@code next}, which has an owner. */
+  /** Replaces the header of term {@code over} by {@code next}, which has an owner. */
   record Opening(long over, Header next) {}
 
   /** The row of a worker in the shard of {@code lease}. */
@@ -76,18 +76,18 @@ public interface WorkerStore {
 
   /**
    * Opens shards by compare-and-set, and returns the current headers of those that exist, in any
-   * order. An opening over epoch zero creates a missing header, except for a declared worker.
+   * order. An opening over term zero creates a missing header, except for a declared worker.
    * Nothing is opened for a node that is not on the {@linkplain NodeTable.Side working side}.
    *
-   * <p>When it returns, no change under an earlier epoch of these shards can apply any more, and
+   * <p>When it returns, no change under an earlier term of these shards can apply any more, and
    * {@link #load} sees all that did.
    */
   List<Header> open(List<Opening> openings) throws StoreException;
 
-  /** Removes the owner of each header that still equals its lease. The epoch stays. */
+  /** Removes the owner of each header that still equals its lease. The term stays. */
   void release(List<Header> leases) throws StoreException;
 
-  /** One row for each request, in their order. A store may ignore the lease's epoch. */
+  /** One row for each request, in their order. A store may ignore the lease's term. */
   List<Row> load(List<Load> loads) throws StoreException;
 
   /** Like {@link #load}, but if the rows are large, only for one or more of the first requests. */

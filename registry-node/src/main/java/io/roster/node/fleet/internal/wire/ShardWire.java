@@ -72,8 +72,8 @@ public final class ShardWire {
               .getOfferBuilder()
               .setLease(write(lease))
               .addAllWorkers(Lists.transform(workers, ProcessName::value));
-      case ShardMessage.Taken(Header lease, long epoch, var serials) ->
-          frame.getTakenBuilder().setLease(write(lease)).setEpoch(epoch).addAllSerials(serials);
+      case ShardMessage.Taken(Header lease, long term, var serials) ->
+          frame.getTakenBuilder().setLease(write(lease)).setEpoch(term).addAllSerials(serials);
       case ShardMessage.Declined(Header lease) -> frame.setDeclined(write(lease));
       case ShardMessage.Forwarded(Header lease) -> frame.setForwarded(write(lease));
       case ShardMessage.Settled(Header lease) -> frame.setSettled(write(lease));
@@ -146,7 +146,7 @@ public final class ShardWire {
     return ShardLetter.newBuilder()
         .setWorker(letter.worker().value())
         .setIndex(letter.shard().index())
-        .setEpoch(letter.epoch())
+        .setEpoch(letter.term())
         .setKind(
             switch (letter.kind()) {
               case MESSAGE -> ShardLetter.Kind.MESSAGE;
@@ -230,7 +230,7 @@ public final class ShardWire {
     if (names.getSerialsCount() != count
         || names.getEpochsCount() != count
         || names.getSinceMicrosCount() != count) {
-      throw new WireException("expected a serial, an epoch and a time for each name");
+      throw new WireException("expected a serial, a term and a time for each name");
     }
     var updates = new ArrayList<WorkerNames.Update>(count);
     for (int i = 0; i < count; i++) {
@@ -265,7 +265,7 @@ public final class ShardWire {
             .setIndex(header.shard().index())
             .setType(header.type())
             .setGeneration(header.generation())
-            .setEpoch(header.epoch());
+            .setEpoch(header.term());
     header.owner().map(IdentityWire::toProto).ifPresent(out::setOwner);
     return out.build();
   }

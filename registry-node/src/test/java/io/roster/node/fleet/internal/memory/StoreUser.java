@@ -33,7 +33,7 @@ public final class StoreUser {
 
   public static final String TYPE = "cart";
 
-  private static final AtomicLong EPOCHS = new AtomicLong(1_000);
+  private static final AtomicLong TERMS = new AtomicLong(1_000);
 
   public final MemoryStore store;
 
@@ -84,13 +84,13 @@ public final class StoreUser {
     }
   }
 
-  /** Leaves room for the epochs of joins. */
+  /** Leaves room for the terms of joins. */
   static long nextMicros() {
-    return EPOCHS.addAndGet(100);
+    return TERMS.addAndGet(100);
   }
 
   static void pass(Duration time) {
-    EPOCHS.addAndGet(time.toMillis() * 1_000);
+    TERMS.addAndGet(time.toMillis() * 1_000);
   }
 
   public static ProcessName id(int number) {
@@ -126,7 +126,7 @@ public final class StoreUser {
             .findAny()
             .orElse(Header.unopened(shard));
     if (!stored.isOwnedBy(node)) {
-      var opening = new WorkerStore.Opening(stored.epoch(), stored.openedBy(node, nextMicros()));
+      var opening = new WorkerStore.Opening(stored.term(), stored.openedBy(node, nextMicros()));
       stored = retry(() -> store.open(List.of(opening))).getFirst();
       assertThat(stored).isEqualTo(opening.next());
     }

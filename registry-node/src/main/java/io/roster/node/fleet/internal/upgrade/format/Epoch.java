@@ -5,7 +5,8 @@ import java.util.Comparator;
 import java.util.HexFormat;
 
 /**
- * Uniquely identifies one opening of a worker's record. Only the greatest epoch can write.
+ * Uniquely identifies one opening of a worker's record. Only the greatest epoch can write. It is
+ * the old format's counterpart of a shard's term, and unrelated to the epoch of a claim.
  *
  * @param attempt counts the openings that this incarnation of the node has tried
  */
