@@ -40,7 +40,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <checkstyle.version>12.1.2</checkstyle.version>
     <config.version>1.4.9</config.version>
-    <echarts.version>5.3.1</echarts.version>
+    <echarts.version>5.5.0</echarts.version>
     <errorprone.version>2.50.0</errorprone.version>
     <gson.version>2.13.2</gson.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -69,9 +69,6 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <sqlite.version>3.53.4.0</sqlite.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <!-- The versions inside ECharts. ArchiveNoticesIT compares them with its package.json. -->
-    <tslib.version>2.3.0</tslib.version>
-    <zrender.version>5.3.1</zrender.version>
 
     <!-- Flags that Hazelcast and Netty need on JDK 25; the launcher passes the same. -->
     <roster.jvm.flags>
@@ -136,16 +133,10 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
-        <!-- The classes Page and PageFiles have this version in a resource path. The bundle includes its dependencies. -->
-        <groupId>org.webjars.npm</groupId>
+        <!-- The classes Page and PageFiles have this version in a resource path. The jar has no licences: registry-node keeps them in META-INF/licenses. -->
+        <groupId>org.webjars</groupId>
         <artifactId>echarts</artifactId>
         <version>${echarts.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

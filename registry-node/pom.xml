@@ -158,10 +158,10 @@
             <configuration>
               <artifactItems>
                 <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
+                  <groupId>org.webjars</groupId>
                   <artifactId>echarts</artifactId>
                   <version>${echarts.version}</version>
-                  <includes>**/dist/echarts.min.js,**/LICENSE*,**/NOTICE</includes>
+                  <includes>**/echarts.min.js</includes>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>

@@ -49,28 +49,6 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
-
-    <!-- ECharts contains their code but not their licences. The archive takes only those. -->
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>tslib</artifactId>
-      <version>${tslib.version}</version>
-      <scope>runtime</scope>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>zrender</artifactId>
-      <version>${zrender.version}</version>
-      <scope>runtime</scope>
-      <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>

@@ -59,7 +59,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
+      <groupId>org.webjars</groupId>
       <artifactId>echarts</artifactId>
       <scope>runtime</scope>
     </dependency>

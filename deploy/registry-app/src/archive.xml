@@ -27,6 +27,10 @@
       <directory>src/licenses</directory>
       <outputDirectory>licenses</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/registry-node/src/main/resources/META-INF/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>
@@ -35,7 +39,7 @@
       <excludes>
         <exclude>io.roster:registry-demo</exclude>
         <exclude>io.roster:registry-testkit</exclude>
-        <exclude>org.webjars.npm:*</exclude>
+        <exclude>org.webjars:*</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -45,7 +49,7 @@
       <includes>
         <include>io.roster:registry-demo</include>
         <include>io.roster:registry-testkit</include>
-        <include>org.webjars.npm:echarts</include>
+        <include>org.webjars:echarts</include>
       </includes>
     </dependencySet>
     <dependencySet>

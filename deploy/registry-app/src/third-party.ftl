@@ -1,6 +1,7 @@
-This archive contains the libraries below, unmodified. The files of ECharts include tslib and ZRender.
+This archive contains the libraries below, unmodified. The files of ECharts include
+tslib 2.3.0 (0BSD) and ZRender 5.5.0 (BSD-3-Clause).
 
-licenses/NAME has the licence and notice files from the jar of the library NAME, including those of
+licenses/NAME has the licence and notice files of the library NAME, including those of
 code that it bundles. The other files in licenses are the texts of licences that some jars only name.
 If a library offers the Apache License 2.0 or the Eclipse Public License 2.0 among several licences,
 it is distributed under that one. The source code of each library is available from its project,

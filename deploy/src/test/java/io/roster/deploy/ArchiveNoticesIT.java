@@ -2,9 +2,7 @@ package io.roster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +85,7 @@ class ArchiveNoticesIT {
 
   @Test
   void every_bundled_script_is_listed_with_the_packages_inside_it() throws IOException {
-    int packages = 0;
+    int scripts = 0;
     for (Path jar : jars()) {
       try (var zip = new ZipFile(jar.toFile())) {
         for (ZipEntry entry : Collections.list(zip.entries())) {
@@ -96,24 +94,31 @@ class ArchiveNoticesIT {
             assertThat(libraries)
                 .as("the library of %s in %s", name, jar)
                 .anyMatch(it -> name.startsWith(WEBJARS + it.name + "/" + it.version + "/"));
-          } else if (name.matches(WEBJARS + "[^/]+/[^/]+/package.json")) {
-            assertDependenciesAreListed(zip, entry);
-            packages++;
+            if (name.endsWith("/echarts.min.js")) {
+              assertContentsAreListed(zip, entry);
+              scripts++;
+            }
           }
         }
       }
     }
-    assertThat(packages).isPositive();
+    assertThat(scripts).isPositive();
   }
 
-  private void assertDependenciesAreListed(ZipFile zip, ZipEntry descriptor) throws IOException {
-    var json = new InputStreamReader(zip.getInputStream(descriptor), StandardCharsets.UTF_8);
-    var inside = JsonParser.parseReader(json).getAsJsonObject().getAsJsonObject("dependencies");
-    for (String name : inside.keySet()) {
-      assertThat(libraries)
-          .map(it -> it.name + " " + it.version)
-          .contains(name + " " + inside.get(name).getAsString());
-    }
+  /** The WebJar has no legal files. After an update, copy them from the npm packages. */
+  private void assertContentsAreListed(ZipFile zip, ZipEntry echarts) throws IOException {
+    var script = new String(zip.getInputStream(echarts).readAllBytes(), StandardCharsets.UTF_8);
+    var zrender = Pattern.compile("zrender:\"([\\d.]+)\"").matcher(script).results().findFirst();
+
+    assertThat(archive.home().resolve("THIRD-PARTY.txt"))
+        .content()
+        .contains("ZRender " + zrender.orElseThrow().group(1) + " ");
+    assertThat(libraries)
+        .filteredOn(it -> it.name.equals("echarts"))
+        .flatMap(Library::licenses)
+        .containsExactly("Apache-2.0");
+    assertThat(List.of("echarts/LICENSE", "echarts/NOTICE", "zrender/LICENSE", "tslib/LICENSE.txt"))
+        .allSatisfy(file -> assertThat(licenses.resolve(file)).isNotEmptyFile());
   }
 
   private List<Path> jars() throws IOException {

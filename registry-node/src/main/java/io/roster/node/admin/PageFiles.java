@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PageFiles {
 
   /** The build copies this file from the WebJar, which is 30 times as large. */
-  private static final String ECHARTS = "/META-INF/resources/webjars/echarts/5.3.1/dist/";
+  private static final String ECHARTS = "/META-INF/resources/webjars/echarts/5.5.0/";
 
   private static final String POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";

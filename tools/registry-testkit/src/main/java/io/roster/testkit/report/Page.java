@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 /** Builds an HTML report. Styles and scripts are embedded, so the file works offline. */
 public final class Page {
   private static final String ECHARTS =
-      "/META-INF/resources/webjars/echarts/5.3.1/dist/echarts.common.min.js";
+      "/META-INF/resources/webjars/echarts/5.5.0/echarts.common.min.js";
 
   private final StringBuilder contents = new StringBuilder();
   private final StringBuilder body = new StringBuilder();
