@@ -136,7 +136,7 @@ class ArchiveIT {
     assertThat(result.exitCode()).as("%s", result).isZero();
     assertThat(result.err())
         .contains("line 1: skipped a header", "The network split is skipped: --no-split")
-        .contains("kill -9", "answer from other nodes", "all nodes die at once");
+        .contains("kill -9", "reply from other nodes", "all nodes die at once");
     var table = JsonParser.parseString(result.out()).getAsJsonObject();
     assertThat(table.get("split").getAsBoolean()).isFalse();
     assertThat(table.get("stored").getAsInt()).isEqualTo(10);

@@ -35,7 +35,7 @@ public interface WorkerRef<M> {
   String name();
 
   /**
-   * A reference whose calls have this idempotency key. The worker applies the first, and answers
+   * A reference whose calls have this idempotency key. The worker applies the first, and replies to
    * all others with that call's reply, whatever their message and caller. A call whose handler has
    * thrown does not count. A key belongs to the worker, so use each for one kind of message.
    *

@@ -282,8 +282,8 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
   /**
    * Applies each call through a {@link WorkerRef} exactly once. The caller's node or client repeats
-   * it after a crash, a move or a lost connection, and the worker answers a repeat with the reply
-   * that it has stored. A {@linkplain WorkerRef#withKey key} is remembered for a day.
+   * it after a crash, a move or a lost connection, and the worker gives a repeat the reply that it
+   * has stored. A {@linkplain WorkerRef#withKey key} is remembered for a day.
    *
    * <p>A call that only reads needs no write, so its handler runs again if the reply is lost. A
    * later reply from a {@code ReplyTo} in the state finds a caller who has repeated the call. A

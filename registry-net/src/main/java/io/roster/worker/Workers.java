@@ -29,7 +29,7 @@ public interface Workers {
    * <p>In a client, the entry node reads the store. The client waits up to 30 seconds, and a page
    * must fit its message limit. A node lets 1,024 searches of clients wait.
    *
-   * @throws IllegalStateException if the store does not answer
+   * @throws IllegalStateException if the store does not reply
    */
   default boolean exists(WorkerType<?, ?, ?> type, String id) {
     throw new UnsupportedOperationException("expected a node or a client, got: " + this);

@@ -65,7 +65,7 @@ class ToolboxOverLoopbackIT extends ToolboxContract {
           long token = here.locks().tryLock("cli").orElseThrow().token();
 
           assertThat(roster(0, "nodes")).containsPattern("there +\\d+ +direct");
-          assertThat(roster(0, "nodes", "ping", "there")).startsWith("there answered in");
+          assertThat(roster(0, "nodes", "ping", "there")).startsWith("there replied in");
           assertThat(roster(1, "nodes", "disconnect", "nowhere")).contains("no link to nowhere");
           assertThat(roster(0, "rpc")).containsPattern("run +String +String");
           assertThat(roster(0, "rpc", "types")).containsPattern("puppet +[A-Z]");

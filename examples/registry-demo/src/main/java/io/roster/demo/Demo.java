@@ -94,7 +94,7 @@ final class Demo {
     progress.step("%s: node b dies with %d rooms".formatted(kill(List.of("b")), rooms));
     traffic.releaseInput();
     var took = await("the rooms of b on other nodes", () -> roomsOn("b") == 0);
-    progress.detail("after %s they answer from other nodes: %s".formatted(took, placement()));
+    progress.detail("after %s they reply from other nodes: %s".formatted(took, placement()));
     Thread.sleep(SHOW);
   }
 

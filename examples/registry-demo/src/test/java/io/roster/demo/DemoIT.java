@@ -57,7 +57,7 @@ class DemoIT {
   private JsonObject passed(CompletableFuture<Integer> exit) {
     assertThat(exit.join()).as("%s%s", err, out).isZero();
     assertThat(err.toString())
-        .contains("kill -9", "answer from other nodes", "all nodes die at once");
+        .contains("kill -9", "reply from other nodes", "all nodes die at once");
     return JsonParser.parseString(out.toString()).getAsJsonObject();
   }
 

@@ -47,7 +47,7 @@ public sealed interface StartName {
       case Registration.Refused(var name, String detail) ->
           failed(notTaken(name, "refused: " + detail));
       case Registration.Unknown(var name, String detail) ->
-          failed(notTaken(name, "no answer: " + detail));
+          failed(notTaken(name, "no reply: " + detail));
     };
   }
 

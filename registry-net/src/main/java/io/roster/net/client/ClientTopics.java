@@ -92,7 +92,7 @@ final class ClientTopics {
         case Result other -> throw new IllegalStateException(failed + RosterClient.problem(other));
       }
     } catch (TimeoutException | ExecutionException e) {
-      throw new IllegalStateException(failed + "the node did not answer in time", e);
+      throw new IllegalStateException(failed + "the node did not reply in time", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(failed + "interrupted", e);

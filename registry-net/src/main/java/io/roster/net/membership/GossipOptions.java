@@ -15,7 +15,7 @@ public final class GossipOptions implements Cloneable {
 
   /** Additions to plain SWIM. Simulations disable them to measure their effect. */
   public enum Extension {
-    /** Repeat unanswered pings. */
+    /** Repeat pings that got no reply. */
     REPEATS,
     /** Probe more members after a failure, and the oldest suspect in every interval. */
     LOOK_AROUND,

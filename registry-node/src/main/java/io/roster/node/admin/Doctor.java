@@ -102,12 +102,12 @@ public final class Doctor {
 
   static List<Check> examineStore(StoreHealth store) {
     long ids = store.ids().values().stream().mapToLong(count -> count).sum();
-    String answers =
-        String.format(Locale.ROOT, "%s answers; ids stored: %,d", store.location(), ids);
+    String replies =
+        String.format(Locale.ROOT, "%s replies; ids stored: %,d", store.location(), ids);
     boolean isUp = store.problem().isEmpty();
     boolean isDurable = store.warnings().isEmpty();
     return List.of(
-        new Check("store", isUp, isUp ? answers : store.outage()),
+        new Check("store", isUp, isUp ? replies : store.outage()),
         new Check(
             "store settings",
             isDurable,

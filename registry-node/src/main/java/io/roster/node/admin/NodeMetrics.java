@@ -163,7 +163,7 @@ final class NodeMetrics implements AutoCloseable {
   private void installStore(NodeFleet fleet) {
     gauge(
         "roster.store.up",
-        "1 if the database answers this node",
+        "1 if the database replies to this node",
         () -> fleet.storeStatus().orElseThrow().problem().isEmpty() ? 1 : 0);
     gauge(
         "roster.store.working",

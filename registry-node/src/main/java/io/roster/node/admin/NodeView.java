@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * The state of a node, for operators. Record components are JSON keys, and absent text values are
  * empty. Thread-safe. Only {@link #keptStates} and {@link #workers} read the store, and throw
- * {@link IllegalStateException} if that does not answer.
+ * {@link IllegalStateException} if that does not reply.
  */
 public interface NodeView {
 

@@ -272,7 +272,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
         parts
             .fleet()
             .memoryStatus()
-            .orElseThrow(() -> new IllegalStateException("the memory store has not answered yet"));
+            .orElseThrow(() -> new IllegalStateException("the memory store has not replied yet"));
     parts.fleet().acceptLoss();
     return Map.of("lostPercent", before.lostPercent(), "lostAtStop", before.lostAtStop());
   }

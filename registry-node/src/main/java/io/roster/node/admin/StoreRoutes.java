@@ -87,7 +87,7 @@ record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
           try {
             return read.get(READ_MAX.toNanos(), TimeUnit.NANOSECONDS);
           } catch (TimeoutException e) {
-            return outage("no answer within " + READ_MAX.toSeconds() + " s");
+            return outage("no reply within " + READ_MAX.toSeconds() + " s");
           } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
           }

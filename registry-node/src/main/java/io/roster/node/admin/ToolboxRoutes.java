@@ -120,7 +120,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
       case PingResult.Pong(var node, var roundTrip) ->
           Map.of("node", node.value(), "roundTripMicros", roundTrip.toNanos() / 1_000);
       case PingResult.NotConnected() -> Answer.conflict("no link to " + asked);
-      case PingResult.TimedOut() -> Answer.conflict("no answer from " + asked + " in time");
+      case PingResult.TimedOut() -> Answer.conflict("no reply from " + asked + " in time");
     };
   }
 

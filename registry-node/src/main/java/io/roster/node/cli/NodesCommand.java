@@ -45,7 +45,7 @@ final class NodesCommand implements RosterCommand {
   private static String pong(JsonObject answer) {
     return String.format(
         Locale.ROOT,
-        "%s answered in %.2f ms",
+        "%s replied in %.2f ms",
         answer.get("node").getAsString(),
         answer.get("roundTripMicros").getAsLong() / 1e3);
   }

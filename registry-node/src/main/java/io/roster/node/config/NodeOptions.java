@@ -211,7 +211,7 @@ public final class NodeOptions {
         });
   }
 
-  /** Zero selects any free port. The arbiter port is Hazelcast's. */
+  /** Zero selects any free port. The port {@code arbiter} is that of the name store, Hazelcast. */
   public NodeOptions withPorts(int gossip, int link, int arbiter) {
     return with(
         next -> {

@@ -74,7 +74,7 @@ public interface Fleet extends Workers, AutoCloseable {
   /**
    * Whether the worker is declared, or is an id that has been used and not stopped.
    *
-   * @throws IllegalStateException if that takes the database, and it does not answer
+   * @throws IllegalStateException if that takes the database, and it does not reply
    */
   boolean isDesired(ProcessName name);
 
@@ -97,7 +97,7 @@ public interface Fleet extends Workers, AutoCloseable {
   /**
    * All desired workers, sorted by name. It reads every id: prefer {@link #workers(String, int)}.
    *
-   * @throws IllegalStateException if the database does not answer
+   * @throws IllegalStateException if the database does not reply
    */
   List<WorkerView> workers();
 
@@ -156,7 +156,7 @@ public interface Fleet extends Workers, AutoCloseable {
   /** The result of the drain so far; zero before it starts. */
   DrainReport drainProgress();
 
-  /** Stops the workers of this node and leaves the fleet. */
+  /** Stops the workers of this node, and takes no more. */
   @Override
   void close();
 }

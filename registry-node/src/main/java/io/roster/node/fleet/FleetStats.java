@@ -3,7 +3,7 @@ package io.roster.node.fleet;
 import java.time.Duration;
 
 /**
- * Statistics of one node's fleet. Counters start with the node.
+ * Statistics of one node's workers. Counters start with the node.
  *
  * @param started starts and restarts, not counting moves
  * @param oldestMove the age of the oldest running move

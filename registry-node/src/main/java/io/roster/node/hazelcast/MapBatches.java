@@ -78,7 +78,7 @@ class MapBatches<V, O, A> extends PartitionBatches<O, A> {
     try {
       return Batch.split(joined).iterator();
     } catch (IllegalArgumentException e) {
-      LOG.warn("{}: expected answers of a batch, got: {}", name, e.getMessage());
+      LOG.warn("{}: expected replies of a batch, got: {}", name, e.getMessage());
       return List.<byte[]>of().iterator();
     }
   }

@@ -183,7 +183,7 @@ public final class Locks {
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
     var holder = LockHolder.start(system, wanted.owner);
     LockResult<HeldLock> result =
-        new LockResult.Unavailable<>("no answer from the name store in time");
+        new LockResult.Unavailable<>("no reply from the name store in time");
     try {
       var metadata = Map.of(OWNER, Ascii.truncate(wanted.owner.toString(), OWNER_CHARS_MAX, "…"));
       result =

@@ -67,7 +67,7 @@ final class PostgresBackend implements Backend {
           new PostgresSession(connection, bytes -> watch.addMillis(bytes / BYTES_PER_MILLI)));
     } catch (SQLException e) {
       isBroken = BROKEN.matcher(String.valueOf(e.getSQLState())).matches();
-      String problem = watch.end() ? "no answer in time" : Failures.describe(e);
+      String problem = watch.end() ? "no reply in time" : Failures.describe(e);
       throw Failures.sent(location, watchdog.isClosed() ? "it is closed" : problem, e);
     } finally {
       boolean isAborted = watch.end();

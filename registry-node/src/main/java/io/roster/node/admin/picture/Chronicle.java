@@ -186,7 +186,7 @@ final class Chronicle {
       add(
           nowMillis,
           isAway ? "bad" : "good",
-          isAway ? "the store cannot be reached" : "the store answers again");
+          isAway ? "the store cannot be reached" : "the store replies again");
     }
   }
 

@@ -211,7 +211,7 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public WorkerStart start(ProcessName name, String workerType, Object args) {
-    var noReply = new WorkerStart.Pending("interrupted, or the fleet of this node did not reply");
+    var noReply = new WorkerStart.Pending("interrupted, or this node did not reply");
     return Waits.await(startAsync(name, workerType, args), startTimeout.multipliedBy(2), noReply);
   }
 

@@ -257,7 +257,7 @@ final class ShardHost implements ShardNode.Host {
     Optional<String> problem = problem();
     outage =
         problem.isPresent() || node.side.isStoreAway()
-            ? Optional.of("the store cannot be reached: " + problem.orElse("no recent answer"))
+            ? Optional.of("the store cannot be reached: " + problem.orElse("no recent reply"))
             : Optional.empty();
     // A leaving node closes the memory store once it has no shards.
     boolean isDone = node.isEmpty() && membership.self().metadata().leaving();
@@ -266,7 +266,7 @@ final class ShardHost implements ShardNode.Host {
       if (hasLoggedProblem) {
         LOG.warn("{}: {}", runtime.self, outage.orElseThrow());
       } else {
-        LOG.info("{}: the store answers again", runtime.self);
+        LOG.info("{}: the store replies again", runtime.self);
       }
     }
     if (outage.isPresent() ? runtime.now() - sweptNanos >= TICK.toNanos() : before.isPresent()) {

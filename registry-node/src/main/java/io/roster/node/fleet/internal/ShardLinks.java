@@ -107,7 +107,7 @@ final class ShardLinks {
       host.upgrade.ifPresentOrElse(it -> it.onMessage(from, ofOldNodes), () -> onStore(from, ""));
     } catch (WireException e) {
       framesRefused.incrementAndGet();
-      LOG.warn("fleet: dropped an invalid frame from {}: {}", from, e.getMessage());
+      LOG.warn("workers: dropped an invalid frame from {}: {}", from, e.getMessage());
     }
   }
 

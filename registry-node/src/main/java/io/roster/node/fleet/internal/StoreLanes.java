@@ -190,7 +190,7 @@ final class StoreLanes implements StoreClient {
       }
     }
     return lanes.stream().anyMatch(lane -> lane.isCalling && now - lane.callNanos > PROBLEM_NANOS)
-        ? Optional.of("it has not answered for over a second")
+        ? Optional.of("it has not replied for over a second")
         : Optional.empty();
   }
 

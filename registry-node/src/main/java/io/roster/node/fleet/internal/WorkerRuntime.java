@@ -144,7 +144,8 @@ final class WorkerRuntime {
   private void send(NodeName to, ByteString payload) {
     var sent = ports.transport().send(to, Lane.control(), new Frame(Feature.FLEET, payload));
     if (sent instanceof Sent.TooLarge(long bytes, long bytesMax)) {
-      LOG.error("fleet: dropped a frame of {} bytes for {}: the limit is {}", bytes, to, bytesMax);
+      LOG.error(
+          "workers: dropped a frame of {} bytes for {}: the limit is {}", bytes, to, bytesMax);
     }
   }
 }

@@ -106,7 +106,7 @@ function drawProblem(problem) {
   } else {
     const age = cluster.nowMs ? [`The picture is from ${time(cluster.nowMs)}`] : [];
     const details = [...age, 'The page of another node shows the rest of the cluster', ...problem.status ? [problem.message] : []];
-    drawVerdict({ level: 'bad', headline: `${cluster.node || 'The node'} does not answer this page`, details });
+    drawVerdict({ level: 'bad', headline: `${cluster.node || 'The node'} does not reply to this page`, details });
   }
 }
 

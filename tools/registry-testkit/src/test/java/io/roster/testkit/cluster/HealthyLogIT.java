@@ -33,10 +33,10 @@ class HealthyLogIT {
     assertThat(complaints(log)).isEmpty();
   }
 
-  /** A suspicion of a second or more ends with "answers again" or "is dead". */
+  /** A suspicion of a second or more ends with "replies again" or "is dead". */
   private static List<String> complaints(List<String> log) {
     return log.stream()
-        .filter(line -> line.matches(".*( WARN | ERROR |WARNING|xception|answers again|is dead).*"))
+        .filter(line -> line.matches(".*( WARN | ERROR |WARNING|xception|replies again|is dead).*"))
         .toList();
   }
 

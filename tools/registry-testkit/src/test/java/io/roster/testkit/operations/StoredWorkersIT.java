@@ -58,7 +58,7 @@ class StoredWorkersIT {
         .untilAsserted(
             () ->
                 assertThat(run(a, "doctor"))
-                    .containsPattern("store +ok +.*roster.db answers; .*1,005"));
+                    .containsPattern("store +ok +.*roster.db replies; .*1,005"));
     assertThat(get(a, "/picture")).contains("busy/1").doesNotContain("brief/");
 
     var first = request(a, "GET", "/workers");

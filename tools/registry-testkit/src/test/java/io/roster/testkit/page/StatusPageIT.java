@@ -85,7 +85,7 @@ class StatusPageIT {
       Assertions.assertThat(problems).isEmpty();
 
       nodes.getFirst().kill();
-      awaitVerdict("bad", "a does not answer this page");
+      awaitVerdict("bad", "a does not reply to this page");
     } finally {
       Files.write(OUTPUT.resolve("verdicts.txt"), verdicts);
     }

@@ -105,7 +105,7 @@ public final class KeyRotation {
           member.id().equals(membership.self().id())
               ? own.perform(command)
               : request(member, command);
-      var mismatch = report.from().equals(member.id()) ? "" : "answered as " + report.from();
+      var mismatch = report.from().equals(member.id()) ? "" : "replied as " + report.from();
       return new KeyTable.Row(
           member.id(),
           report.keyIds(),

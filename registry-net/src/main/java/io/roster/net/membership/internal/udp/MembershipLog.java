@@ -38,7 +38,7 @@ final class MembershipLog {
       }
       case MemberEvent.Suspected _ -> {
         suspectedAtNanos.put(who, System.nanoTime());
-        LOG.debug("{}: {} does not answer and is suspected to be dead", self, who);
+        LOG.debug("{}: {} does not reply and is suspected to be dead", self, who);
       }
       case MemberEvent.Refuted _ -> answered(who);
       case MemberEvent.Updated(Member updated) -> LOG.debug("{}: now {}", self, updated);
@@ -49,7 +49,7 @@ final class MembershipLog {
     var since = suspectedAtNanos.remove(who);
     long nanos = since == null ? 0 : System.nanoTime() - since;
     LOG.atLevel(level(nanos))
-        .log("{}: {} answers again after {} ms", self, who, Duration.ofNanos(nanos).toMillis());
+        .log("{}: {} replies again after {} ms", self, who, Duration.ofNanos(nanos).toMillis());
   }
 
   void paused(Duration time) {

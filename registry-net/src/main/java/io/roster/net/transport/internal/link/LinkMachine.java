@@ -187,7 +187,7 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
         && link.state == State.UP
         && link.peer.equals(peer)
         && link.relay().isEmpty()) {
-      close(link, "the peer answers only through other nodes", true);
+      close(link, "the peer replies only through other nodes", true);
       slot.relays.addAll(relayCandidates());
     }
   }

@@ -330,7 +330,7 @@ final class Handovers {
   private void giveUp(Move move) {
     switch (move.stage) {
       case PAUSING -> abort(move, "its workers did not come to rest");
-      case OFFERED -> abort(move, "node " + move.peer.name() + " did not answer");
+      case OFFERED -> abort(move, "node " + move.peer.name() + " did not reply");
       case ARRIVING -> arrive(move);
       case SETTLING, STARTING -> end(move);
       case FORWARDING, OPENING -> {}

@@ -45,7 +45,7 @@ public final class DesiredWire {
     try {
       return decode(FleetFrame.parseFrom(payload));
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a fleet frame, got: " + e.getMessage(), e);
+      throw new WireException("expected a frame of the workers, got: " + e.getMessage(), e);
     }
   }
 
@@ -75,7 +75,8 @@ public final class DesiredWire {
             processName(start.getName()),
             start.hasFailed() ? Optional.of(start.getFailed()) : Optional.empty());
       }
-      default -> throw new WireException("expected a fleet frame, got: " + frame.getKindCase());
+      default ->
+          throw new WireException("expected a frame of the workers, got: " + frame.getKindCase());
     };
   }
 

@@ -155,7 +155,7 @@ public final class RecordWire {
       case RecordAnswer.Lost() -> builder.setLost(true);
       case RecordAnswer.Outdated() -> builder.setOutdated(true);
       case RecordAnswer.Unavailable _, RecordAnswer.Indeterminate _ ->
-          throw new IllegalArgumentException("expected an answer of a record, got: " + answer);
+          throw new IllegalArgumentException("expected a reply of a record, got: " + answer);
     }
     return builder.build().toByteArray();
   }
@@ -179,10 +179,10 @@ public final class RecordWire {
                 fromProto(answer.getSuperseded().getBy()), answer.getSuperseded().getIncluded());
         case LOST -> new RecordAnswer.Lost();
         case OUTDATED -> new RecordAnswer.Outdated();
-        case KIND_NOT_SET -> throw new WireException("expected an answer, got: an unknown kind");
+        case KIND_NOT_SET -> throw new WireException("expected a reply, got: an unknown kind");
       };
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected an answer of a record, got: " + e.getMessage(), e);
+      throw new WireException("expected a reply of a record, got: " + e.getMessage(), e);
     }
   }
 
