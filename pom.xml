@@ -467,6 +467,9 @@
               <manifest>
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
+              <manifestEntries>
+                <Automatic-Module-Name>${roster.module}</Automatic-Module-Name>
+              </manifestEntries>
             </archive>
           </configuration>
         </plugin>
@@ -479,11 +482,16 @@
             <doctitle>Roster ${project.version}</doctitle>
             <windowtitle>Roster</windowtitle>
             <skippedModules>proto,registry-fuzz,registry-sql,registry-testkit,registry-demo,registry-bench,deploy</skippedModules>
+            <!-- The jars have module names, but no descriptors that Javadoc could read. -->
+            <legacyMode>true</legacyMode>
+            <!-- What users do not need. The tag @hidden alone would leave the pages of nested types. -->
             <sourceFileExcludes>
               <sourceFileExclude>**/internal/**</sourceFileExclude>
               <sourceFileExclude>**/wire/**</sourceFileExclude>
               <sourceFileExclude>**/hazelcast/**</sourceFileExclude>
               <sourceFileExclude>**/cli/**</sourceFileExclude>
+              <sourceFileExclude>**/machine/**</sourceFileExclude>
+              <sourceFileExclude>%regex[.*/(transport|admin)/(?!Sent[.]|AdminRoutes[.]|package-info).*]</sourceFileExclude>
             </sourceFileExcludes>
             <groups>
               <group>

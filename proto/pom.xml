@@ -14,6 +14,10 @@
   <name>Roster proto</name>
   <description>Protobuf definitions of the wire formats</description>
 
+  <properties>
+    <roster.module>io.roster.proto</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -15,6 +15,7 @@
   <description>Processes, servers, supervisors, tasks and registries of one node</description>
 
   <properties>
+    <roster.module>io.roster.core</roster.module>
     <!-- Races in lock-free code appear only with the optimizing compiler. -->
     <roster.test.jit/>
     <roster.test.forks>1</roster.test.forks>

@@ -14,6 +14,10 @@
   <name>Roster net</name>
   <description>Frames, links, gossip, remote signals and the client</description>
 
+  <properties>
+    <roster.module>io.roster.net</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.errorprone</groupId>

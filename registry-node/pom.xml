@@ -14,6 +14,10 @@
   <name>Roster node</name>
   <description>Global names, the fleet, administration and the command line</description>
 
+  <properties>
+    <roster.module>io.roster.node</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.code.gson</groupId>

@@ -15,6 +15,10 @@
   <name>Roster application</name>
   <description>The command roster as an archive: a node, the commands of an operator, the demo and the drills</description>
 
+  <properties>
+    <roster.module>io.roster.app</roster.module>
+  </properties>
+
   <dependencies>
     <!-- Libraries leave the choice of a logging backend to the application. -->
     <dependency>

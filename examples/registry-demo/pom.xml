@@ -15,6 +15,10 @@
   <name>Roster demo</name>
   <description>The example application (chat rooms on a cluster) and the command that runs it</description>
 
+  <properties>
+    <roster.module>io.roster.demo</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -15,6 +15,10 @@
   <name>Roster client</name>
   <description>The dependencies of a program that calls a cluster. RosterClient itself is in registry-net.</description>
 
+  <properties>
+    <roster.module>io.roster.client</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.roster</groupId>

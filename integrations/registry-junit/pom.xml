@@ -15,6 +15,10 @@
   <name>Roster JUnit</name>
   <description>A JUnit extension that runs a cluster in memory, with splits, crashes and a test clock</description>
 
+  <properties>
+    <roster.module>io.roster.junit</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.roster</groupId>

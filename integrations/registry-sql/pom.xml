@@ -15,6 +15,10 @@
   <name>Roster SQL</name>
   <description>Keeps workers in PostgreSQL or SQLite</description>
 
+  <properties>
+    <roster.module>io.roster.sql</roster.module>
+  </properties>
+
   <!-- Its tests are in registry-testkit, which can start PostgreSQL. -->
   <dependencies>
     <dependency>

@@ -15,6 +15,10 @@
   <name>Roster bench</name>
   <description>Benchmarks against similar systems</description>
 
+  <properties>
+    <roster.module>io.roster.bench</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.code.gson</groupId>

@@ -15,6 +15,10 @@
   <name>Roster fuzz</name>
   <description>Random and mutated inputs for the decoders of the other modules; used by their tests alone</description>
 
+  <properties>
+    <roster.module>io.roster.fuzz</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -15,6 +15,10 @@
   <name>Roster testkit</name>
   <description>Deterministic simulation, checkers and drills</description>
 
+  <properties>
+    <roster.module>io.roster.testkit</roster.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.code.gson</groupId>

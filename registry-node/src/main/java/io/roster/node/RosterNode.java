@@ -105,7 +105,11 @@ public final class RosterNode implements Workers, AutoCloseable {
         new Network(parts, admin, stopper));
   }
 
-  /** Internal: creates a node of the {@code TestCluster} in {@code registry-junit}. */
+  /**
+   * Internal: creates a node of the {@code TestCluster} in {@code registry-junit}.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
   public static RosterNode withoutPorts(
       NodeOptions options, NodeServices services, Runnable leave, Runnable crash) {
     return new RosterNode(options, services, leave, crash, null);
@@ -321,11 +325,18 @@ public final class RosterNode implements Workers, AutoCloseable {
     return services.ports().membership();
   }
 
+  /**
+   * @hidden Internal: only Roster calls it.
+   */
   public Transport transport() {
     return services.ports().transport();
   }
 
-  /** The state that the admin port shows. */
+  /**
+   * The state that the admin port shows.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
   public NodeView view() {
     return network().admin.view();
   }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link Machine} on a {@link Scheduler}: passes it inputs, performs its effects and keeps
  * its timer. Exceptions propagate to the scheduler, but a failed effect does not cancel later ones.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class Host<I, E> {
   /**

@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param <I> what can happen
  * @param <E> what the machine asks its {@link Host} to do
+ * @hidden Internal: public only for Roster's own packages.
  */
 public interface Machine<I, E> {
   /** The wake-up time of a machine that has no timer running. */

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Tasks run only while the process is alive. A task that throws crashes the process. The part
  * keeps its state and queued tasks across the restart, and a kill never interrupts a task.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class Part implements Scheduler, AutoCloseable {
   /** Generous, because the node stops when it is exceeded. */

@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  *
  * @see <a href="https://cse.buffalo.edu/tech-reports/2014-04.pdf">Logical physical clocks</a>
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class HybridClock {
 

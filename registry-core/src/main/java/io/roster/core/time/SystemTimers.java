@@ -6,7 +6,11 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Timers on a dedicated, lazily started platform thread. Thread-safe. */
+/**
+ * Timers on a dedicated, lazily started platform thread. Thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public final class SystemTimers implements Timers, AutoCloseable {
 
   private final ScheduledThreadPoolExecutor executor;

@@ -9,5 +9,6 @@ import java.util.Optional;
  *
  * @param type the alias of its type
  * @param replyTo the address of its reply handle, if it has one
+ * @hidden Internal: public only for Roster's own packages.
  */
 public record Encoded(String type, ByteString value, Optional<Alias> replyTo) {}

@@ -7,7 +7,11 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 
-/** Describes failed TLS handshakes without quoting the peer's input. */
+/**
+ * Describes failed TLS handshakes without quoting the peer's input.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public final class TlsFailure {
 
   private static final String ALERT = "Received fatal alert: ";

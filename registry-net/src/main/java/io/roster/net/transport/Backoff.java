@@ -2,7 +2,11 @@ package io.roster.net.transport;
 
 import java.time.Duration;
 
-/** Exponential backoff. */
+/**
+ * Exponential backoff.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public final class Backoff {
 
   private Backoff() {}

@@ -4,7 +4,11 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import java.net.InetSocketAddress;
 
-/** Opens a client's connections to nodes. Thread-safe and non-blocking. */
+/**
+ * Opens a client's connections to nodes. Thread-safe and non-blocking.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public interface ClientDialer extends AutoCloseable {
 
   /** Makes one attempt, which ends with either {@code onOpen} or {@code onFailed}. */

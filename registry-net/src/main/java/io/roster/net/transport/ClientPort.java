@@ -2,7 +2,11 @@ package io.roster.net.transport;
 
 import com.google.protobuf.ByteString;
 
-/** Accepts client connections on a node. Thread-safe. */
+/**
+ * Accepts client connections on a node. Thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public interface ClientPort {
 
   /** Registers the only listener. Until then, clients are refused. */

@@ -1,6 +1,10 @@
 package io.roster.net.transport;
 
-/** The subsystems that share a link. Each has its own protobuf messages. */
+/**
+ * The subsystems that share a link. Each has its own protobuf messages.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public enum Feature {
   SIGNALS(1),
   CLIENT(2),

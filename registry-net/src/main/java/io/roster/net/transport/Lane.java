@@ -1,6 +1,10 @@
 package io.roster.net.transport;
 
-/** Selects a connection of a link. Frames on one lane stay in order. */
+/**
+ * Selects a connection of a link. Frames on one lane stay in order.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public sealed interface Lane {
 
   /** For names and hand-offs, which user traffic must not delay. */

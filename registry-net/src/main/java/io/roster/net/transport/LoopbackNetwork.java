@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 /**
  * Links within one JVM, for tests. Each node receives its events and frames in order on one
  * executor. Buffers and frames are unbounded. Thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class LoopbackNetwork implements AutoCloseable {
 

@@ -10,6 +10,8 @@ import java.util.Optional;
  *
  * <p>The oldest is evicted first. A member authenticates quickly, so an attacker who holds
  * connections open cannot lock it out, even from the same address.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class PendingHandshakes<C> {
 

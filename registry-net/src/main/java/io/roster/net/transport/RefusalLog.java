@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
  * later ones once a minute with a count. Memory is bounded. Thread-safe.
  *
  * <p>Log the result of {@link #due} after each {@link #add} and from a timer.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class RefusalLog {
 

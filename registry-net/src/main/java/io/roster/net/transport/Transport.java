@@ -9,6 +9,8 @@ import java.util.function.Consumer;
  * Sends frames to other nodes. Thread-safe and non-blocking.
  *
  * <p>Frames on one lane arrive in order until the link breaks. They are never resent.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public interface Transport {
 

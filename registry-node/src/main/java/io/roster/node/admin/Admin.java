@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The admin part of a node: runs the HTTP server, records the history and watches the certificate's
  * expiry. A restart of the part restarts the server on the same port. Thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class Admin implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Admin.class);

@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The HTTP server of the admin port. Each request runs on a virtual thread. An invalid request gets
  * a 4xx status and {@code {"error": …}}. Thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class AdminServer implements AutoCloseable {
 

@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 /**
  * The consistency checks of {@code roster doctor}. A ghost is a name whose owner's node is down. An
  * orphan is a worker that should run but does not.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class Doctor {
 

@@ -5,7 +5,11 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.Strictness;
 
-/** The JSON format of the admin port and the command line. */
+/**
+ * The JSON format of the admin port and the command line.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public final class Json {
 
   private static final Gson COMPACT =

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
  * @param key the key that the request changed, or empty
  * @param agreed whether all members that are up applied the request and have the same keys
  * @param away members that are down and may return with old keys
+ * @hidden Internal: public only for Roster's own packages.
  */
 public record KeyListing(String key, boolean agreed, List<NodeKeys> nodes, List<String> away) {
 

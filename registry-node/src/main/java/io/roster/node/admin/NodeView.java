@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
  * The state of a node, for operators. Record components are JSON keys, and absent text values are
  * empty. Thread-safe. Only {@link #keptStates} and {@link #workers} read the store, and throw
  * {@link IllegalStateException} if that does not reply.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public interface NodeView {
 

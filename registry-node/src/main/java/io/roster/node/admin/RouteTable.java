@@ -12,6 +12,8 @@ import java.util.Optional;
 /**
  * Collects routes before the admin port opens: first those of the modules, then Roster's. A module
  * may be older than a route of Roster, so the two may overlap. Not thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class RouteTable implements AdminRoutes {
 

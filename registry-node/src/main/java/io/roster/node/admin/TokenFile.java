@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  * and another user could listen on the port for a command that sends it. Machines that share a home
  * directory and a loopback port overwrite each other's file, and need a configured token. A Unix
  * socket with peer credentials would not work for a browser.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class TokenFile implements AutoCloseable {
 

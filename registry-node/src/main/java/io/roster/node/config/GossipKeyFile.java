@@ -9,6 +9,8 @@ import java.util.List;
 /**
  * Reads the file of {@code --gossip-key-file}: one key per line, and the first one encrypts. A
  * {@code #} begins a comment.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class GossipKeyFile {
 

@@ -91,6 +91,7 @@ public interface Fleet extends Workers, AutoCloseable {
    * @param gone a process that is known to have exited
    * @return {@code NoSuchName} if the name is free and no worker's; {@code NotSent} if the worker
    *     did not start
+   * @hidden Internal: only Roster calls it.
    */
   CompletableFuture<CallResult<Pid>> locate(ProcessName name, Optional<Pid> gone, Duration timeout);
 
@@ -138,7 +139,11 @@ public interface Fleet extends Workers, AutoCloseable {
    */
   CompletableFuture<DrainReport> drain();
 
-  /** Like {@link #drain}, but {@link #undrain} cannot reverse it. For a node that shuts down. */
+  /**
+   * Like {@link #drain}, but {@link #undrain} cannot reverse it. For a node that shuts down.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
   CompletableFuture<DrainReport> drainToLeave();
 
   /**
@@ -150,13 +155,25 @@ public interface Fleet extends Workers, AutoCloseable {
    */
   boolean undrain();
 
-  /** Makes the drain stop the remaining workers now. Does not wait. */
+  /**
+   * Makes the drain stop the remaining workers now. Does not wait.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
   void endDrain();
 
-  /** The result of the drain so far; zero before it starts. */
+  /**
+   * The result of the drain so far; zero before it starts.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
   DrainReport drainProgress();
 
-  /** Stops the workers of this node, and takes no more. */
+  /**
+   * Stops the workers of this node, and takes no more.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
   @Override
   void close();
 }

@@ -43,6 +43,8 @@ import org.slf4j.LoggerFactory;
  * <p>Gossip decides the membership and Hazelcast follows. The member starts when gossip has chosen
  * a founder or knows a running member. It restarts if it stops, or if it is on the smaller side of
  * a lasting disagreement with gossip.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class HazelcastArbiter implements AutoCloseable {
 

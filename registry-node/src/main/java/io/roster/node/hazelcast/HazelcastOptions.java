@@ -11,6 +11,7 @@ import java.time.Duration;
  *     another. Port 0 selects a free port
  * @param rebuildAfter how long Hazelcast and gossip may disagree before the smaller side restarts
  *     its members
+ * @hidden Internal: public only for Roster's own packages.
  */
 public record HazelcastOptions(
     String clusterName, InetSocketAddress bind, MemberSecurity security, Duration rebuildAfter) {

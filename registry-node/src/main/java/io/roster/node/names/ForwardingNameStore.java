@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends an operation to a peer when this node's own store is unavailable, for example because
  * Hazelcast has excluded the node. Thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class ForwardingNameStore implements NameStore {
 

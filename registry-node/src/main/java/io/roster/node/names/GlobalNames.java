@@ -50,6 +50,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     this.part = part;
   }
 
+  /**
+   * @hidden Internal: only Roster calls it.
+   */
   public static GlobalNames start(
       ProcessSystem system,
       Transport transport,
@@ -136,6 +139,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /**
    * Registers {@code name} for a local process, replacing an owner with a smaller {@linkplain
    * Claim#FENCE fence}. Any other owner keeps the name.
+   *
+   * @hidden Internal: only Roster calls it.
    */
   public CompletableFuture<Registration> supersedeAsync(ProcessName name, Pid pid, String fence) {
     return part.register(name, pid, Map.of(Claim.FENCE, fence), new Mode.Supersede());
@@ -242,6 +247,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return prefix.startsWith(Claim.LOCK_PREFIX) ? 0 : part.replica.count(prefix);
   }
 
+  /**
+   * @hidden Internal: only Roster calls it.
+   */
   public List<Claim> lockClaims() {
     return part.replica.table.claims(Claim.LOCK_PREFIX).toList();
   }
@@ -325,7 +333,11 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return part.options;
   }
 
-  /** Pending registrations complete with {@code Unknown}. */
+  /**
+   * Pending registrations complete with {@code Unknown}.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
   @Override
   public void close() {
     part.close();

@@ -7,7 +7,11 @@ import io.roster.net.codec.TypeCodec;
 import java.util.List;
 import java.util.Map;
 
-/** What the admin parts of two nodes send each other. Encoded like a user's message. */
+/**
+ * What the admin parts of two nodes send each other. Encoded like a user's message.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public sealed interface AdminFrame {
 
   /** The codec of all frames. */

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The page polls with the version that it has. Server-sent events would need state for each
  * reader, and {@code EventSource} cannot send the token as a header.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class ClusterPicture {
 

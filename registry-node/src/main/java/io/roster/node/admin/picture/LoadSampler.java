@@ -10,7 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads how much this node's meters have grown since the last sample. Not thread-safe. */
+/**
+ * Reads how much this node's meters have grown since the last sample. Not thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public final class LoadSampler {
 
   private record Totals(long messages, long moves, long restarts) {}

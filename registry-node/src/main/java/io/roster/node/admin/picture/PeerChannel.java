@@ -26,7 +26,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Exchanges {@link AdminFrame}s over the links. Thread-safe. */
+/**
+ * Exchanges {@link AdminFrame}s over the links. Thread-safe.
+ *
+ * @hidden Internal: public only for Roster's own packages.
+ */
 public final class PeerChannel {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);

@@ -8,6 +8,7 @@ import java.util.List;
  * @param level {@code good}, {@code busy} (a planned change), {@code warn} or {@code bad}
  * @param headline the most serious finding
  * @param details the other findings
+ * @hidden Internal: public only for Roster's own packages.
  */
 public record Verdict(String level, String headline, List<String> details) {
 

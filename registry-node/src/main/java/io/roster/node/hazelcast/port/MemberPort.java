@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Hazelcast's community edition has no TLS, checks only the cluster name, and deserializes
  * whatever it receives.
+ *
+ * @hidden Internal: public only for Roster's own packages.
  */
 public final class MemberPort {
 
