@@ -11,10 +11,12 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.RosterNode;
+import io.roster.node.quorum.internal.Leases;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +86,30 @@ class QuorumWorkersTest {
     assertThat(IDS)
         .map(it -> items(cluster.worker(TYPE, it)))
         .allSatisfy(items -> assertThat(items).containsOnly("before"));
+  }
+
+  @Test
+  void a_call_is_accepted_from_the_moment_that_the_quorum_returns(TestCluster cluster) {
+    String id = fill(cluster, "before");
+    cluster.kill("a");
+    cluster.kill("b");
+    RosterNode c = cluster.node("c");
+    var calls = new CopyOnWriteArrayList<CompletableFuture<CallResult<Integer>>>();
+    // Runs on the thread that renews the lease, so the workers' thread has not seen it yet.
+    var _ =
+        Leases.of(c.system())
+            .onChange(
+                () -> {
+                  if (c.quorum().isHeld() && calls.isEmpty()) {
+                    calls.add(
+                        c.worker(TYPE, id).callAsync(it -> new Basket.Add("first", it), TIMEOUT));
+                  }
+                });
+
+    var _ = cluster.addNode("a");
+    cluster.advance(TIMEOUT);
+
+    assertThat(calls.getFirst().join().orElseThrow()).isEqualTo(2);
   }
 
   @Test

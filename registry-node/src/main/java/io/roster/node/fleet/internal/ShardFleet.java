@@ -470,7 +470,7 @@ public final class ShardFleet implements NodeFleet {
     host.upgrade.ifPresent(upgrade -> upgrade.close(new CallFailure.NotSent(reason)));
     host.store.close();
     runtime.part.close();
-    host.router.refuse(new CallFailure.NotSent(reason));
+    host.router.refuseWhile(() -> Optional.of(reason));
     var _ = host.router.tick(_ -> reason);
     host.pending.close(reason);
     var leaving = new ExitReason.NodeLeaving(runtime.self);

@@ -48,7 +48,7 @@ public final class Router {
   private final Map<ShardId, Route> routes = new ConcurrentHashMap<>();
   private final Set<Route> holding = ConcurrentHashMap.newKeySet();
   private final AtomicInteger held = new AtomicInteger();
-  private volatile @Nullable CallFailure refusal;
+  private volatile Supplier<Optional<String>> refusal = Optional::empty;
 
   public Router(NodeId self, Host host) {
     this.self = self;
@@ -56,9 +56,9 @@ public final class Router {
   }
 
   public void send(ShardId shard, Parcel parcel) {
-    CallFailure refused = refusal;
-    if (refused != null) {
-      parcel.fail(refused);
+    Optional<String> refused = refusal.get();
+    if (refused.isPresent()) {
+      parcel.fail(new CallFailure.NotSent(refused.get()));
     } else {
       withRoute(shard, route -> route.send(parcel));
     }
@@ -146,9 +146,9 @@ public final class Router {
         });
   }
 
-  /** Fails all waiting and later parcels with {@code failure}; null reverses that. */
-  public void refuse(@Nullable CallFailure failure) {
-    refusal = failure;
+  /** Fails all waiting and later parcels while {@code reason} gives one. Any thread calls it. */
+  public void refuseWhile(Supplier<Optional<String>> reason) {
+    refusal = reason;
   }
 
   /**
@@ -158,10 +158,10 @@ public final class Router {
    */
   public List<ShardId> tick(Function<ShardId, String> obstacle) {
     for (Route route : holding) {
-      CallFailure refused = refusal;
+      Optional<String> refused = refusal.get();
       synchronized (route) {
-        if (refused != null) {
-          route.fail(_ -> true, () -> refused);
+        if (refused.isPresent()) {
+          route.fail(_ -> true, () -> new CallFailure.NotSent(refused.get()));
         }
         route.drain();
         route.fail(Parcel::isDue, () -> new CallFailure.NotSent(obstacle.apply(route.shard)));

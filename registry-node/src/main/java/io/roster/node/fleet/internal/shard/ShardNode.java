@@ -168,7 +168,8 @@ public final class ShardNode {
     this.router = router;
     this.host = host;
     placement = new Placement(host::ringOf);
-    side = new WorkingSide(this, router, host);
+    side = new WorkingSide(this, host);
+    router.refuseWhile(side::cutOff);
     handovers = new Handovers(this, host);
     errands = new Errands(host.store());
     unsaved = new Errands(host.store());

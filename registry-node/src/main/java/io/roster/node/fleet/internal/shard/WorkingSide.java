@@ -1,7 +1,6 @@
 package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.NodeId;
-import io.roster.core.server.CallFailure;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -62,7 +61,6 @@ public final class WorkingSide {
 
   private final ShardNode node;
   private final ShardNode.Host host;
-  private final Router router;
   private final Witness witness;
   final StoreMajority majority;
 
@@ -94,9 +92,8 @@ public final class WorkingSide {
   /** An opening was refused because this node is not on the side. */
   private boolean awaitsRoll;
 
-  WorkingSide(ShardNode node, Router router, ShardNode.Host host) {
+  WorkingSide(ShardNode node, ShardNode.Host host) {
     this.node = node;
-    this.router = router;
     this.host = host;
     witness = new Witness(node.self, host.nowNanos());
     majority = new StoreMajority(node, host);
@@ -109,7 +106,8 @@ public final class WorkingSide {
 
   /** The reason for refusals, while another side of a split works. */
   public Optional<String> cutOff() {
-    if (standing != Standing.OUTSIDE) {
+    // Users learn of a new lease before this node's thread does.
+    if (standing != Standing.OUTSIDE || host.voters().filter(Voters::isHeld).isPresent()) {
       return Optional.empty();
     }
     String cause = hasWitness() ? "" : ": it has no quorum";
@@ -246,7 +244,6 @@ public final class WorkingSide {
       standing = voters.isHeld() ? Standing.JOINING : Standing.OUTSIDE;
       isReturning = true;
     }
-    router.refuse(cutOff().map(CallFailure.NotSent::new).orElse(null));
     if (standing != Standing.WORKING) {
       node.abandon(Slot.QUORUM_LOST);
     }
@@ -338,10 +335,8 @@ public final class WorkingSide {
         node.abandon(Slot.REPLACED); // without the store, it would never learn of the new side
       }
       standing = Standing.OUTSIDE;
-      router.refuse(new CallFailure.NotSent(cutOff().orElseThrow()));
     } else {
       standing = contains(node.self) ? Standing.WORKING : Standing.JOINING;
-      router.refuse(null);
     }
   }
 }
