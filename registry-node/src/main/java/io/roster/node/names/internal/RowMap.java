@@ -27,7 +27,7 @@ final class RowMap implements Iterable<ClaimRow> {
   private final long seed;
   private final AtomicReferenceArray<RowSegment> segments = new AtomicReferenceArray<>(SEGMENTS);
 
-  /** Names beyond Latin-1, and those with colliding hash codes, which this map sorts into trees. */
+  /** Names that fit no segment, and those with colliding hash codes, which it sorts into trees. */
   private final Map<String, ClaimRow> others = new ConcurrentHashMap<>();
 
   /** {@code seed} decides the places of the names. */
@@ -63,7 +63,9 @@ final class RowMap implements Iterable<ClaimRow> {
     RowSegment segment = segments.get(segmentOf(hash));
     int position = segment.find(hash, name);
     if (position < 0
-        && (!isLatin1(name) || segment.count(hash) >= SAME_HASH_MAX || others.containsKey(name))) {
+        && (!fitsSegment(name)
+            || segment.count(hash) >= SAME_HASH_MAX
+            || others.containsKey(name))) {
       others.put(name, row);
     } else if (segment.hasRoomFor(name)) {
       segment.put(position, hash, row);
@@ -133,9 +135,10 @@ final class RowMap implements Iterable<ClaimRow> {
     return hash >>> (Integer.SIZE - SEGMENT_BITS);
   }
 
-  private static boolean isLatin1(String name) {
+  /** Segments compare names in Latin-1, where every other character becomes a question mark. */
+  private static boolean fitsSegment(String name) {
     for (int i = 0; i < name.length(); i++) {
-      if (name.charAt(i) > 0xff) {
+      if (name.charAt(i) > 0xff || name.charAt(i) == '?') {
         return false;
       }
     }

@@ -8,6 +8,7 @@ import io.roster.core.identity.Pid;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -98,14 +99,10 @@ final class RowSegment {
   }
 
   private boolean hasName(int at, String name) {
-    if (length(at) != name.length()) {
-      return false;
-    }
-    int difference = 0;
-    for (int i = 0; i < name.length(); i++) {
-      difference |= (records[at + NAME + i] & 0xff) ^ name.charAt(i);
-    }
-    return difference == 0;
+    // Copying and comparing arrays takes fewer instructions than a loop over the characters.
+    byte[] bytes = name.getBytes(ISO_8859_1);
+    return length(at) == bytes.length
+        && Arrays.equals(bytes, 0, bytes.length, records, at + NAME, at + NAME + bytes.length);
   }
 
   /** A short cut for the owner of {@link #row}. */

@@ -83,6 +83,19 @@ class RowMapTest {
     }
   }
 
+  @Test
+  void a_name_beyond_latin_1_differs_from_question_marks_with_its_hash_code() {
+    String wide = "塼世上丂丑";
+    assertThat(wide).hasSameHashCodeAs("?????");
+
+    rows.put(row("?????", 1));
+    assertThat(rows.get(wide)).isNull();
+
+    rows.put(row(wide, 2));
+    assertThat(rows.get("?????")).isEqualTo(row("?????", 1));
+    assertThat(rows.get(wide)).isEqualTo(row(wide, 2));
+  }
+
   /** Fails if a name is repeated. */
   private static Map<String, ClaimRow> byName(Iterable<ClaimRow> rows) {
     return ImmutableList.copyOf(rows).stream().collect(Collectors.toMap(ClaimRow::name, it -> it));
