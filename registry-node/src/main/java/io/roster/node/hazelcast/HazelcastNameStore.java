@@ -34,6 +34,10 @@ final class HazelcastNameStore implements NameStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastNameStore.class);
   private static final int SCAN_BATCH = 1_000;
+
+  /** How long each batch of a scan waits for a join, a failover or a heal. */
+  private static final Duration SCAN_YIELD = Duration.ofSeconds(1);
+
   private static final int TOMBSTONES_MAX = 100_000;
   private static final long POLL_NANOS = 50_000_000L;
 
@@ -124,6 +128,7 @@ final class HazelcastNameStore implements NameStore {
       IMap<String, byte[]> entries = current.getMap(mapName);
       var freed = new HashSet<ByteBuffer>();
       for (var keys : Lists.partition(List.copyOf(entries.localKeySet()), SCAN_BATCH)) {
+        awaitTurn(SCAN_YIELD);
         found.accept(held(entries.getAll(new HashSet<>(keys)), freed));
       }
       tombstones.retainAll(freed);
