@@ -81,11 +81,12 @@
       --sun-misc-unsafe-memory-access=allow
       --enable-native-access=ALL-UNNAMED
     </roster.jvm.flags>
-    <!-- Heap and collector of a node, for the launcher and the image. The heap is fixed at its maximum, whoever sets that. -->
+    <!-- Heap and collector of a node, for the launcher and the image. The heap is fixed at its maximum, whoever sets that. Loading classes starts no collection. -->
     <roster.jvm.node>
       -XX:+UseG1GC
       -XX:InitialRAMPercentage=100
       -XX:MaxHeapFreeRatio=100
+      -XX:MetaspaceSize=256m
       -XX:+ExitOnOutOfMemoryError
     </roster.jvm.node>
     <!-- Tests tagged "slow" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
