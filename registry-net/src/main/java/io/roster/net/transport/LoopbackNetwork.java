@@ -30,7 +30,12 @@ public final class LoopbackNetwork implements AutoCloseable {
   private final ExecutorService sharedThread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("loopback").factory());
 
-  /** Adds a node without links, which receives on the network's own thread. */
+  /**
+   * Adds a node without links, which receives on the network's own thread.
+   *
+   * @deprecated pass an executor to {@link #join(NodeId, Executor, Predicate)}
+   */
+  @Deprecated
   public Transport join(NodeId self) {
     return join(self, sharedThread, _ -> false);
   }
@@ -47,6 +52,12 @@ public final class LoopbackNetwork implements AutoCloseable {
     node(other).up(node(one));
   }
 
+  /**
+   * Links every pair of nodes.
+   *
+   * @deprecated use {@link #link}
+   */
+  @Deprecated
   public synchronized void linkAll() {
     nodes.values().forEach(node -> nodes.values().forEach(node::up));
   }
@@ -64,7 +75,12 @@ public final class LoopbackNetwork implements AutoCloseable {
     nodes.values().forEach(node -> node.down(name));
   }
 
-  /** Waits until the network's own thread has delivered all earlier events and frames. */
+  /**
+   * Waits until the network's own thread has delivered all earlier events and frames.
+   *
+   * @deprecated wait for the executor that you passed to {@link #join(NodeId, Executor, Predicate)}
+   */
+  @Deprecated
   public void awaitDelivery() {
     CompletableFuture.runAsync(() -> {}, sharedThread).join();
   }

@@ -20,14 +20,9 @@ public sealed interface ClientMessage {
   record Response(long id, Result result) implements ClientMessage {}
 
   sealed interface Operation {
+    /** An empty {@code workerType} accepts a recipient of any type. */
     record Deliver(Recipient to, String type, ByteString value, boolean isCall, String workerType)
-        implements Operation {
-
-      /** For a recipient of any type. */
-      public Deliver(Recipient to, String type, ByteString value, boolean isCall) {
-        this(to, type, value, isCall, "");
-      }
-    }
+        implements Operation {}
 
     record Whereis(ProcessName name) implements Operation {}
 

@@ -31,14 +31,9 @@ public sealed interface LinkMessage {
     }
   }
 
+  /** A {@code frameBytesMax} of 0 states no size limit. */
   record Challenge(int protocol, String cluster, NodeId node, ByteString nonce, int frameBytesMax)
-      implements LinkMessage {
-
-    /** A challenge that states no size limit. */
-    public Challenge(int protocol, String cluster, NodeId node, ByteString nonce) {
-      this(protocol, cluster, node, nonce, 0);
-    }
-  }
+      implements LinkMessage {}
 
   record Proof(ByteString mac) implements LinkMessage {}
 

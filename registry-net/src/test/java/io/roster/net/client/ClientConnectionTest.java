@@ -231,7 +231,7 @@ class ClientConnectionTest {
   private static CompletableFuture<Result> call(ClientConnection connection, String name) {
     var to = new Recipient.Global(new ProcessName(name));
     return connection.request(
-        new Operation.Deliver(to, "text", ByteString.EMPTY, true), Duration.ofHours(1), "");
+        new Operation.Deliver(to, "text", ByteString.EMPTY, true, ""), Duration.ofHours(1), "");
   }
 
   private void respond(int dial, long id, Result result) {

@@ -76,7 +76,7 @@ class ForgedReplyIT {
     var encoded = ClientMessages.TYPES.encode(message);
     var line = lines.poll(20, TimeUnit.SECONDS);
     assertThat(line).isNotNull();
-    var operation = new Operation.Deliver(to, encoded.type(), encoded.value(), false);
+    var operation = new Operation.Deliver(to, encoded.type(), encoded.value(), false, "");
     var _ =
         line.send(
             ClientWire.encode(

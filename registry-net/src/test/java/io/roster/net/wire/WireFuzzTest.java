@@ -50,7 +50,7 @@ class WireFuzzTest {
         Stream.of(
             new LinkMessage.Hello(1, 2, "test", new Dialler.Node(NODE), laneInfo, BYTES),
             new LinkMessage.Hello(1, 2, "test", new Dialler.Client("shop"), laneInfo, BYTES),
-            new LinkMessage.Challenge(1, "test", NODE, BYTES),
+            new LinkMessage.Challenge(1, "test", NODE, BYTES, 0),
             new LinkMessage.Proof(BYTES),
             new LinkMessage.Accepted(BYTES),
             new LinkMessage.Refused(RefusalCode.STALE, "a later start is known"),
@@ -126,10 +126,10 @@ class WireFuzzTest {
   void requests_of_a_client() {
     var samples =
         Stream.of(
-                new Operation.Deliver(new Recipient.Global(NAME), "string", BYTES, true),
-                new Operation.Deliver(new Recipient.At(PID), "string", BYTES, false),
+                new Operation.Deliver(new Recipient.Global(NAME), "string", BYTES, true, ""),
+                new Operation.Deliver(new Recipient.At(PID), "string", BYTES, false, ""),
                 new Operation.Deliver(
-                    new Recipient.At(new Named(NAME, NODE.name())), "string", BYTES, true),
+                    new Recipient.At(new Named(NAME, NODE.name())), "string", BYTES, true, ""),
                 new Operation.Whereis(NAME),
                 new Operation.Listen(NAME, true),
                 new Operation.Listen(NAME, false),

@@ -10,7 +10,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueType;
 import io.roster.core.process.Limits;
-import io.roster.net.internal.input.OptionNames;
 import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserValues;
@@ -302,10 +301,6 @@ public final class OptionsReader {
       throw new BadOption(
           key, expected, key.matches(".*(secret|token|store).*") ? "something else" : got);
     }
-  }
-
-  static String variable(String key) {
-    return OptionNames.variable(key);
   }
 
   private static List<String> keys(Config reference) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.process.Limits;
+import io.roster.net.internal.input.OptionNames;
 import io.roster.net.membership.internal.crypto.GossipKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -187,7 +188,7 @@ class OptionsReaderTest {
     void report_the_key_and_the_expected_and_actual_values(
         String key, String value, String message) {
       var environment = new HashMap<>(Map.of("ROSTER_NAME", "a"));
-      environment.put(OptionsReader.variable(key), value);
+      environment.put(OptionNames.variable(key), value);
 
       assertThatThrownBy(() -> read(environment, Map.of()))
           .isInstanceOf(BadOption.class)

@@ -2,7 +2,6 @@ package io.roster.core.internal.carrier;
 
 import io.roster.core.internal.carrier.ScalingRule.Check;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -27,7 +26,7 @@ final class Balancer implements Runnable {
           .inheritInheritableThreadLocals(false)
           .unstarted(this);
   private ScalingRule rule;
-  private final AtomicInteger checks = new AtomicInteger();
+  private int checks;
   private int quiet;
   private long probedNanos;
   private volatile boolean probed = true;
@@ -48,21 +47,13 @@ final class Balancer implements Runnable {
     }
   }
 
-  boolean isAsleep() {
-    return sleeps && thread.getState() == Thread.State.WAITING;
-  }
-
-  int checks() {
-    return checks.get();
-  }
-
   @Override
   public void run() {
     probedNanos = System.nanoTime();
     while (true) {
       LockSupport.parkNanos(CHECK_NANOS);
       balance();
-      if (checks.incrementAndGet() % PROBE_EVERY == 0) {
+      if (++checks % PROBE_EVERY == 0) {
         probe();
       }
       quiet = carriers.areAllIdle() ? quiet + 1 : 0;

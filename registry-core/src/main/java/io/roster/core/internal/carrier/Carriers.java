@@ -65,10 +65,12 @@ public final class Carriers implements Executor {
       return null;
     }
     if (!VirtualThreads.canBeScheduled()) {
+      Module module = Carriers.class.getModule();
       LoggerFactory.getLogger(Carriers.class)
           .info(
               "using the JDK's scheduler for processes; for faster messaging, start the JVM with"
-                  + " --add-opens java.base/java.lang=ALL-UNNAMED");
+                  + " --add-opens java.base/java.lang={}",
+              module.isNamed() ? module.getName() : "ALL-UNNAMED");
       return null;
     }
     var created = new Carriers(Runtime.getRuntime().availableProcessors());
@@ -78,14 +80,6 @@ public final class Carriers implements Executor {
 
   void startBalancer() {
     balancer.start();
-  }
-
-  boolean isAsleep() {
-    return balancer.isAsleep();
-  }
-
-  int checks() {
-    return balancer.checks();
   }
 
   /** Whether Roster's carriers run the processes of this JVM. */

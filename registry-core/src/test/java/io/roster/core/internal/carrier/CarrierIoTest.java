@@ -52,13 +52,13 @@ class CarrierIoTest {
   @CsvSource({"1, true", "1, false", "2, true", "2, false"})
   void io_that_waits_for_a_thread_does_not_keep_it_from_running(int count, boolean isWokenByIo) {
     var carriers = new Carriers(count);
-    carriers.startBalancer();
+    var balancer = BalancerThread.start(carriers);
     carriers.begin(wire);
     var ran = new Probe<String>();
 
     for (int i = 0; i < 3; i++) {
       var released = new CompletableFuture<Boolean>();
-      LocalNode.eventually("the balancer sleeps", carriers::isAsleep);
+      LocalNode.eventually("the balancer sleeps", balancer::isAsleep);
       wire.arrives(
           () -> {
             if (isWokenByIo) {

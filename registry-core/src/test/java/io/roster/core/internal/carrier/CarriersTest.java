@@ -151,10 +151,11 @@ class CarriersTest {
 
   @Test
   void the_balancer_sleeps_while_idle_and_wakes_for_work() {
-    var carriers = balanced(2);
+    var carriers = new Carriers(2);
+    var balancer = BalancerThread.start(carriers);
     var ran = new Probe<String>();
     for (int i = 0; i < 3; i++) {
-      LocalNode.eventually("it sleeps", carriers::isAsleep);
+      LocalNode.eventually("it sleeps", balancer::isAsleep);
       over.set(false);
       startBehindOneThatComputes(carriers, () -> ran.put("moved"));
       assertThat(ran.next()).isEqualTo("moved");
@@ -164,20 +165,21 @@ class CarriersTest {
 
   @Test
   void short_work_causes_few_balancer_checks() {
-    var carriers = balanced(2);
-    int fewest = Integer.MAX_VALUE;
+    var carriers = new Carriers(2);
+    var balancer = BalancerThread.start(carriers);
+    long fewest = Long.MAX_VALUE;
     // Use the minimum: a carrier that waits for a CPU causes extra checks.
     for (int i = 0; i < 20; i++) {
-      LocalNode.eventually("it sleeps", carriers::isAsleep);
-      int before = carriers.checks();
+      LocalNode.eventually("it sleeps", balancer::isAsleep);
+      long before = balancer.waits();
       var ran = new Probe<String>();
       start(carriers, () -> ran.put("ran"));
       ran.next();
-      LocalNode.eventually("it sleeps again", carriers::isAsleep);
-      fewest = Math.min(fewest, carriers.checks() - before);
+      LocalNode.eventually("it sleeps again", balancer::isAsleep);
+      fewest = Math.min(fewest, balancer.waits() - before);
     }
 
-    assertThat(fewest).isBetween(0, 10);
+    assertThat(fewest).isBetween(0L, 10L);
   }
 
   @Test

@@ -149,7 +149,7 @@ class ClientAcceptorTest {
   private void send(int number) throws CodecException {
     var encoded = types.encode(number);
     var to = new Recipient.Global(new ProcessName("name"));
-    var message = new Operation.Deliver(to, encoded.type(), encoded.value(), false);
+    var message = new Operation.Deliver(to, encoded.type(), encoded.value(), false, "");
     listener.join().onFrame(session, ClientWire.encode(new Request(number, message, 30_000, "")));
   }
 

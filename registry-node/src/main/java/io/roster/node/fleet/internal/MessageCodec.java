@@ -19,7 +19,6 @@ import io.roster.net.internal.mail.Packed;
 import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -47,26 +46,6 @@ public final class MessageCodec {
 
   MessageTypes types() {
     return types;
-  }
-
-  /** Format: the length of the type's alias in one byte, the alias, the message. */
-  public ByteString encode(Object message) throws Exception {
-    Encoded encoded = types.encode(message);
-    byte[] alias = encoded.type().getBytes(StandardCharsets.US_ASCII);
-    return ByteString.copyFrom(new byte[] {(byte) alias.length})
-        .concat(ByteString.copyFrom(alias))
-        .concat(encoded.value());
-  }
-
-  /** Passes each reply address in the message to {@code restored}. */
-  public Object decode(ByteString bytes, Consumer<Alias> restored) throws Exception {
-    if (bytes.isEmpty() || bytes.size() < 1 + bytes.byteAt(0) || bytes.byteAt(0) < 1) {
-      throw new IllegalArgumentException(
-          "expected a message with the alias of its type, got " + bytes.size() + " bytes");
-    }
-    int start = 1 + bytes.byteAt(0);
-    String alias = bytes.substring(1, start).toString(StandardCharsets.US_ASCII);
-    return types.decode(alias, bytes.substring(start), reporting(restored));
   }
 
   private ReplyAddresses reporting(Consumer<Alias> restored) {

@@ -138,8 +138,4 @@ final class TopIds {
   private static Counted counted(ProcessName worker, Tally tally) {
     return new Counted(worker, tally.total, tally.error, tally.errorMillis);
   }
-
-  int size() {
-    return held.size();
-  }
 }

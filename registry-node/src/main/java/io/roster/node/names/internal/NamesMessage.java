@@ -33,11 +33,7 @@ public sealed interface NamesMessage {
 
   /** One part, counted from zero, of all the sender's claims at {@code sequence}. */
   record Snapshot(long sequence, int part, int parts, List<Claim> claims, boolean inColumns)
-      implements NamesMessage {
-    public Snapshot(long sequence, int part, int parts, List<Claim> claims) {
-      this(sequence, part, parts, claims, false);
-    }
-  }
+      implements NamesMessage {}
 
   /** Asks whether registrations of the receiver are still valid. */
   record Verify(List<Registered> registrations) implements NamesMessage {}

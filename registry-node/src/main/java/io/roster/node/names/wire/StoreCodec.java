@@ -153,7 +153,7 @@ public final class StoreCodec {
       }
       return answers;
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("name store answers", e);
+      throw new MalformedNamesException("name store replies", e);
     }
   }
 
@@ -175,7 +175,7 @@ public final class StoreCodec {
           builder.setEnded(Freed.newBuilder().setEpoch(epoch).setId(ClaimCodec.encode(id)));
       case StoreAnswer.Released() -> builder.setReleased(true);
       case StoreAnswer.Unavailable _, StoreAnswer.Indeterminate _ ->
-          throw new IllegalArgumentException("expected an answer of a record, got: " + answer);
+          throw new IllegalArgumentException("expected a reply of a record, got: " + answer);
     }
     return builder.build();
   }
@@ -184,7 +184,7 @@ public final class StoreCodec {
     try {
       return fromProto(io.roster.proto.names.StoreAnswer.parseFrom(bytes));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("a name store answer", e);
+      throw new MalformedNamesException("a name store reply", e);
     }
   }
 

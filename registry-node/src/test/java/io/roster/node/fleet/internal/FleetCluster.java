@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal;
 
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -15,6 +14,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.mail.Packed;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -436,14 +436,14 @@ final class FleetCluster implements AutoCloseable {
           return SendResult.delivered();
         }
         try {
-          ByteString bytes = codec.encode(message.body());
+          Packed packed = codec.pack(message.body());
           receiver.later(
               receiver.inbox,
               () ->
                   deliver.accept(
                       receiver,
                       new Signal.Message(
-                          receiver.read(bytes),
+                          receiver.read(packed),
                           message.deadlineNanos(),
                           message.monitor(),
                           message.traceparent())));
@@ -454,9 +454,9 @@ final class FleetCluster implements AutoCloseable {
       }
     }
 
-    private Object read(ByteString bytes) {
+    private Object read(Packed packed) {
       try {
-        return codec.decode(bytes, _ -> {});
+        return codec.unpack(packed);
       } catch (Exception e) {
         throw new IllegalStateException("a message cannot be read", e);
       }

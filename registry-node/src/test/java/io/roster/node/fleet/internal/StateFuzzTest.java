@@ -1,10 +1,15 @@
 package io.roster.node.fleet.internal;
 
-import com.google.protobuf.ByteString;
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import com.google.common.primitives.Bytes;
 import io.roster.core.process.ProcessSystem;
 import io.roster.fuzz.Fuzz;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.mail.Packed;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,15 +22,26 @@ class StateFuzzTest {
       var messages = MessageCodec.of(MessageTypes.standard(), system);
       var samples =
           List.of(
-              messages.encode("text").toByteArray(),
-              messages.encode(List.of(1, "two", Map.of("k", 3L))).toByteArray());
+              join(messages.pack("text")), join(messages.pack(List.of(1, "two", Map.of("k", 3L)))));
 
       Fuzz.codec(
           samples,
-          bytes -> messages.decode(ByteString.copyFrom(bytes), _ -> {}),
-          message -> messages.encode(message).toByteArray(),
+          bytes -> messages.unpack(split(bytes)),
+          message -> join(messages.pack(message)),
           CodecException.class,
           IllegalArgumentException.class);
     }
+  }
+
+  /** The alias, a zero and the value in one array, so that the fuzzer changes both. */
+  private static byte[] join(Packed message) {
+    return Bytes.concat(message.type().getBytes(US_ASCII), new byte[1], message.value());
+  }
+
+  private static Packed split(byte[] bytes) {
+    int zero = Bytes.indexOf(bytes, (byte) 0);
+    checkArgument(zero > 0, "expected an alias");
+    return new Packed(
+        new String(bytes, 0, zero, US_ASCII), Arrays.copyOfRange(bytes, zero + 1, bytes.length));
   }
 }

@@ -8,6 +8,8 @@ import io.roster.node.internal.metrics.NotableIds.Busy;
 import io.roster.node.internal.metrics.NotableIds.Failing;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.assertj.core.api.MapAssert;
 import org.junit.jupiter.api.Test;
 
 class TopIdsTest {
@@ -15,6 +17,11 @@ class TopIdsTest {
   private static final ProcessName HOT = new ProcessName("cart/hot");
 
   private final TopIds ids = new TopIds(1);
+
+  /** Includes the workers that {@code top} omits, because they take memory too. */
+  private MapAssert<Object, Object> assertThatHeld() {
+    return assertThat(ids).extracting("held", InstanceOfAssertFactories.MAP);
+  }
 
   @Test
   void a_busy_id_is_found_among_a_million_with_bounded_memory() {
@@ -26,7 +33,7 @@ class TopIdsTest {
           ids.add(HOT);
         }
       }
-      assertThat(ids.size()).isLessThanOrEqualTo(TopIds.KEPT_MAX + TopIds.ADMISSIONS_MAX);
+      assertThatHeld().hasSizeLessThanOrEqualTo(TopIds.KEPT_MAX + TopIds.ADMISSIONS_MAX);
       ids.endSlot();
     }
 
@@ -45,7 +52,7 @@ class TopIdsTest {
 
     ids.endSlot();
 
-    assertThat(ids.size()).isZero();
+    assertThatHeld().isEmpty();
   }
 
   @Test

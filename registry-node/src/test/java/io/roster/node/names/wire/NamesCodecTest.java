@@ -44,8 +44,8 @@ class NamesCodecTest {
                 new Change.Hold(SUCCESSOR),
                 new Change.Drop(SampleClaims.NAME, CLAIM.id()),
                 new Change.Lost(CLAIM, SUCCESSOR))),
-        new NamesMessage.Snapshot(4, 1, 2, List.of(CLAIM, SUCCESSOR)),
-        new NamesMessage.Snapshot(0, 0, 1, List.of()),
+        new NamesMessage.Snapshot(4, 1, 2, List.of(CLAIM, SUCCESSOR), false),
+        new NamesMessage.Snapshot(0, 0, 1, List.of(), false),
         new NamesMessage.Snapshot(0, 0, 1, List.of(), true),
         new NamesMessage.Snapshot(
             4,
@@ -130,7 +130,7 @@ class NamesCodecTest {
   void a_store_failure_cannot_be_encoded_as_a_result() {
     assertThatThrownBy(() -> StoreCodec.encode(new StoreAnswer.Unavailable("x")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("expected an answer of a record");
+        .hasMessageContaining("expected a reply of a record");
   }
 
   @Test

@@ -119,7 +119,7 @@ public final class LoadNode {
     // Its late answer would be taken for that of the next request.
     jvm.kill();
     throw new IllegalStateException(
-        "node %s: no answer within %d s".formatted(name(), ANSWER_MAX.toSeconds()));
+        "node %s: no reply within %d s".formatted(name(), ANSWER_MAX.toSeconds()));
   }
 
   /** Sends SIGKILL and waits for the exit. */

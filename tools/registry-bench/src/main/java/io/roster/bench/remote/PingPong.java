@@ -47,7 +47,7 @@ final class PingPong {
       long begun = System.nanoTime();
       socket.getOutputStream().write(bytes);
       if (socket.getInputStream().readNBytes(bytes, 0, BYTES) < BYTES) {
-        throw new IOException("expected an answer, got: the end of the connection");
+        throw new IOException("expected a reply, got: the end of the connection");
       }
       times.recordValue(System.nanoTime() - begun);
     }

@@ -52,7 +52,7 @@ final class UnknownAddressCheck {
       int asked = cluster.bytesOf(question);
       Invariant.I9.require(
           sent <= asked,
-          () -> "%s answers %s with %d bytes for %d".formatted(node.id(), to, sent, asked));
+          () -> "%s replies to %s with %d bytes for %d".formatted(node.id(), to, sent, asked));
     }
   }
 

@@ -33,7 +33,7 @@ final class DockerProbe {
           : Optional.of("expected a Docker engine at %s, got: %s".formatted(host, status.strip()));
     } catch (IOException | IllegalArgumentException | UnsupportedOperationException failure) {
       return Optional.of(
-          "no Docker engine answers at %s (%s)".formatted(host, failure.getMessage()));
+          "no Docker engine replies at %s (%s)".formatted(host, failure.getMessage()));
     }
   }
 

@@ -46,6 +46,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
@@ -63,6 +65,7 @@ class UpgradeTest {
   private static final ProcessName ID = new ProcessName("cart/ada");
 
   private final LoopbackNetwork network = new LoopbackNetwork();
+  private final ExecutorService inbox = Executors.newSingleThreadExecutor();
   private final ProcessSystem system = ProcessSystem.builder(SELF).build();
   private final Gossip gossip = new Gossip();
   private final FakeOldStore old = new FakeOldStore();
@@ -77,6 +80,7 @@ class UpgradeTest {
     host.names.close();
     system.close();
     network.close();
+    inbox.shutdown();
   }
 
   @Test
@@ -170,8 +174,8 @@ class UpgradeTest {
     old.put(WorkerRecord.blank(new ProcessName("cart/bob"), 1, epoch(1)));
     var table = new DesiredTable();
     entries.forEach(entry -> table.join(entry, 0));
-    var _ = network.join(PEER);
-    network.linkAll();
+    var _ = network.join(PEER, inbox, _ -> false);
+    network.link(SELF.name(), PEER.name());
     upgrade.onMessage(PEER, new DesiredMessage.Update(entries));
     upgrade.onMessage(PEER, new DesiredMessage.Digest(table.sums()));
     upgrade.start();
@@ -236,7 +240,7 @@ class UpgradeTest {
   }
 
   private final class FakeHost implements Upgrade.Host {
-    final Transport transport = network.join(SELF);
+    final Transport transport = network.join(SELF, inbox, _ -> false);
     final Part part = Part.start(system, "workers");
     final GlobalNames names =
         GlobalNames.start(system, transport, gossip, new InMemoryNameStore(), NamesOptions.DEFAULT);

@@ -124,7 +124,7 @@ public final class WorkerChecker {
         }
       }
     }
-    complaint("answers that took too long", late).ifPresent(delays::add);
+    complaint("replies that took too long", late).ifPresent(delays::add);
     complaint("calls that timed out during a rolling restart", timedOut).ifPresent(delays::add);
     report("calls that failed during a rolling restart", failed);
     report("replies that lacked acknowledged writes", incomplete);
@@ -157,7 +157,7 @@ public final class WorkerChecker {
     return "%s %s after %d ms (%s)%s"
         .formatted(
             written.journal(),
-            written.isAcknowledged() ? "answered" : "had not answered",
+            written.isAcknowledged() ? "replied" : "had not replied",
             Duration.ofNanos(written.nanos()).toMillis(),
             kind,
             written.failure().isEmpty() ? "" : ", last failure: " + written.failure());

@@ -58,7 +58,7 @@ public record WorkerVerdict(
 
   public ReportTable table() {
     return new ReportTable(
-        List.of("after", "times", "answers", "longest", "allowed", "too late", "missing"),
+        List.of("after", "times", "replies", "longest", "allowed", "too late", "missing"),
         periods.stream()
             .map(
                 period ->

@@ -86,7 +86,7 @@ class WorkerCheckerTest {
     assertThat(check().found().lost()).isZero();
     assertThat(check().complaints())
         .containsExactly(
-            "1 answers that took too long: j had not answered after 100 ms (kill), last failure:"
+            "1 replies that took too long: j had not replied after 100 ms (kill), last failure:"
                 + " no name");
   }
 
@@ -310,7 +310,7 @@ class WorkerCheckerTest {
     held.set(0, held(ADA, 1, 4));
 
     assertThat(check().toJson().toString())
-        .contains("\"ok\":false", "\"safe\":true", "\"late\":1", "took too long: j answered");
+        .contains("\"ok\":false", "\"safe\":true", "\"late\":1", "took too long: j replied");
   }
 
   @ParameterizedTest(name = "{0}")
