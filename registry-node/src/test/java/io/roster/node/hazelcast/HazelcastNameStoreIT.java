@@ -19,6 +19,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -172,6 +173,25 @@ class HazelcastNameStoreIT implements NameStoreContract {
       assertThat(member.getMap("trimmed").keySet())
           .containsExactlyInAnyOrderElementsOf(
               claims.stream().skip(2).map(claim -> claim.name().value()).toList());
+    }
+  }
+
+  @Test
+  void a_scan_reads_only_after_asking_whether_the_table_is_busy() {
+    var member = HazelcastMembers.memberOf("a#1");
+    try (var store = new HazelcastNameStore("yielding", () -> null)) {
+      store.use(member);
+      localClaims(member).forEach(claim -> ask(store, take(claim)));
+      var steps = new ArrayList<String>();
+      store.yieldWhile(
+          () -> {
+            steps.add("asked");
+            return false;
+          });
+
+      store.scanNow(held -> steps.add("read " + held.size()), 2);
+
+      assertThat(steps).containsExactly("asked", "read 5");
     }
   }
 
