@@ -164,22 +164,32 @@ class CarriersTest {
   }
 
   @Test
-  void short_work_causes_few_balancer_checks() {
+  void the_balancer_sleeps_a_few_checks_after_the_work_ends() {
     var carriers = new Carriers(2);
     var balancer = BalancerThread.start(carriers);
-    long fewest = Long.MAX_VALUE;
-    // Use the minimum: a carrier that waits for a CPU causes extra checks.
-    for (int i = 0; i < 20; i++) {
-      LocalNode.eventually("it sleeps", balancer::isAsleep);
-      long before = balancer.waits();
-      var ran = new Probe<String>();
-      start(carriers, () -> ran.put("ran"));
-      ran.next();
-      LocalNode.eventually("it sleeps again", balancer::isAsleep);
-      fewest = Math.min(fewest, balancer.waits() - before);
-    }
 
-    assertThat(fewest).isBetween(0L, 10L);
+    // On a busy machine, one attempt can add carriers, which keeps the balancer awake.
+    LocalNode.eventually("ten checks suffice", () -> checksAfterWork(carriers, balancer) <= 10);
+  }
+
+  private long checksAfterWork(Carriers carriers, BalancerThread balancer) {
+    LocalNode.eventually("it sleeps", balancer::isAsleep);
+    long asleep = balancer.waits();
+    var ends = new AtomicBoolean();
+    start(
+        carriers,
+        () -> {
+          while (!ends.get() && !over.get()) {
+            Thread.onSpinWait();
+          }
+        });
+    LocalNode.eventually("it checks", () -> balancer.waits() > asleep + 2);
+
+    ends.set(true);
+    LocalNode.eventually("the work has ended", carriers::areAllIdle);
+    long idle = balancer.waits();
+    LocalNode.eventually("it sleeps again", balancer::isAsleep);
+    return balancer.waits() - idle;
   }
 
   @Test
