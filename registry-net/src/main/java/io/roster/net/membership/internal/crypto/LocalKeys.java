@@ -36,7 +36,7 @@ public final class LocalKeys {
   }
 
   /** Replaces all keys. Throws and changes nothing if they cannot be saved. */
-  public synchronized void rotate(Keyring next) {
+  private void rotate(Keyring next) {
     if (next.isInsecure() != ring.isInsecure()) {
       throw new IllegalArgumentException(
           "expected a keyring that is " + (ring.isInsecure() ? "empty" : "not empty"));

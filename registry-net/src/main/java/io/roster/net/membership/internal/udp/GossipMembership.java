@@ -16,7 +16,6 @@ import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.internal.crypto.Ciphers;
 import io.roster.net.membership.internal.crypto.KeyRotation;
-import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.LocalKeys;
 import io.roster.net.membership.internal.crypto.StreamClient;
 import io.roster.net.membership.internal.swim.GossipEffect;
@@ -203,11 +202,6 @@ public final class GossipMembership implements Membership, AutoCloseable {
   /** Tries once to join the cluster of the node at a gossip address. */
   public void meet(InetSocketAddress address) {
     host.send(new GossipInput.Meet(address));
-  }
-
-  /** Replaces the keys on this node only. */
-  void rotate(Keyring next) {
-    keys.rotate(next);
   }
 
   public KeyRotation keyRotation() {

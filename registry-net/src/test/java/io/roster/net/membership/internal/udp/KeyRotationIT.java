@@ -45,6 +45,16 @@ class KeyRotationIT {
     nodes.startAll(NAMES.toArray(String[]::new));
   }
 
+  private void startWith(String name, Keyring keys) throws IOException {
+    nodes.start(
+        name,
+        1,
+        0,
+        settings ->
+            GossipSettings.of(settings.self, "test", keys, settings.bind)
+                .withSeeds(() -> List.of(nodes.node("a").self().gossipAddress())));
+  }
+
   private KeyRotation at(String name) {
     return nodes.node(name).keyRotation();
   }
@@ -74,13 +84,7 @@ class KeyRotationIT {
     assertThat(used.rows()).allMatch(row -> row.keys().equals(List.of(next.id(), old)));
     assertThat(removed.agreed()).isTrue();
     assertThat(removed.rows()).allMatch(row -> row.keys().equals(List.of(next.id())));
-    nodes.start(
-        "f",
-        1,
-        0,
-        settings ->
-            GossipSettings.of(settings.self, "test", Keyring.of(next), settings.bind)
-                .withSeeds(() -> List.of(nodes.node("a").self().gossipAddress())));
+    startWith("f", Keyring.of(next));
     nodes.awaitUp("a", "b", "c", "d", "e", "f");
     for (var name : NAMES) {
       assertThat(nodes.events(name)).as(name).noneMatch(MemberEvent.Down.class::isInstance);
@@ -107,15 +111,18 @@ class KeyRotationIT {
             KeyRotation.Refused.class,
             refused -> assertThat(refused.reason()).contains("is missing"));
     // Only one node has the key.
-    nodes.node("d").rotate(Keyring.of(GossipNodes.KEY, next));
+    startWith("f", Keyring.of(GossipNodes.KEY, next));
+    nodes.awaitUp("a", "b", "c", "d", "e", "f");
     assertThat(at("a").use(next.id(), NOT_KEPT))
         .isInstanceOfSatisfying(
             KeyRotation.Refused.class,
             refused ->
-                assertThat(refused.reason()).contains("a#1, b#1, c#1, e#1").doesNotContain("d#1"));
+                assertThat(refused.reason())
+                    .contains("a#1, b#1, c#1, d#1, e#1")
+                    .doesNotContain("f#1"));
 
     assertThat(at("b").list().rows())
-        .filteredOn(row -> !row.node().name().equals(new NodeName("d")))
+        .filteredOn(row -> !row.node().name().equals(new NodeName("f")))
         .allMatch(row -> row.keys().equals(List.of(old)));
   }
 

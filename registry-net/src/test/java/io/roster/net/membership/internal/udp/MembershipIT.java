@@ -325,33 +325,6 @@ class MembershipIT {
   }
 
   @Test
-  void keys_rotate_without_losing_a_member() throws IOException {
-    nodes.startAll("a", "b", "c");
-    var next = GossipKey.generate();
-
-    for (Keyring ring :
-        List.of(
-            Keyring.of(GossipNodes.KEY, next),
-            Keyring.of(next, GossipNodes.KEY),
-            Keyring.of(next))) {
-      for (String name : List.of("a", "b", "c")) {
-        nodes.node(name).rotate(ring);
-      }
-      nodes.awaitUp("a", "b", "c");
-    }
-    nodes.start(
-        "d",
-        1,
-        0,
-        settings ->
-            GossipSettings.of(settings.self, "test", Keyring.of(next), settings.bind)
-                .withSeeds(() -> List.of(nodes.node("a").self().gossipAddress())));
-
-    nodes.awaitUp("a", "b", "c", "d");
-    assertThat(nodes.events("a")).noneMatch(MemberEvent.Down.class::isInstance);
-  }
-
-  @Test
   void a_new_incarnation_exceeds_the_last_one_known_to_the_cluster(@TempDir Path directory)
       throws IOException {
     nodes.startAll("a");
