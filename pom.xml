@@ -81,7 +81,7 @@
       --sun-misc-unsafe-memory-access=allow
       --enable-native-access=ALL-UNNAMED
     </roster.jvm.flags>
-    <!-- Heap and collector of a node, for the launcher and the image. The heap is fixed at its maximum, whoever sets that. Loading classes starts no collection. -->
+    <!-- Heap and collector of a node, for the launcher and the image. The heap is fixed at its maximum, whoever sets that. Loading classes starts no collection. NamesBench has the same flags. -->
     <roster.jvm.node>
       -XX:+UseG1GC
       -XX:InitialRAMPercentage=100
