@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -61,13 +62,20 @@ final class HazelcastRecordStore implements RecordStore {
     }
   }
 
-  private void addListeners(HazelcastInstance current) {
+  void addListeners(HazelcastInstance current) {
     try {
       current.getPartitionService().addMigrationListener(migrations);
     } catch (HazelcastInstanceNotActiveException e) {
       // The listeners are added again when the member restarts.
     } catch (RuntimeException e) {
-      LOG.warn("record store: cannot add listeners to this Hazelcast member", e);
+      warnIfUsed(current, "cannot add listeners to this Hazelcast member", e);
+    }
+  }
+
+  /** The operations of a member that is being stopped can fail in any way. */
+  private void warnIfUsed(HazelcastInstance member, String problem, Exception failure) {
+    if (Objects.equals(instance, member)) {
+      LOG.warn("record store: {}", problem, failure);
     }
   }
 
@@ -118,7 +126,7 @@ final class HazelcastRecordStore implements RecordStore {
         saved.merge(record.name(), record, WorkerRecord::join);
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("record store: could not save the local records", e);
+      warnIfUsed(current, "could not save the local records", e);
     }
   }
 
