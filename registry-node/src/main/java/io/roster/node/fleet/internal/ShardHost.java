@@ -563,13 +563,7 @@ final class ShardHost implements ShardNode.Host {
 
   @Override
   public void keep(Header lease, Kept state) {
-    var notice = new ShardTraffic.NewKept(state.name());
-    Runnable announce =
-        () -> {
-          links.peers.forEach(peer -> send(peer, notice));
-          links.onTraffic(runtime.system.node(), notice);
-        };
-    execute(() -> node.keep(lease, state, announce));
+    execute(() -> node.keep(lease, state, () -> links.announceKept(state.name())));
   }
 
   @Override

@@ -2,7 +2,10 @@ package io.roster.node.fleet.internal;
 
 import static io.roster.node.fleet.internal.ShardSetup.MEMORY;
 
+import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.Queues;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -23,6 +26,7 @@ import io.roster.node.fleet.internal.wire.ShardWire;
 import io.roster.node.names.internal.WorkerNames;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class ShardLinks {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardLinks.class);
+  private static final int NOTICES_MAX = 1_000;
 
   /** The linked nodes that have the same store. */
   final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
@@ -41,6 +46,10 @@ final class ShardLinks {
   final Set<NodeId> heard = ConcurrentHashMap.newKeySet();
 
   final AtomicLong framesRefused = new AtomicLong();
+
+  /** The latest kept states. Each new link gets them, because a store can return before a link. */
+  private final Queue<ShardTraffic.NewKept> notices =
+      Queues.synchronizedQueue(EvictingQueue.create(NOTICES_MAX));
 
   private final ShardHost host;
   private final WorkerRuntime runtime;
@@ -77,6 +86,7 @@ final class ShardLinks {
   private void onStore(NodeId peer, String id) {
     if (id.equals(host.setup.storeId())) {
       peers.add(peer);
+      List.copyOf(notices).forEach(notice -> send(peer, notice));
       host.execute(
           () -> {
             host.node.onLinkUp(peer);
@@ -164,6 +174,14 @@ final class ShardLinks {
   }
 
   // Sending
+
+  /** Tells all nodes, including this one, that the worker has a state to merge. */
+  void announceKept(ProcessName worker) {
+    var notice = new ShardTraffic.NewKept(worker);
+    notices.add(notice);
+    peers.forEach(peer -> send(peer, notice));
+    onTraffic(runtime.system.node(), notice);
+  }
 
   /** Sends a frame that may be refused. */
   Sent offer(NodeId to, Lane lane, ShardTraffic traffic) {

@@ -165,6 +165,11 @@ final class FleetCluster implements AutoCloseable {
 
   /** The nodes that were cut off give up their copies. */
   void heal() {
+    heal(() -> {});
+  }
+
+  /** Runs {@code beforeLinks} when the stores are joined, but gossip and links are still cut. */
+  void heal(Runnable beforeLinks) {
     var separated = otherSide;
     store.merge(otherStore);
     otherStore = store;
@@ -174,6 +179,7 @@ final class FleetCluster implements AutoCloseable {
       otherSide = Set.of();
     }
     repairs.forEach(Runnable::run);
+    beforeLinks.run();
     if (!isReconnected) {
       reconnect(separated);
     }

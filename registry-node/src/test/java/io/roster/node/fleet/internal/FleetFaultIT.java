@@ -240,6 +240,8 @@ final class FleetFaultIT {
     cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
     Node home = worker.node().equals(a.id) ? a : b;
     Node other = home == a ? b : a;
+    // The first state is stored in the background. After the cut, it would be a change on one side.
+    await().atMost(TIMEOUT).until(() -> home.workers().exists("note", name));
     cluster.cut(continues ? other : home);
     tallies.awaitPlaced(other, List.of(name));
     add(other, name, 1);
@@ -256,6 +258,29 @@ final class FleetFaultIT {
               assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
               assertThat(a.fleet.keptStates().list()).isEmpty();
             });
+  }
+
+  @Test
+  void a_state_that_is_kept_before_the_link_returns_is_merged() {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    cluster.awaitWorking();
+    var name = new ProcessName("note");
+    Pid worker = a.fleet.start(name, "note", "").orElseThrow();
+    cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
+    Node home = worker.node().equals(a.id) ? a : b;
+    Node other = home == a ? b : a;
+    await().atMost(TIMEOUT).until(() -> home.workers().exists("note", name));
+    cluster.cut(other);
+    tallies.awaitPlaced(other, List.of(name));
+    add(other, name, 1);
+
+    cluster.heal(() -> await().atMost(TIMEOUT).until(() -> !home.workers().kept(1).isEmpty()));
+
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .untilAsserted(() -> assertThat(TallyLoad.numbers(home, name)).containsExactly(1L));
   }
 
   private String describe() {
