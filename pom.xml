@@ -768,12 +768,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Only the tests tagged "slow": drills, failovers and long simulations. One at a time, because many check time limits. -->
+      <!-- Only the tests tagged "slow": drills, failovers and long simulations. -->
       <id>slow</id>
       <properties>
         <groups>slow</groups>
         <excludedGroups/>
-        <roster.test.forks>1</roster.test.forks>
         <roster.test.jit/>
       </properties>
     </profile>
