@@ -62,7 +62,7 @@ final class HazelcastRecordStore implements RecordStore {
     }
   }
 
-  void addListeners(HazelcastInstance current) {
+  private void addListeners(HazelcastInstance current) {
     try {
       current.getPartitionService().addMigrationListener(migrations);
     } catch (HazelcastInstanceNotActiveException e) {
