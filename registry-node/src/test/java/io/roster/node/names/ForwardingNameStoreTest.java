@@ -5,33 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.transport.LoopbackNetwork;
-import io.roster.net.transport.Transport;
 import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.InMemoryNameStore;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameStoreContract;
 import io.roster.node.names.internal.StoreAnswer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation")
 class ForwardingNameStoreTest implements NameStoreContract {
 
   private final LoopbackNetwork network = new LoopbackNetwork();
-  private final ExecutorService inbox = Executors.newSingleThreadExecutor();
-  private final List<NodeName> linked = new ArrayList<>();
   private final NameStore outside = node("outside", unavailable());
   private final NameStore inside = node("inside", new InMemoryNameStore());
 
   @AfterEach
   void close() {
     network.close();
-    inbox.shutdown();
   }
 
   @Override
@@ -56,8 +49,8 @@ class ForwardingNameStoreTest implements NameStoreContract {
 
   @Test
   void the_outcome_is_unknown_if_the_link_ends_before_the_answer() {
-    var deaf = join("deaf").self().name();
-    linkToAll(deaf);
+    var deaf = network.join(new NodeId(new NodeName("deaf"), 1)).self().name();
+    network.linkAll();
     var answer = new CompletableFuture<StoreAnswer>();
     outside.submit(take(SampleClaims.claim("outside", 1, 1)), answer::complete);
 
@@ -69,18 +62,9 @@ class ForwardingNameStoreTest implements NameStoreContract {
   }
 
   private NameStore node(String name, NameStore local) {
-    var store = ForwardingNameStore.start(local, join(name));
-    linkToAll(new NodeName(name));
+    var store = ForwardingNameStore.start(local, network.join(new NodeId(new NodeName(name), 1)));
+    network.linkAll();
     return store;
-  }
-
-  private Transport join(String name) {
-    return network.join(new NodeId(new NodeName(name), 1), inbox, _ -> false);
-  }
-
-  private void linkToAll(NodeName name) {
-    linked.forEach(other -> network.link(name, other));
-    linked.add(name);
   }
 
   private static NameStore unavailable() {

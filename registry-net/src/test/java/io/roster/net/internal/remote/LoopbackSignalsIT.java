@@ -7,22 +7,19 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
 import io.roster.net.transport.LoopbackNetwork;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@SuppressWarnings("deprecation")
 class LoopbackSignalsIT implements RemoteSignalsContract {
 
   private final NodeId hereId = new NodeId(new NodeName("here"), 3);
   private final NodeId thereId = new NodeId(new NodeName("there"), 4);
   private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
   private final LoopbackNetwork network = new LoopbackNetwork();
-  private final ExecutorService inbox = Executors.newSingleThreadExecutor();
   private final ProcessSystem here = ProcessSystem.builder(hereId).reporter(reports::add).build();
   private final ProcessSystem there =
       ProcessSystem.builder(thereId)
@@ -32,15 +29,14 @@ class LoopbackSignalsIT implements RemoteSignalsContract {
 
   @BeforeEach
   void start() {
-    RemoteSignals.connect(here, network.join(hereId, inbox, _ -> false), OnlyHere.TYPES);
-    RemoteSignals.connect(there, network.join(thereId, inbox, _ -> false), TestMessages.TYPES);
+    RemoteSignals.connect(here, network.join(hereId), OnlyHere.TYPES);
+    RemoteSignals.connect(there, network.join(thereId), TestMessages.TYPES);
     heal();
   }
 
   @AfterEach
   void stop() {
     network.close();
-    inbox.shutdown();
     here.close();
     there.close();
   }
@@ -63,7 +59,7 @@ class LoopbackSignalsIT implements RemoteSignalsContract {
   @Override
   public void heal() {
     network.link(hereId.name(), thereId.name());
-    CompletableFuture.runAsync(() -> {}, inbox).join();
+    network.awaitDelivery();
   }
 
   @Override

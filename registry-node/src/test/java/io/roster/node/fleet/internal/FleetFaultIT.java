@@ -232,16 +232,10 @@ final class FleetFaultIT {
   @ParameterizedTest(name = "its side continues: {0}")
   @ValueSource(booleans = {true, false})
   void a_state_that_was_never_changed_is_not_kept_for_an_operator(boolean continues) {
-    Node a = cluster.start("a");
-    Node b = cluster.start("b");
-    cluster.awaitWorking();
     var name = new ProcessName("note");
-    Pid worker = a.fleet.start(name, "note", "").orElseThrow();
-    cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
-    Node home = worker.node().equals(a.id) ? a : b;
-    Node other = home == a ? b : a;
-    // The first state is stored in the background. After the cut, it would be a change on one side.
-    await().atMost(TIMEOUT).until(() -> home.workers().exists("note", name));
+    List<Node> nodes = startTwoNodesWithStoredNote(name);
+    Node home = nodes.getFirst();
+    Node other = nodes.getLast();
     cluster.cut(continues ? other : home);
     tallies.awaitPlaced(other, List.of(name));
     add(other, name, 1);
@@ -256,21 +250,16 @@ final class FleetFaultIT {
             () -> {
               assertThat(running()).isOne();
               assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
-              assertThat(a.fleet.keptStates().list()).isEmpty();
+              assertThat(home.fleet.keptStates().list()).isEmpty();
             });
   }
 
   @Test
   void a_state_that_is_kept_before_the_link_returns_is_merged() {
-    Node a = cluster.start("a");
-    Node b = cluster.start("b");
-    cluster.awaitWorking();
     var name = new ProcessName("note");
-    Pid worker = a.fleet.start(name, "note", "").orElseThrow();
-    cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
-    Node home = worker.node().equals(a.id) ? a : b;
-    Node other = home == a ? b : a;
-    await().atMost(TIMEOUT).until(() -> home.workers().exists("note", name));
+    List<Node> nodes = startTwoNodesWithStoredNote(name);
+    Node home = nodes.getFirst();
+    Node other = nodes.getLast();
     cluster.cut(other);
     tallies.awaitPlaced(other, List.of(name));
     add(other, name, 1);
@@ -281,6 +270,19 @@ final class FleetFaultIT {
         .atMost(TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> assertThat(TallyLoad.numbers(home, name)).containsExactly(1L));
+  }
+
+  /** The first node of the result runs the worker. */
+  private List<Node> startTwoNodesWithStoredNote(ProcessName name) {
+    Node a = cluster.start("a");
+    Node b = cluster.start("b");
+    cluster.awaitWorking();
+    Pid worker = a.fleet.start(name, "note", "").orElseThrow();
+    cluster.nodes().forEach(node -> tallies.awaitPlaced(node, List.of(name)));
+    List<Node> nodes = worker.node().equals(a.id) ? List.of(a, b) : List.of(b, a);
+    // The first state is stored in the background. After a cut, it would be a change on one side.
+    await().atMost(TIMEOUT).until(() -> nodes.getFirst().workers().exists("note", name));
+    return nodes;
   }
 
   private String describe() {

@@ -46,8 +46,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
@@ -58,6 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** When one new node decides to run shards. {@code RollingUpgradeIT} has real old nodes. */
+@SuppressWarnings("deprecation")
 class UpgradeTest {
   private static final NodeId SELF = new NodeId(new NodeName("new"), 2);
   private static final NodeId OLD = new NodeId(new NodeName("old"), 1);
@@ -65,7 +64,6 @@ class UpgradeTest {
   private static final ProcessName ID = new ProcessName("cart/ada");
 
   private final LoopbackNetwork network = new LoopbackNetwork();
-  private final ExecutorService inbox = Executors.newSingleThreadExecutor();
   private final ProcessSystem system = ProcessSystem.builder(SELF).build();
   private final Gossip gossip = new Gossip();
   private final FakeOldStore old = new FakeOldStore();
@@ -80,7 +78,6 @@ class UpgradeTest {
     host.names.close();
     system.close();
     network.close();
-    inbox.shutdown();
   }
 
   @Test
@@ -174,8 +171,8 @@ class UpgradeTest {
     old.put(WorkerRecord.blank(new ProcessName("cart/bob"), 1, epoch(1)));
     var table = new DesiredTable();
     entries.forEach(entry -> table.join(entry, 0));
-    var _ = network.join(PEER, inbox, _ -> false);
-    network.link(SELF.name(), PEER.name());
+    var _ = network.join(PEER);
+    network.linkAll();
     upgrade.onMessage(PEER, new DesiredMessage.Update(entries));
     upgrade.onMessage(PEER, new DesiredMessage.Digest(table.sums()));
     upgrade.start();
@@ -240,7 +237,7 @@ class UpgradeTest {
   }
 
   private final class FakeHost implements Upgrade.Host {
-    final Transport transport = network.join(SELF, inbox, _ -> false);
+    final Transport transport = network.join(SELF);
     final Part part = Part.start(system, "workers");
     final GlobalNames names =
         GlobalNames.start(system, transport, gossip, new InMemoryNameStore(), NamesOptions.DEFAULT);
