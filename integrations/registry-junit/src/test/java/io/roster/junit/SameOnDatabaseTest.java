@@ -3,9 +3,11 @@ package io.roster.junit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The same worker code behaves the same with a database. */
 @SuppressWarnings("ClassCanBeStatic") // JUnit's nested classes
+@Tag("slow")
 class SameOnDatabaseTest {
 
   private static final String STORE = "roster.test.store";

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /** Nodes that start after {@link #upgradeHazelcast} report the next minor version. */
 @Timeout(300)
+@Tag("slow")
 class HazelcastVersionsIT {
 
   private static final String OVERRIDE = "hazelcast.internal.override.version";

@@ -27,12 +27,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code roster workers show}, {@code roster dead-letters} and their routes. */
 @Timeout(180)
+@Tag("slow")
 class InspectionIT {
 
   private final AtomicBoolean isBroken = new AtomicBoolean();

@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code roster export} and {@code roster import} between real nodes. */
 @Timeout(300)
 @SuppressWarnings("NullAway.Init") // set before each test
+@Tag("slow")
 class ExportIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);

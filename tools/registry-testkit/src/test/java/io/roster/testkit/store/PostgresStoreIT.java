@@ -31,10 +31,12 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Requires(Requirement.POSTGRES)
 @SuppressWarnings("NullAway.Init") // set before all tests
+@Tag("slow")
 class PostgresStoreIT extends SqlStoreContract {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -35,12 +35,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real datagrams and streams on loopback. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class MembershipIT {
 
   private final GossipNodes nodes = new GossipNodes();
