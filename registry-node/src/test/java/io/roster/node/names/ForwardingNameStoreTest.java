@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation")
+@SuppressWarnings("deprecation") // the shortcuts of LoopbackNetwork must keep working
 class ForwardingNameStoreTest implements NameStoreContract {
 
   private final LoopbackNetwork network = new LoopbackNetwork();

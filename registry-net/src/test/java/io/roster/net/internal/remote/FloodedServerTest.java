@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation")
+@SuppressWarnings("deprecation") // the shortcuts of LoopbackNetwork must keep working
 class FloodedServerTest {
 
   private final NodeId client = new NodeId(new NodeName("client"), 1);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@SuppressWarnings("deprecation")
+@SuppressWarnings("deprecation") // the shortcuts of LoopbackNetwork must keep working
 class LoopbackSignalsIT implements RemoteSignalsContract {
 
   private final NodeId hereId = new NodeId(new NodeName("here"), 3);

@@ -56,7 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** When one new node decides to run shards. {@code RollingUpgradeIT} has real old nodes. */
-@SuppressWarnings("deprecation")
+@SuppressWarnings("deprecation") // the shortcuts of LoopbackNetwork must keep working
 class UpgradeTest {
   private static final NodeId SELF = new NodeId(new NodeName("new"), 2);
   private static final NodeId OLD = new NodeId(new NodeName("old"), 1);
