@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Part;
+import io.roster.core.process.ExitWatch;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
@@ -23,14 +24,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Reports the workers of this node to the {@link WorkerNames} of all nodes, in batches. Confined to
- * the fleet's part, except for {@link #add}, {@link #remove} and {@link #reportStart}.
+ * the fleet's part, except for {@link #add}, {@link #remove}, {@link #removeMoved} and {@link
+ * #reportStart}.
  */
 final class NameReports {
 
   private static final int NAMES_PER_FRAME = 2_000;
 
-  /** A moved worker keeps its name until other nodes have heard of its successor. */
+  /** Time for all nodes to hear of a moved worker's successor. */
   private static final Duration MOVE_DELAY = Duration.ofSeconds(2);
+
+  /** Ends within the minute for which messages to a moved process are forwarded. */
+  private static final Duration SUCCESSOR_WAIT = Duration.ofSeconds(55);
 
   /** After so many reports without a pause, the next ones wait for company. */
   private static final int BURST = 50;
@@ -64,13 +69,29 @@ final class NameReports {
     onChanged(worker.name());
   }
 
-  void remove(ProcessName name, Pid process, boolean hasMoved) {
-    if (hasMoved) {
-      var _ = part.timers().after(MOVE_DELAY, () -> remove(name, process, false));
-    } else {
-      table.removeOwn(name, process);
-      onChanged(name);
+  void remove(ProcessName name, Pid process) {
+    table.removeOwn(name, process);
+    onChanged(name);
+  }
+
+  /** Keeps the name of a moved process until its successor has taken it, or has exited. */
+  void removeMoved(ProcessName name, Pid process, Pid successor) {
+    var _ = part.timers().after(MOVE_DELAY, () -> awaitSuccessor(name, process, successor));
+  }
+
+  private void awaitSuccessor(ProcessName name, Pid process, Pid successor) {
+    if (table.report(name).serial() != process.serial()) {
+      var _ = part.timers().after(MOVE_DELAY, () -> remove(name, process));
+      return;
     }
+    ExitWatch watch = host.runtime.system.watchExit(successor);
+    watch.whenExited(_ -> remove(name, process));
+    Runnable giveUp =
+        () -> {
+          watch.cancel();
+          remove(name, process);
+        };
+    var _ = part.timers().after(SUCCESSOR_WAIT, giveUp);
   }
 
   /** Tells all nodes, behind the worker's name. */

@@ -157,7 +157,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   /** After a split, its name could otherwise hide that of a process with a lower term. */
   @Override
   public void onReplaced() {
-    host.names.remove(name, pid(), false);
+    host.names.remove(name, pid());
   }
 
   @Override
@@ -557,7 +557,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     host.names.add(
         new WorkerNames.Update(name, process.serial(), slot.lease().term(), startMicros));
     if (!system.isAlive(process)) {
-      host.names.remove(name, process, false); // it was killed before it had the name
+      host.names.remove(name, process); // it was killed before it had the name
     }
   }
 
@@ -647,7 +647,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     if (!slot.passivate(() -> held.size() == 0 && hosted.isMailboxEmpty(), deletes)) {
       return false;
     }
-    host.names.remove(name, pid(), false); // early, because a message to its pid could be lost
+    host.names.remove(name, pid()); // early, because a message to its pid could be lost
     isNameReleased = true;
     return true;
   }
@@ -733,7 +733,10 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       mail.cancelAlarm();
     }
     if (!isNameReleased) {
-      host.names.remove(name, process, reason instanceof ExitReason.Moved);
+      switch (reason) {
+        case ExitReason.Moved(Pid successor) -> host.names.removeMoved(name, process, successor);
+        default -> host.names.remove(name, process);
+      }
     }
     if (!hasFailedToStart) {
       host.running.onExited(slot, reason, hasServed);
