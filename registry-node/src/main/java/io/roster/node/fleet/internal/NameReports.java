@@ -31,7 +31,7 @@ final class NameReports {
 
   private static final int NAMES_PER_FRAME = 2_000;
 
-  /** Time for all nodes to hear of a moved worker's successor. */
+  /** How long to wait for the new pid of a moved worker to reach all nodes. */
   private static final Duration MOVE_DELAY = Duration.ofSeconds(2);
 
   /** Ends within the minute for which messages to a moved process are forwarded. */
