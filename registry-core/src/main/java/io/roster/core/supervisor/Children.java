@@ -44,9 +44,6 @@ final class Children {
   private @Nullable Child last;
   private int size;
 
-  /** Children visited by all scans, so that tests can check the complexity. */
-  private long walked;
-
   private long waitsFromNanos = System.nanoTime();
 
   private final RestartRule.History history = new RestartRule.History();
@@ -172,7 +169,6 @@ final class Children {
   List<Child> inOrder() {
     var all = new ArrayList<Child>(size);
     for (Child at = first; at != null; at = at.later) {
-      walked++;
       refresh(at).ifPresent(all::add);
     }
     return all;
@@ -206,10 +202,6 @@ final class Children {
         var _ = refresh(child);
       }
     }
-  }
-
-  long walked() {
-    return walked;
   }
 
   boolean isSignificantLeft() {
