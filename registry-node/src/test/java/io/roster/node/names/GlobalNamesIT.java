@@ -42,8 +42,11 @@ class GlobalNamesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final InMemoryNameStore store = new InMemoryNameStore();
+  private final SplitStore storeOfA = new SplitStore(store);
   private final NamesCluster cluster =
-      new NamesCluster(NamesOptions.DEFAULT.withLoserGrace(Duration.ofMillis(200)), _ -> store);
+      new NamesCluster(
+          NamesOptions.DEFAULT.withLoserGrace(Duration.ofMillis(200)),
+          node -> node.id().name().value().equals("a") ? storeOfA : store);
   private final NamesNode a = cluster.start("a");
   private final NamesNode b = cluster.start("b");
   private final NamesNode c = cluster.start("c");
@@ -533,9 +536,13 @@ class GlobalNamesIT {
       var older = b.spawn();
       var heard = new CompletableFuture<Object>();
       cluster.split(a);
+      storeOfA.split();
       eventually(
           () -> assertThat(a.node().membership().members()).filteredOn(m -> !m.isUp()).hasSize(2));
       b.names().register(ORDERS, older);
+      // Across a split, only the wall clock orders claims, and only to the millisecond.
+      long registeredMillis = System.currentTimeMillis();
+      await().atMost(TIMEOUT).until(() -> System.currentTimeMillis() > registeredMillis);
       var trapping = new CompletableFuture<Boolean>();
       var newer =
           a.system()
@@ -547,11 +554,10 @@ class GlobalNamesIT {
                     self.receive();
                   });
       assertThat(trapping.get(20, TimeUnit.SECONDS)).isTrue();
-      // Both sides share one store here, so remove the other side's claim from it.
-      store.forget();
       assertThat(a.names().register(ORDERS, newer)).isInstanceOf(Registration.Registered.class);
 
       cluster.heal();
+      storeOfA.heal();
 
       assertThat(String.valueOf(heard.get(20, TimeUnit.SECONDS))).contains("NameConflict");
       eventuallyEverywhere(ORDERS, older);
@@ -564,6 +570,48 @@ class GlobalNamesIT {
                   .satisfies(conflict -> assertThat(conflict.loser().owner()).isEqualTo(newer));
             }
           });
+    }
+  }
+
+  /** One node's view of a shared store. During a split, the node has an empty store of its own. */
+  private static final class SplitStore implements NameStore {
+
+    private final InMemoryNameStore shared;
+    private volatile InMemoryNameStore current;
+
+    SplitStore(InMemoryNameStore shared) {
+      this.shared = shared;
+      current = shared;
+    }
+
+    void split() {
+      current = new InMemoryNameStore();
+    }
+
+    void heal() {
+      InMemoryNameStore own = current;
+      current = shared;
+      shared.merge(own);
+    }
+
+    @Override
+    public void submit(StoreOperation operation, Consumer<StoreAnswer> done) {
+      current.submit(operation, done);
+    }
+
+    @Override
+    public void scan(Consumer<List<StoredName.Held>> found) {
+      current.scan(found);
+    }
+
+    @Override
+    public void onRepair(Consumer<Predicate<ProcessName>> listener) {
+      shared.onRepair(listener);
+    }
+
+    @Override
+    public void close() {
+      current.close();
     }
   }
 

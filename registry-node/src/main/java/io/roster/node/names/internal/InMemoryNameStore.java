@@ -83,10 +83,4 @@ public final class InMemoryNameStore implements NameStore {
     other.records.forEach((name, stored) -> records.merge(name, stored, StoredName::join));
     listeners.forEach(listener -> listener.accept(_ -> true));
   }
-
-  /** Loses all records. */
-  public void forget() {
-    records.clear();
-    listeners.forEach(listener -> listener.accept(_ -> true));
-  }
 }
