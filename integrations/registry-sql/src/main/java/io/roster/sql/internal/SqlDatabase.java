@@ -22,6 +22,7 @@ import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreCall;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.sql.internal.Backend.Session;
 import java.security.SecureRandom;
@@ -70,10 +71,16 @@ final class SqlDatabase implements Database {
     Backend.Reader<SqlDatabase> reader =
         row -> new SqlDatabase(backend, new ClusterKey(row.getLong(1)), row.getInt(2));
     int wanted = shards == 0 ? SHARDS_PER_TYPE : shards;
-    SqlDatabase joined =
-        backend
-            .call(WRITE, session -> session.query(SqlRequest.JOIN, reader, name, id, wanted))
-            .getFirst();
+    Backend.Work<List<SqlDatabase>> join =
+        session -> session.query(SqlRequest.JOIN, reader, name, id, wanted);
+    SqlDatabase joined;
+    try {
+      // A failure ends the node's start, and a busy machine can exceed the limits of one call.
+      joined = StoreCall.repeat(() -> backend.call(WRITE, join)).getFirst();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw Failures.notSent(backend.location(), "the start was interrupted");
+    }
     if (shards != 0 && joined.shardsPerType != shards) {
       throw Failures.notSent(
           backend.location(),

@@ -26,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -178,6 +179,26 @@ class PostgresStoreIT extends SqlStoreContract {
     new RandomRequests(1, closeLater(Databases.open(options).orElseThrow())).compare(200);
     execute(url, "REVOKE DELETE ON roster_kept FROM " + user);
     assertRefused(options, "lacks the privilege DELETE on roster_kept");
+  }
+
+  @Test
+  void a_node_starts_although_its_first_request_gets_no_connection() throws StoreException {
+    var asked = new AtomicInteger();
+    var source =
+        proxy(
+            DataSource.class,
+            (_, _, _) -> {
+              // The first connection only checks the tables.
+              if (asked.incrementAndGet() == 2) {
+                throw new SQLException("the pool is exhausted");
+              }
+              return DriverManager.getConnection(url());
+            });
+
+    var database = Databases.open(options().withCluster(cluster).withStore(source)).orElseThrow();
+
+    assertThat(closeLater(database).id()).isEqualTo(store.id());
+    assertThat(asked).hasValueGreaterThan(2);
   }
 
   @Test

@@ -1,10 +1,9 @@
-package io.roster.node.internal.export;
+package io.roster.node.fleet.internal.store;
 
-import io.roster.node.fleet.internal.store.StoreException;
 import java.time.Duration;
 
 /** A request to the store that is harmless to repeat. */
-interface StoreCall<T> {
+public interface StoreCall<T> {
 
   /** Long enough for the failure of a node. */
   Duration REPEAT_MAX = Duration.ofSeconds(15);
