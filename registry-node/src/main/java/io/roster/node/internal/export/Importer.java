@@ -4,8 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.ExportAccess;
+import io.roster.node.fleet.internal.StoreCall;
 import io.roster.node.fleet.internal.store.Imported;
-import io.roster.node.fleet.internal.store.StoreCall;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.internal.export.wire.ExportReader;

@@ -1,5 +1,6 @@
-package io.roster.node.fleet.internal.store;
+package io.roster.node.fleet.internal;
 
+import io.roster.node.fleet.internal.store.StoreException;
 import java.time.Duration;
 
 /** A request to the store that is harmless to repeat. */
