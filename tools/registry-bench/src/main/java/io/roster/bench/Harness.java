@@ -7,6 +7,7 @@ import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerRef;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -85,6 +86,17 @@ public final class Harness {
     for (int i = 0; i < COLLECTIONS; i++) {
       System.gc();
     }
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    return heapBytesAfterLastGc();
+  }
+
+  /**
+   * The heap in use when the last collection ended. The current usage would add the allocation
+   * buffers that threads have taken since, which G1 counts in regions of a megabyte or more.
+   */
+  public static long heapBytesAfterLastGc() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP)
+        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+        .sum();
   }
 }

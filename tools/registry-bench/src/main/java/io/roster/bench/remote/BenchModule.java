@@ -1,6 +1,7 @@
 package io.roster.bench.remote;
 
 import io.roster.bench.BenchServer;
+import io.roster.bench.Harness;
 import io.roster.bench.StoredCounter;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.PlainProcess;
@@ -85,7 +86,7 @@ final class BenchModule implements NodeModule {
 
   private static long memory() {
     System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()
+    return Harness.heapBytesAfterLastGc()
         + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
             .mapToLong(BufferPoolMXBean::getMemoryUsed)
             .sum();

@@ -113,7 +113,7 @@ final class ScaleNode {
   /** One collection is enough, because the JVM's options make it compact completely. */
   private static long liveHeapBytes() {
     System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    return Harness.heapBytesAfterLastGc();
   }
 
   private void serveAdding(LoadServer server, String item, Consumer<String> action) {
