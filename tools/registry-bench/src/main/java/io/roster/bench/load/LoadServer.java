@@ -61,7 +61,7 @@ public final class LoadServer {
     requests.serve(address);
   }
 
-  /** Each caller calls its own counter. Returns the calls per second. */
+  /** Each caller calls its own counter. Returns the calls per second, which are never zero. */
   public double callOwn(Tally tally, Duration time) throws Exception {
     var calls = new LongAdder();
     long begun = System.nanoTime();
@@ -71,7 +71,7 @@ public final class LoadServer {
             .<IntSupplier>mapToObj(
                 index ->
                     () -> {
-                      if (System.nanoTime() - end > 0) {
+                      if (System.nanoTime() - end > 0 && calls.sum() > 0) {
                         return CounterCalls.DONE;
                       }
                       calls.increment();
