@@ -26,8 +26,8 @@ final class Computing {
 
   private static final Duration TIMER = Duration.ofMillis(1);
 
-  /** Ends the load even if it starves the measuring thread. */
-  private static final Duration LONGEST = Duration.ofSeconds(4);
+  /** Ends the load before a call that it starves times out. */
+  private static final Duration LONGEST = Harness.TIMEOUT.dividedBy(2);
 
   private Computing() {}
 
