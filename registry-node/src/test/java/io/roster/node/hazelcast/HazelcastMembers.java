@@ -11,6 +11,8 @@ import com.hazelcast.instance.impl.OutOfMemoryErrorDispatcher;
 import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
+import com.hazelcast.internal.partition.impl.MigrationManagerImpl;
+import com.hazelcast.internal.util.scheduler.CoalescingDelayedTrigger;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import com.hazelcast.spi.impl.operationservice.impl.OperationServiceImpl;
 import java.time.Duration;
@@ -64,14 +66,10 @@ final class HazelcastMembers {
     }
   }
 
-  /**
-   * Makes the next migration fail at its source. The result is the time until the master starts to
-   * migrate again.
-   */
-  static CompletableFuture<Duration> failNextMigration() {
+  /** Makes the next migration fail at its source. Completes when the master starts it again. */
+  static CompletableFuture<MigrationInfo> failNextMigration() {
     var isPending = new AtomicBoolean(true);
-    var failedNanos = new CompletableFuture<Long>();
-    var pause = new CompletableFuture<Duration>();
+    var retry = new CompletableFuture<MigrationInfo>();
     var interceptor =
         new MigrationInterceptor() {
           private volatile int failedPartition = -1;
@@ -80,20 +78,40 @@ final class HazelcastMembers {
           public void onMigrationStart(MigrationParticipant by, MigrationInfo migration) {
             if (by == MigrationParticipant.SOURCE && isPending.getAndSet(false)) {
               failedPartition = migration.getPartitionId();
-              failedNanos.complete(System.nanoTime());
               throw new IllegalStateException("the new member has not completed its startup");
             }
             if (by == MigrationParticipant.MASTER
                 && migration.getPartitionId() == failedPartition) {
-              pause.complete(Duration.ofNanos(System.nanoTime() - failedNanos.join()));
+              retry.complete(migration);
             }
           }
         };
     for (var instance : all()) {
-      var partitions = ((HazelcastInstanceProxy) instance).getOriginal().node.getPartitionService();
-      ((InternalPartitionServiceImpl) partitions).setMigrationInterceptor(interceptor);
+      partitions(instance).setMigrationInterceptor(interceptor);
     }
-    return pause;
+    return retry;
+  }
+
+  /** Hazelcast does not end its pause after a failed migration until {@code released} is done. */
+  static void prolongMigrationPauses(CompletableFuture<?> released)
+      throws ReflectiveOperationException {
+    var trigger = MigrationManagerImpl.class.getDeclaredField("delayedResumeMigrationTrigger");
+    var action = CoalescingDelayedTrigger.class.getDeclaredField("runnable");
+    trigger.setAccessible(true);
+    action.setAccessible(true);
+    for (var instance : all()) {
+      var partitions = partitions(instance);
+      Runnable resume =
+          () -> {
+            var _ = released.whenComplete((_, _) -> partitions.resumeMigration());
+          };
+      action.set(trigger.get(partitions.getMigrationManager()), resume);
+    }
+  }
+
+  private static InternalPartitionServiceImpl partitions(HazelcastInstance instance) {
+    return (InternalPartitionServiceImpl)
+        ((HazelcastInstanceProxy) instance).getOriginal().node.getPartitionService();
   }
 
   /** Freezes the node's cluster, once its migrations have ended. */

@@ -31,7 +31,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -236,17 +235,15 @@ class HazelcastRecordStoreIT {
 
   @Test
   void a_migration_that_fails_after_a_join_is_retried_before_hazelcast_ends_its_pause()
-      throws IOException {
+      throws Exception {
     awaitPartitions(3);
-    var pause = HazelcastMembers.failNextMigration();
+    var retry = HazelcastMembers.failNextMigration();
+    HazelcastMembers.prolongMigrationPauses(retry);
 
     arbiters.add(
         HazelcastNameStoreIT.arbiter(cluster.start("d", 1), Protection.SECRET_ONLY, TIMEOUT));
 
-    // Hazelcast's own pause never ends earlier.
-    assertThat(pause)
-        .succeedsWithin(TIMEOUT, InstanceOfAssertFactories.DURATION)
-        .isLessThan(Duration.ofSeconds(3));
+    assertThat(retry).succeedsWithin(TIMEOUT);
   }
 
   @Test
