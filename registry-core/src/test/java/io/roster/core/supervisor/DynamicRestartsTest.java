@@ -255,15 +255,17 @@ class DynamicRestartsTest extends SupervisorCase {
         Stream.generate(() -> startOnce(() -> new TestWorker("a", events, false, waitFor(go))))
             .limit(count)
             .toList();
-    long begun = System.nanoTime();
+    int blocked = 0;
 
     for (Pid child : children) {
+      long begun = System.nanoTime();
       node.system().exit(child, BOOM);
       assertThat(supervisor.counts().specs()).isEqualTo(count);
+      blocked += tookLong(begun) ? 1 : 0;
     }
 
-    assertThat(Duration.ofNanos(System.nanoTime() - begun))
-        .isLessThan(Children.RESTART_WAIT.multipliedBy(count));
+    // A stall of the machine adds one request to this number, however long it lasts.
+    assertThat(blocked).isLessThan(count / 2);
     go.countDown();
   }
 
