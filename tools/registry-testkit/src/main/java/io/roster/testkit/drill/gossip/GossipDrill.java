@@ -123,10 +123,12 @@ public final class GossipDrill {
     long ended = recover(options.victim(number));
     boolean recovered = POLL.until(DETECTION_TIMEOUT, this::allAlive);
     Thread.sleep(LINGER);
+    // A starved node may be a suspect just now. If that ends in a death, the reports include it.
+    boolean whole = recovered && POLL.until(DETECTION_TIMEOUT, this::allAlive);
     var during = sightings.since(began);
     checked.addAll(before);
     checked.addAll(during);
-    return new Round(number, began, ended, before, during, recovered && allAlive());
+    return new Round(number, began, ended, before, during, whole);
   }
 
   private String describe(int round) {
