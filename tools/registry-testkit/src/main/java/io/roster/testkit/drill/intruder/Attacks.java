@@ -230,7 +230,8 @@ final class Attacks {
     var intruder = cluster.jvms().start(JvmLaunch.node("intruder", arguments));
     try {
       // A node also exits with 1 if it fails before it contacts the seed.
-      if (intruder.awaitExit(REFUSED_WITHIN) != 1 || !intruder.logTail().contains("same secret")) {
+      if (intruder.awaitExit(IntruderCluster.READY_WITHIN) != 1
+          || !intruder.logTail().contains("same secret")) {
         throw new NotRefusedException(
             "expected a refusal of the secret, got: " + intruder.logTail());
       }

@@ -51,12 +51,16 @@ final class ForeignMember {
     var foreign =
         jvms.start(
             JvmLaunch.of("foreign", "com.hazelcast.core.server.HazelcastMemberStarter", List.of())
-                .withJvmOptions(List.of("-Xmx128m", "-Dhazelcast.config=" + config)));
+                .withSmallJvm(128)
+                .withJvmOptions(List.of("-Dhazelcast.config=" + config)));
     try {
-      Poll.everyMillis(100)
-          .until(
-              JOINED_WITHIN,
-              () -> !foreign.isAlive() || MEMBERS.matcher(Files.readString(foreign.log())).find());
+      var poll = Poll.everyMillis(100);
+      poll.until(
+          IntruderCluster.READY_WITHIN,
+          () -> !foreign.isAlive() || hasReply(Files.readString(foreign.log())));
+      poll.until(
+          JOINED_WITHIN,
+          () -> !foreign.isAlive() || MEMBERS.matcher(Files.readString(foreign.log())).find());
       return refusalIn(Files.readString(foreign.log()));
     } finally {
       foreign.kill();
@@ -65,12 +69,20 @@ final class ForeignMember {
 
   /** A member that never got a reply, for example because it could not start, proves nothing. */
   static String refusalIn(String log) throws NotRefusedException {
-    if (MEMBERS.matcher(log).results().anyMatch(found -> Integer.parseInt(found.group(1)) > 1)) {
+    if (hasJoined(log)) {
       throw new NotRefusedException("it joined the cluster");
     }
     if (!log.contains(REFUSED)) {
       throw new NotRefusedException("expected the node's refusal in its log, got: none");
     }
     return "it was asked to authenticate and did not join";
+  }
+
+  private static boolean hasReply(String log) {
+    return log.contains(REFUSED) || hasJoined(log);
+  }
+
+  private static boolean hasJoined(String log) {
+    return MEMBERS.matcher(log).results().anyMatch(found -> Integer.parseInt(found.group(1)) > 1);
   }
 }

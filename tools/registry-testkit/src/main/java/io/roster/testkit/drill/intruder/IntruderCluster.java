@@ -29,8 +29,10 @@ final class IntruderCluster implements AutoCloseable {
 
   static final String NAME = "intruded";
 
+  /** How long a JVM may take to start, also that of an attacker. */
+  static final Duration READY_WITHIN = Duration.ofMinutes(2);
+
   private static final List<String> NODES = List.of("a", "b", "c");
-  private static final Duration READY_WITHIN = Duration.ofMinutes(2);
 
   /** With the small heap, a node that allocates memory for an attacker exits. */
   private static final List<String> JVM_OPTIONS =
