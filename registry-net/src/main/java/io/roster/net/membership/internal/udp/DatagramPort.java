@@ -13,7 +13,6 @@ import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.PacketCodec;
 import java.net.InetSocketAddress;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,42 +23,33 @@ final class DatagramPort extends SimpleChannelInboundHandler<DatagramPacket> {
 
   private final Encryptor encryptor;
   private final Decryptor decryptor;
-  private final Predicate<InetSocketAddress> filter;
+  private final Outbound outbound;
   private final GossipCounters counters;
   private final BiConsumer<InetSocketAddress, Packet> receiver;
 
   DatagramPort(
       Encryptor encryptor,
       Decryptor decryptor,
-      Predicate<InetSocketAddress> filter,
+      Outbound outbound,
       GossipCounters counters,
       BiConsumer<InetSocketAddress, Packet> receiver) {
     this.encryptor = encryptor;
     this.decryptor = decryptor;
-    this.filter = filter;
+    this.outbound = outbound;
     this.counters = counters;
     this.receiver = receiver;
   }
 
   void send(Channel channel, InetSocketAddress to, Packet packet) {
-    if (!filter.test(to)) {
-      return;
-    }
     byte[] encrypted = encryptor.encrypt(PacketCodec.encode(packet));
     counters.datagramsSent.increment();
     counters.bytesSent.add(encrypted.length);
-    // A failed send counts as packet loss.
-    var _ =
-        channel.writeAndFlush(
-            new DatagramPacket(Unpooled.wrappedBuffer(encrypted), to), channel.voidPromise());
+    outbound.send(channel, new DatagramPacket(Unpooled.wrappedBuffer(encrypted), to));
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket datagram) {
     var source = datagram.sender();
-    if (!filter.test(source)) {
-      return;
-    }
     byte[] bytes = new byte[datagram.content().readableBytes()];
     datagram.content().readBytes(bytes);
     switch (decryptor.decrypt(bytes)) {

@@ -77,7 +77,8 @@ public final class GossipMembership implements Membership, AutoCloseable {
   /** Starts its thread only if the settings have no background scheduler. */
   private final ScheduledExecutorService ownBackground;
 
-  private GossipMembership(GossipSettings settings, EventLoop loop) throws IOException {
+  private GossipMembership(GossipSettings settings, EventLoop loop, Outbound outbound)
+      throws IOException {
     this.id = settings.self;
     this.settings = settings;
     this.loop = loop;
@@ -94,10 +95,17 @@ public final class GossipMembership implements Membership, AutoCloseable {
         new DatagramPort(
             ciphers.datagramEncryptor(),
             ciphers.datagramDecryptor(settings.options.membersMax()),
-            settings.linkFilter,
+            outbound,
             counters,
             (source, packet) -> step(new GossipInput.Received(source, packet)));
-    streams = new StreamPort(loop, ciphers, settings, counters, new StreamReceiver());
+    streams =
+        new StreamPort(
+            loop,
+            ciphers,
+            outbound,
+            settings.options.streamTimeout(),
+            counters,
+            new StreamReceiver());
     sockets = Sockets.bind(loop, settings.bind, streams.acceptor());
     var random = RandomGenerator.of("L64X128MixRandom");
     swim = new Swim(settings.initialMember(sockets.port()), settings.options, random);
@@ -107,10 +115,14 @@ public final class GossipMembership implements Membership, AutoCloseable {
 
   /** Opens the port and joins the cluster in the background. */
   public static GossipMembership start(GossipSettings settings) throws IOException {
+    return start(settings, Outbound.NETWORK);
+  }
+
+  static GossipMembership start(GossipSettings settings, Outbound outbound) throws IOException {
     var factory = Thread.ofPlatform().daemon().name("membership@" + settings.self.name()).factory();
     var threads = new MultiThreadIoEventLoopGroup(1, factory, NioIoHandler.newFactory());
     try {
-      var membership = new GossipMembership(settings, threads.next());
+      var membership = new GossipMembership(settings, threads.next(), outbound);
       membership.join();
       return membership;
     } catch (IOException | RuntimeException e) {

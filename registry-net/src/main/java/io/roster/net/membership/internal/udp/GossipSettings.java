@@ -12,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The arguments of {@link GossipMembership#start}. A builder: each method changes this object. */
@@ -28,7 +27,6 @@ public final class GossipSettings {
   Optional<NodeMemory> memory = Optional.empty();
   Supplier<Keyring> nextKeys;
   Optional<Scheduler> background = Optional.empty();
-  Predicate<InetSocketAddress> linkFilter = _ -> true;
   Consumer<NodeId> onSuperseded = _ -> {};
 
   private GossipSettings(NodeId self, String cluster, Keyring keyring, InetSocketAddress bind) {
@@ -91,12 +89,6 @@ public final class GossipSettings {
   /** Runs seed lookups and saves addresses. The caller closes it. Default: a private thread. */
   public GossipSettings withBackground(Scheduler background) {
     this.background = Optional.of(background);
-    return this;
-  }
-
-  /** For tests: drops the datagrams and outgoing streams of peers that do not match. */
-  GossipSettings withLinkFilter(Predicate<InetSocketAddress> linkFilter) {
-    this.linkFilter = linkFilter;
     return this;
   }
 

@@ -18,9 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +47,7 @@ final class StreamPort {
 
   private final EventLoop loop;
   final Ciphers ciphers;
-  private final Predicate<InetSocketAddress> filter;
+  private final Outbound outbound;
   final Duration timeout;
   final GossipCounters counters;
   private final Receiver receiver;
@@ -63,13 +61,14 @@ final class StreamPort {
   StreamPort(
       EventLoop loop,
       Ciphers ciphers,
-      GossipSettings settings,
+      Outbound outbound,
+      Duration timeout,
       GossipCounters counters,
       Receiver receiver) {
     this.loop = loop;
     this.ciphers = ciphers;
-    this.filter = settings.linkFilter;
-    this.timeout = settings.options.streamTimeout();
+    this.outbound = outbound;
+    this.timeout = timeout;
     this.counters = counters;
     this.receiver = receiver;
   }
@@ -77,21 +76,15 @@ final class StreamPort {
   void open(long stream, InetSocketAddress to, StreamMessage first) {
     counters.streamsOpened.increment();
     var handler = new StreamHandler(stream, this, first);
-    ChannelFuture connecting =
+    var bootstrap =
         new Bootstrap()
             .group(loop)
             .channel(NioSocketChannel.class)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
-            .handler(initializer(channel -> handler.install(channel.pipeline())))
-            .connect(to);
+            .handler(initializer(channel -> handler.install(channel.pipeline())));
+    ChannelFuture connecting = outbound.connect(bootstrap, to);
     channels.put(stream, connecting.channel());
-    if (!filter.test(to)) {
-      // Simulate a connect timeout.
-      var _ = connecting.channel().close();
-      var _ = loop.schedule(() -> closed(stream, false), timeout.toMillis(), TimeUnit.MILLISECONDS);
-      return;
-    }
     connecting.addListener(
         done -> {
           if (!done.isSuccess()) {

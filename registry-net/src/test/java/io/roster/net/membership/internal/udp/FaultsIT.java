@@ -30,6 +30,13 @@ class FaultsIT {
           directory.resolve("gossip-b.txt"),
           List.of("member 127.0.0.1 9", "member 127.0.0.1 " + other.getPort()));
       var faults = new AtomicInteger();
+      nodes.beforeSend(
+          peer -> {
+            if (peer.equals(NOBODY)) {
+              faults.incrementAndGet();
+              throw new IllegalStateException("a fault");
+            }
+          });
 
       nodes.start(
           "b",
@@ -38,15 +45,7 @@ class FaultsIT {
           settings ->
               settings
                   .withMemory(new NodeMemory(directory, new NodeName("b")))
-                  .withSeeds(this::nothing)
-                  .withLinkFilter(
-                      peer -> {
-                        if (peer.equals(NOBODY)) {
-                          faults.incrementAndGet();
-                          throw new IllegalStateException("a fault");
-                        }
-                        return true;
-                      }));
+                  .withSeeds(this::nothing));
 
       nodes.awaitUp("a", "b");
       await().atMost(GossipNodes.TIMEOUT).until(() -> faults.get() >= 3);

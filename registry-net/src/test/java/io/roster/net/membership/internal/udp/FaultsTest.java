@@ -30,7 +30,7 @@ class FaultsTest {
           new DatagramPort(
               ciphers.datagramEncryptor(),
               ciphers.datagramDecryptor(16),
-              _ -> true,
+              Outbound.NETWORK,
               counters,
               (_, _) -> {
                 throw new IllegalStateException("a fault");

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -40,6 +41,7 @@ final class GossipNodes implements AutoCloseable {
   private final Map<Integer, String> owners = new ConcurrentHashMap<>();
   private final Set<Set<String>> cuts = ConcurrentHashMap.newKeySet();
   private final GossipOptions options;
+  private volatile Consumer<InetSocketAddress> beforeSend = _ -> {};
 
   GossipNodes() {
     this(GossipOptions.loopback());
@@ -67,9 +69,9 @@ final class GossipNodes implements AutoCloseable {
                 "test",
                 Keyring.of(KEY),
                 loopback(port))
-            .withOptions(options)
-            .withLinkFilter(peer -> passes(name, peer));
-    var node = GossipMembership.start(change.apply(settings));
+            .withOptions(options);
+    var node =
+        GossipMembership.start(change.apply(settings), new Firewall(peer -> passes(name, peer)));
     var heard = new CopyOnWriteArrayList<MemberEvent>();
     events.put(name, heard);
     owners.put(node.self().gossipAddress().getPort(), name);
@@ -130,6 +132,11 @@ final class GossipNodes implements AutoCloseable {
     }
   }
 
+  /** Runs on a node's gossip thread, with the peer of each datagram and outgoing stream. */
+  void beforeSend(Consumer<InetSocketAddress> action) {
+    beforeSend = action;
+  }
+
   void heal() {
     cuts.clear();
   }
@@ -188,6 +195,7 @@ final class GossipNodes implements AutoCloseable {
   }
 
   private boolean passes(String name, InetSocketAddress peer) {
+    beforeSend.accept(peer);
     var other = owners.get(peer.getPort());
     return other == null || other.equals(name) || !cuts.contains(Set.of(name, other));
   }

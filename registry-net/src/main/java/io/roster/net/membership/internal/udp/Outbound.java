@@ -1,0 +1,29 @@
+package io.roster.net.membership.internal.udp;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.socket.DatagramPacket;
+import java.net.InetSocketAddress;
+
+/** How gossip reaches other hosts. Called on the gossip thread. */
+interface Outbound {
+
+  Outbound NETWORK =
+      new Outbound() {
+        @Override
+        public void send(Channel socket, DatagramPacket datagram) {
+          var _ = socket.writeAndFlush(datagram, socket.voidPromise());
+        }
+
+        @Override
+        public ChannelFuture connect(Bootstrap stream, InetSocketAddress to) {
+          return stream.connect(to);
+        }
+      };
+
+  /** A failed send counts as packet loss. */
+  void send(Channel socket, DatagramPacket datagram);
+
+  ChannelFuture connect(Bootstrap stream, InetSocketAddress to);
+}
