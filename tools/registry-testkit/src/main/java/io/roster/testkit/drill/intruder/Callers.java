@@ -1,72 +1,92 @@
 package io.roster.testkit.drill.intruder;
 
 import io.roster.core.server.CallResult;
-import io.roster.net.client.ClientTarget;
-import io.roster.net.client.RosterClient;
-import io.roster.testkit.agent.AgentEchoServer;
+import io.roster.testkit.drill.Poll;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
-/** A client that calls a process on every node until it is closed. */
+/** Calls a process on every node until it is closed, and counts the calls that fail. */
 final class Callers implements AutoCloseable {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration READY_POLL = Duration.ofMillis(500);
   private static final Duration PAUSE = Duration.ofMillis(5);
 
-  private final RosterClient client;
+  /** Calls the process on a node, which should reply with the same number. */
+  interface Echo {
+    CallResult<Long> call(String node, long number);
+  }
+
+  private final Echo echo;
+  private final Consumer<String> progress;
+  private final List<Thread> threads = new ArrayList<>();
   private final AtomicLong made = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
   private volatile boolean closed;
 
-  private Callers(RosterClient client) {
-    this.client = client;
+  private Callers(Echo echo, Consumer<String> progress) {
+    this.echo = echo;
+    this.progress = progress;
   }
 
-  static Callers start(RosterClient client, List<String> nodes) {
-    var callers = new Callers(client);
+  /** Counts from when every node has replied: a node is ready before its process has a name. */
+  static Callers start(Echo echo, List<String> nodes, Consumer<String> progress)
+      throws InterruptedException {
+    var callers = new Callers(echo, progress);
     for (var node : nodes) {
-      var to = ClientTarget.global(AgentEchoServer.nameOn(node));
-      Thread.ofPlatform().daemon().name("caller-" + node).start(() -> callers.run(to));
+      callers.awaitReply(node);
+    }
+    for (var node : nodes) {
+      callers.threads.add(
+          Thread.ofPlatform().daemon().name("caller-" + node).start(() -> callers.run(node)));
     }
     return callers;
   }
 
-  private void run(ClientTarget to) {
-    for (long number = 0; !closed; number++) {
-      long sent = number;
-      var reply = client.<Long>call(to, replyTo -> new AgentEchoServer.Ask(sent, replyTo), TIMEOUT);
+  private void awaitReply(String node) throws InterruptedException {
+    if (!Poll.everyMillis(100).until(READY_TIMEOUT, () -> isEcho(echo.call(node, 0), 0))) {
+      throw new IllegalStateException(
+          "expected a reply from node %s within %d s, got: %s"
+              .formatted(node, READY_TIMEOUT.toSeconds(), echo.call(node, 0)));
+    }
+  }
+
+  private void run(String node) {
+    boolean failing = false;
+    for (long number = 1; !closed; number++) {
+      var reply = echo.call(node, number);
       made.incrementAndGet();
-      if (!reply.equals(new CallResult.Replied<>(sent))) {
+      if (isEcho(reply, number)) {
+        failing = false;
+      } else {
         failed.incrementAndGet();
+        if (!failing) {
+          progress.accept("calls to node " + node + " begin to fail: " + reply);
+        }
+        failing = true;
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }
   }
 
-  /** Waits until all calls succeed. Earlier calls are not counted. */
-  void awaitReplies() throws InterruptedException {
-    long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
-    while (made.get() == 0 || failed.getAndSet(0) > 0) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException(
-            "expected replies within " + READY_TIMEOUT.toSeconds() + " s, got: failures");
-      }
-      made.set(0);
-      Thread.sleep(READY_POLL);
-    }
+  private static boolean isEcho(CallResult<Long> reply, long number) {
+    return reply.equals(new CallResult.Replied<>(number));
   }
 
-  IntruderVerdict.Calls calls() {
+  /** Waits for the calls in progress, so that they count too. */
+  IntruderVerdict.Calls finish() throws InterruptedException {
+    close();
+    for (var thread : threads) {
+      thread.join();
+    }
     return new IntruderVerdict.Calls(made.get(), failed.get());
   }
 
   @Override
   public void close() {
     closed = true;
-    client.close();
   }
 }

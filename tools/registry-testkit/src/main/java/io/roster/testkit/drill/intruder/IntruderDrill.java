@@ -1,5 +1,8 @@
 package io.roster.testkit.drill.intruder;
 
+import io.roster.net.client.ClientTarget;
+import io.roster.net.client.RosterClient;
+import io.roster.testkit.agent.AgentEchoServer;
 import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.intruder.Attack.NotRefusedException;
 import io.roster.testkit.drill.intruder.IntruderVerdict.Attempted;
@@ -22,6 +25,9 @@ import java.util.function.Consumer;
  */
 public final class IntruderDrill {
 
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RECOVERED_WITHIN = Duration.ofSeconds(15);
+
   private final IntruderCluster cluster;
   private final Consumer<String> progress;
 
@@ -38,18 +44,35 @@ public final class IntruderDrill {
     }
   }
 
+  /**
+   * No call runs while the heaps are measured. That pauses each node, and on a busy machine the
+   * others may declare it dead.
+   */
   private IntruderVerdict run() throws IOException, InterruptedException {
-    try (var callers = Callers.start(cluster.client(cluster.clientOptions()), cluster.names())) {
-      callers.awaitReplies();
-      var before = liveHeaps();
+    var before = liveHeaps();
+    var unready = complaints(IntruderCluster.READY_WITHIN);
+    if (!unready.isEmpty()) {
+      throw new IllegalStateException("expected ready nodes before the attacks, got: " + unready);
+    }
+    try (var client = cluster.client(cluster.clientOptions());
+        var callers = Callers.start(echoThrough(client), cluster.names(), progress)) {
       var attempts = new ArrayList<Attempted>();
       for (var attack : Attacks.on(cluster)) {
         attempts.add(attempt(attack));
       }
-      var complaints = complaints();
+      var complaints = complaints(RECOVERED_WITHIN);
+      var calls = callers.finish();
       var growth = cluster.exited().isEmpty() ? growth(before, liveHeaps()) : 0;
-      return new IntruderVerdict(attempts, growth, callers.calls(), complaints);
+      return new IntruderVerdict(attempts, growth, calls, complaints);
     }
+  }
+
+  private static Callers.Echo echoThrough(RosterClient client) {
+    return (node, number) ->
+        client.<Long>call(
+            ClientTarget.global(AgentEchoServer.nameOn(node)),
+            replyTo -> new AgentEchoServer.Ask(number, replyTo),
+            CALL_TIMEOUT);
   }
 
   private Attempted attempt(Attack attack) throws InterruptedException {
@@ -75,12 +98,12 @@ public final class IntruderDrill {
     return attempted;
   }
 
-  private List<String> complaints() throws InterruptedException {
+  private List<String> complaints(Duration patience) throws InterruptedException {
     var complaints = new ArrayList<String>();
     cluster.exited().forEach(name -> complaints.add("node " + name + " has exited"));
     for (var node : cluster.addresses()) {
       try {
-        awaitReady(URI.create("http://" + node.admin() + "/health/ready"));
+        awaitReady(URI.create("http://" + node.admin() + "/health/ready"), patience);
       } catch (IOException | IllegalStateException e) {
         complaints.add("node at " + node.admin() + " is not ready: " + e.getMessage());
       }
@@ -89,12 +112,13 @@ public final class IntruderDrill {
   }
 
   /** Waits, because the node may still be busy after an attack. */
-  private static void awaitReady(URI health) throws IOException, InterruptedException {
+  private static void awaitReady(URI health, Duration patience)
+      throws IOException, InterruptedException {
     var request = HttpRequest.newBuilder(health).version(HttpClient.Version.HTTP_1_1).build();
     var text = HttpResponse.BodyHandlers.ofString();
     try (var http = HttpClient.newHttpClient()) {
       if (!Poll.everyMillis(100)
-          .until(Duration.ofSeconds(15), () -> http.send(request, text).statusCode() == 200)) {
+          .until(patience, () -> http.send(request, text).statusCode() == 200)) {
         throw new IllegalStateException(http.send(request, text).body());
       }
     }
