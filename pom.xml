@@ -94,6 +94,8 @@
     <!-- The phases of a module's own steps that only tests need. -DskipTests turns them off. -->
     <roster.phase.beforeTests>process-test-classes</roster.phase.beforeTests>
     <roster.phase.test>test</roster.phase.test>
+    <!-- The phase of the tests tagged "alone", which are all slow. -->
+    <roster.phase.alone>none</roster.phase.alone>
     <!-- Two JVMs run the tests of a module. Short runs are faster without the optimizing compiler. -->
     <roster.test.forks>2</roster.test.forks>
     <roster.test.jit>-XX:TieredStopAtLevel=1</roster.test.jit>
@@ -772,7 +774,8 @@
       <id>slow</id>
       <properties>
         <groups>slow</groups>
-        <excludedGroups/>
+        <excludedGroups>alone</excludedGroups>
+        <roster.phase.alone>integration-test</roster.phase.alone>
         <roster.test.jit/>
       </properties>
     </profile>

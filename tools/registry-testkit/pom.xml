@@ -112,6 +112,31 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <executions>
+            <execution>
+              <!-- These tests load all processors, and would starve the nodes of a test in the other JVM. -->
+              <id>alone</id>
+              <phase>${roster.phase.alone}</phase>
+              <goals>
+                <goal>integration-test</goal>
+              </goals>
+              <configuration>
+                <groups>alone</groups>
+                <excludedGroups>none()</excludedGroups>
+                <forkCount>1</forkCount>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
+
   <profiles>
     <profile>
       <!-- Playwright's Node.js has 200 MB, so only the build that runs StatusPageIT downloads it. -->

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that get little processor time because other programs use it. */
 @Timeout(600)
 @Tag("slow")
+@Tag("alone")
 class BusyMachineIT {
 
   private static final int PROGRAMS = 15;

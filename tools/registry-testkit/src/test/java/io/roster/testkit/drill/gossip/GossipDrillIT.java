@@ -7,6 +7,7 @@ import io.roster.testkit.requirement.Requires;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,8 +22,18 @@ class GossipDrillIT {
   @TempDir Path logs;
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "BUSY")
   void each_affected_observer_detects_the_fault_exactly_once(GossipFault fault) throws Exception {
+    check(fault);
+  }
+
+  @Test
+  @Tag("alone")
+  void busy_processors_are_not_detected_as_a_fault() throws Exception {
+    check(GossipFault.BUSY);
+  }
+
+  private void check(GossipFault fault) throws Exception {
     var options = new GossipDrillOptions(5, fault, Duration.ofSeconds(6), 1, Duration.ofSeconds(5));
 
     var verdict = GossipDrill.run(options, logs, System.err::println);
