@@ -6,19 +6,27 @@ import static io.roster.junit.Scripted.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
 import io.roster.core.server.CallFailure;
 import io.roster.core.supervisor.Restart;
 import io.roster.junit.Scripted.Message;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.store.InMemoryDatabase;
+import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.worker.Durability;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +95,28 @@ class DatabaseTest {
       }
       assertThat(cluster.node().keptStates().list()).isEmpty();
     }
+  }
+
+  /** A node announces its leave before it stops its parts, and the older of two wins a tie. */
+  @Test
+  void a_node_that_has_left_is_no_rival_while_its_row_still_changes() {
+    var database = new InMemoryDatabase("shared", TestStore.SHARDS);
+    TestStore store = () -> Optional.of(database);
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(2, false), store, words.perId)) {
+      words.write(cluster.worker(words.perId, "one"), "before");
+      NodeId older = cluster.node("a").id();
+      keepRefreshing(database, older, Part.start(cluster.node("b").system(), "refresher"), 1_000);
+
+      cluster.leave("a");
+
+      assertThat(words.read(cluster.worker(words.perId, "one"))).containsExactly("before");
+    }
+  }
+
+  private static void keepRefreshing(InMemoryDatabase database, NodeId node, Part on, long beats) {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    var _ = database.beat(new NodeTable.Presence(node, address, Set.of(), beats));
+    var _ = on.after(Duration.ofMillis(10), () -> keepRefreshing(database, node, on, beats + 1));
   }
 
   @Test

@@ -436,6 +436,14 @@ final class ShardHost implements ShardNode.Host {
   }
 
   @Override
+  public boolean hasLeft(NodeId node) {
+    return membership
+        .member(node.name())
+        .filter(it -> it.id().equals(node) && it.state() == MemberState.LEFT)
+        .isPresent();
+  }
+
+  @Override
   public void meet(NodeTable.Presence stranger) {
     // Gossip retries the members that have failed by itself.
     if (membership

@@ -276,6 +276,11 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   }
 
   @Override
+  public boolean hasLeft(NodeId node) {
+    return false; // a simulated node is only drained or killed
+  }
+
+  @Override
   public void meet(NodeTable.Presence stranger) {}
 
   @Override

@@ -43,6 +43,9 @@ public final class WorkingSide {
     /** This node's row. */
     NodeTable.Presence presence(Set<NodeId> reaches, long beats);
 
+    /** Whether this incarnation has announced that it leaves the cluster, which is final. */
+    boolean hasLeft(NodeId node);
+
     /** Lets gossip try a node that uses the store, and is no member. */
     void meet(NodeTable.Presence stranger);
 
@@ -269,11 +272,17 @@ public final class WorkingSide {
           awaitsRoll = false;
           storedBeats = own.beats();
           checkClaims(roll, askedNanos);
-          witness.onRoll(roll, reached, host.nowNanos()).ifPresent(this::propose);
+          witness.onRoll(withoutDeparted(roll), reached, host.nowNanos()).ifPresent(this::propose);
           List<NodeTable.Presence> strangers = witness.strangers(host.nowNanos());
           hasStrangers = !strangers.isEmpty();
           strangers.forEach(host::meet);
         });
+  }
+
+  /** A node that has left refreshes its row until it stops, and would pass for a rival. */
+  private NodeTable.Roll withoutDeparted(NodeTable.Roll roll) {
+    var rows = roll.nodes().stream().filter(row -> !host.hasLeft(row.node())).toList();
+    return new NodeTable.Roll(rows, roll.side());
   }
 
   private void checkClaims(NodeTable.Roll roll, long askedNanos) {
