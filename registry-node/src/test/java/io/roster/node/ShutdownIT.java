@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,13 +95,14 @@ class ShutdownIT {
     var first = CompletableFuture.supplyAsync(node::leave, Executors.newCachedThreadPool());
     ends.await();
 
-    var second = new Thread(node::leave);
+    var secondReport = new FutureTask<>(node::leave);
+    var second = new Thread(secondReport);
     second.start();
 
     await().atMost(TIMEOUT).until(() -> second.getState() == Thread.State.WAITING);
+    assertThat(secondReport).isNotDone();
     mayEnd.countDown();
-    second.join();
-    assertThat(first).isCompletedWithValue(node.leave());
+    assertThat(secondReport.get()).isSameAs(first.get());
   }
 
   /** Blocks in terminate until released. */
