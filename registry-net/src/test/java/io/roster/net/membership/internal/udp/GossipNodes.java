@@ -36,6 +36,12 @@ final class GossipNodes implements AutoCloseable {
 
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /** A stall of a few seconds neither ends a stream nor gets a member declared dead. */
+  static final GossipOptions PATIENT =
+      GossipOptions.loopback()
+          .withSuspicionMultiplier(25)
+          .withStreamTimeout(Duration.ofSeconds(10));
+
   private final Map<String, GossipMembership> nodes = new LinkedHashMap<>();
   private final Map<String, List<MemberEvent>> events = new ConcurrentHashMap<>();
   private final Map<Integer, String> owners = new ConcurrentHashMap<>();
@@ -44,7 +50,7 @@ final class GossipNodes implements AutoCloseable {
   private volatile Consumer<InetSocketAddress> beforeSend = _ -> {};
 
   GossipNodes() {
-    this(GossipOptions.loopback());
+    this(PATIENT);
   }
 
   GossipNodes(GossipOptions options) {

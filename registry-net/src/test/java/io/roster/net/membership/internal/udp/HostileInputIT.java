@@ -2,6 +2,7 @@ package io.roster.net.membership.internal.udp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeId;
@@ -38,6 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,7 +116,7 @@ class HostileInputIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource("datagrams")
   void a_hostile_datagram_changes_nothing_and_is_not_answered(Hostile hostile) throws IOException {
-    var before = nodes.node("a").members();
+    var before = view();
     long counted = rejected(hostile.why());
 
     try (var socket = new DatagramSocket()) {
@@ -125,7 +127,7 @@ class HostileInputIT {
     }
 
     await().atMost(GossipNodes.TIMEOUT).until(() -> rejected(hostile.why()) > counted);
-    assertThat(nodes.node("a").members()).isEqualTo(before);
+    assertUnchanged(before);
   }
 
   @Test
@@ -189,7 +191,7 @@ class HostileInputIT {
   @ParameterizedTest
   @EnumSource
   void a_hostile_frame_ends_its_stream_without_an_answer(Frame frame) throws IOException {
-    var before = nodes.node("a").members();
+    var before = view();
     try (var socket = new Socket(target.getAddress(), target.getPort())) {
       socket.setSoTimeout((int) GossipNodes.TIMEOUT.toMillis());
       var in = new DataInputStream(socket.getInputStream());
@@ -201,20 +203,24 @@ class HostileInputIT {
     if (frame != Frame.NEGATIVE_LENGTH) {
       await().atMost(GossipNodes.TIMEOUT).until(() -> rejected(frame.why) > 0);
     }
-    assertThat(nodes.node("a").members()).isEqualTo(before);
-    nodes.awaitUp("a", "b");
+    assertUnchanged(before);
   }
 
   @Test
   void slow_unauthenticated_streams_are_closed() throws IOException {
-    try (var attacker = new SlowAttacker(target)) {
-      attacker.open(STREAMS_MAX, target.getAddress());
-      attacker.trickle(GossipOptions.loopback().streamTimeout().dividedBy(4));
+    var options = GossipOptions.loopback();
+    nodes.start(
+        "hasty", 1, 0, settings -> settings.withOptions(options).withSeeds(() -> List.of(target)));
+    nodes.awaitUp("a", "b", "hasty");
+    var address = nodes.node("hasty").self().gossipAddress();
+    try (var attacker = new SlowAttacker(address)) {
+      attacker.open(STREAMS_MAX, address.getAddress());
+      attacker.trickle(options.streamTimeout().dividedBy(4));
 
-      awaitAnswer(target);
+      awaitAnswer(address);
       attacker.awaitEnd(STREAMS_MAX);
     }
-    nodes.awaitUp("a", "b");
+    nodes.awaitUp("a", "b", "hasty");
   }
 
   @Test
@@ -278,6 +284,19 @@ class HostileInputIT {
     } catch (IOException e) {
       return -1;
     }
+  }
+
+  /** Omits states and versions, which one late ack changes. */
+  private List<Tuple> view() {
+    return nodes.node("a").members().stream()
+        .map(member -> tuple(member.id(), member.gossipAddress(), member.metadata()))
+        .toList();
+  }
+
+  private void assertUnchanged(List<Tuple> before) {
+    assertThat(view()).isEqualTo(before);
+    nodes.awaitUp("a", "b");
+    assertThat(nodes.node("a").stats().detection().ends()).isZero();
   }
 
   private long rejected(Rejection why) {

@@ -372,7 +372,7 @@ class HostileMemberIT {
   @Test
   void an_incomplete_frame_times_out() throws IOException {
     nodes.start("hasty", 1, 0, settings -> settings.withOptions(withTimeout(SHORT_TIMEOUT)));
-    try (var insider = comparing(nodes.node("hasty").self(), newcomer(MemberState.LEFT))) {
+    try (var insider = awaitComparing(nodes.node("hasty").self())) {
       insider.sendRaw(LARGEST);
 
       insider.assertEnd();
@@ -382,7 +382,7 @@ class HostileMemberIT {
   @Test
   void a_slowly_sent_frame_times_out() throws IOException {
     nodes.start("hasty", 1, 0, settings -> settings.withOptions(withTimeout(SHORT_TIMEOUT)));
-    try (var insider = comparing(nodes.node("hasty").self(), newcomer(MemberState.LEFT))) {
+    try (var insider = awaitComparing(nodes.node("hasty").self())) {
       insider.sendRaw(LARGEST);
       insider.trickle(SHORT_TIMEOUT.dividedBy(4));
 
@@ -415,6 +415,14 @@ class HostileMemberIT {
     insider.send(new StreamMessage.Compare(self, ANOTHER_VIEW));
     assertThat(insider.receive()).isInstanceOf(StreamMessage.Versions.class);
     return insider;
+  }
+
+  /** A short stream timeout can end a stream before its first message. */
+  private static Insider awaitComparing(Member node) {
+    return await()
+        .atMost(GossipNodes.TIMEOUT)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> comparing(node, newcomer(MemberState.LEFT)), _ -> true);
   }
 
   /** Has received Compare from the node. */

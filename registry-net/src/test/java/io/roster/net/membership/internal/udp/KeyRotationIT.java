@@ -52,6 +52,7 @@ class KeyRotationIT {
         0,
         settings ->
             GossipSettings.of(settings.self, "test", keys, settings.bind)
+                .withOptions(settings.options)
                 .withSeeds(() -> List.of(nodes.node("a").self().gossipAddress())));
   }
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.internal.crypto.Ciphers;
@@ -62,7 +61,7 @@ class MembershipIT {
   @Test
   void large_views_are_synced() throws IOException {
     // Unknown members that have left spread only through syncs.
-    var often = GossipOptions.loopback().withSyncInterval(Duration.ofMillis(200));
+    var often = GossipNodes.PATIENT.withSyncInterval(Duration.ofMillis(200));
     var a = nodes.start("a", 1, 0, settings -> settings.withOptions(often));
     var seed = a.self().gossipAddress();
     nodes.start("b", 1, 0, settings -> settings.withOptions(often).withSeeds(() -> List.of(seed)));
