@@ -14,6 +14,7 @@ import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkWire;
+import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,7 +141,8 @@ class OneWayFailureIT {
       var payload = ClientWire.encode(new Response(999, new Result.Delivered()));
       var frame = LinkWire.encode(new LinkMessage.Data(Feature.CLIENT.number(), payload));
       try {
-        var out = new DataOutputStream(client.element().getOutputStream());
+        var out =
+            new DataOutputStream(new BufferedOutputStream(client.element().getOutputStream()));
         out.writeInt(frame.size());
         out.write(frame.toByteArray());
         out.flush();

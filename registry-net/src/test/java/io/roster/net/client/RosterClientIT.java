@@ -427,7 +427,8 @@ class RosterClientIT {
     var a = node("a", 1);
     var b = node("b", 1);
     link(a, b);
-    log(b);
+    // On b, a direct message could overtake one that a has confirmed and still forwards.
+    log(a);
     var client = client(a);
     client.awaitConnected(TIMEOUT);
     a.acceptor.members(List.of(b.address()));

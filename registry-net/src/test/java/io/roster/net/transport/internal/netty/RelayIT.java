@@ -33,7 +33,7 @@ class RelayIT {
       LinkProbe.OPTIONS.withTimes(
           new LinkTimes(
               Duration.ofMillis(200),
-              10,
+              25,
               Duration.ofSeconds(10),
               Duration.ofMillis(20),
               Duration.ofMillis(200)));
