@@ -138,10 +138,10 @@ class CarriersTest {
     var ran = new Probe<String>();
     var _ = start(carriers, this::compute);
     var _ = start(carriers, this::compute);
-    start(carriers, () -> ran.put("ran"));
+    var count = new Probe<Integer>();
+    start(carriers, () -> count.put(carriers.carriers().size()));
 
-    assertThat(ran.next()).isEqualTo("ran");
-    assertThat(carriers.carriers()).hasSizeGreaterThan(2);
+    assertThat(count.next()).isGreaterThan(2);
 
     over.set(true);
     LocalNode.eventually("the others have gone", () -> carriers.carriers().size() == 2);

@@ -217,7 +217,7 @@ class JdkCarrierMonitorTest {
   void all_leases_share_one_thread() {
     var first = JdkCarrierMonitor.ofJvm().acquire();
     var second = JdkCarrierMonitor.ofJvm().acquire();
-    assertThat(watchers()).isEqualTo(1);
+    LocalNode.eventually("only one runs", () -> watchers() == 1);
 
     first.close();
     assertThat(watchers()).isEqualTo(1);

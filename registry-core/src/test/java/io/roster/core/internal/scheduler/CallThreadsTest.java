@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +26,11 @@ class CallThreadsTest {
   }
 
   private static void awaitWaiting(Thread thread) {
-    LocalNode.eventually("it waits", () -> thread.getState() == Thread.State.WAITING);
+    LocalNode.eventually(
+        "it waits",
+        () ->
+            LockSupport.getBlocker(thread) instanceof PooledThread
+                && thread.getState() == Thread.State.WAITING);
   }
 
   @Test

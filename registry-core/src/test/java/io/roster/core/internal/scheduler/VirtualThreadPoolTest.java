@@ -9,6 +9,7 @@ import io.roster.core.support.Probe;
 import java.util.HashSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,7 +27,11 @@ class VirtualThreadPoolTest {
 
   private static void awaitWaiting(Thread thread) {
     LocalNode.eventually(
-        "it waits", () -> !thread.isInterrupted() && thread.getState() == Thread.State.WAITING);
+        "it waits",
+        () ->
+            !thread.isInterrupted()
+                && LockSupport.getBlocker(thread) instanceof PooledThread
+                && thread.getState() == Thread.State.WAITING);
   }
 
   @Test
