@@ -20,9 +20,10 @@ class ChildSpecTest extends SupervisorCase {
         start(
             Supervisor.oneForAll(worker("a"), ChildSpec.task("b", _ -> ran.put("b")))
                 .withLimit(RestartLimit.of(0, LONG)));
+    assertThat(ran.next()).isEqualTo("b");
     supervisor.startChild(ChildSpec.task("c", _ -> ran.put("c")));
 
-    assertThat(ran.next(2)).containsExactly("b", "c");
+    assertThat(ran.next()).isEqualTo("c");
     LocalNode.eventually("only a is left", () -> supervisor.counts().specs() == 1);
     assertThat(supervisor.counts().active()).isOne();
   }

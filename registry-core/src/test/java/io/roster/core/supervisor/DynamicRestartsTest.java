@@ -206,6 +206,8 @@ class DynamicRestartsTest extends SupervisorCase {
     if (!tookLong(begun)) {
       assertThat(next).isInstanceOf(ChildResult.Started.class);
     }
+    LocalNode.eventually(
+        "it is removed", () -> one.children().stream().noneMatch(child -> child.id().equals("a")));
     assertThat(one.terminateChild(pid)).isEqualTo(new ChildResult.NotFound());
   }
 

@@ -40,6 +40,11 @@ class ManyChildrenTest extends SupervisorCase {
     return node.system().info(supervisor).orElseThrow().handled();
   }
 
+  /** A child that exits while it still publishes its start sends its supervisor another message. */
+  private void awaitPublished(Pid child) {
+    assertThat(node.system().state(child, LONG)).isPresent();
+  }
+
   private List<ChildSpec> workers(int count) {
     return IntStream.range(0, count)
         .mapToObj(i -> worker("w" + i).withRestart(Restart.TRANSIENT))
@@ -55,6 +60,7 @@ class ManyChildrenTest extends SupervisorCase {
 
     List<Pid> started =
         workers(count).stream().map(each -> supervisor.startChild(each).orElseThrow()).toList();
+    started.forEach(this::awaitPublished);
     long afterStart = taken(supervisor.pid());
     started.forEach(each -> node.system().exit(each, ExitReason.shutdown()));
     long afterEnd = taken(supervisor.pid());
@@ -71,6 +77,7 @@ class ManyChildrenTest extends SupervisorCase {
     EitherSupervisor supervisor = start(dynamic);
     workers(count).forEach(supervisor::startChild);
     List<ChildInfo> started = supervisor.children();
+    started.forEach(child -> awaitPublished(child.pid().orElseThrow()));
     AtomicInteger scans = countScans(supervisor.pid());
     long before = taken(supervisor.pid());
 

@@ -245,7 +245,7 @@ class SupervisorRestartsTest extends SupervisorCase {
       SupervisorRef supervisor =
           start(
               Supervisor.oneForOne(failingWhile("a", broken))
-                  .withLimit(RestartLimit.of(3, Duration.ofSeconds(1))));
+                  .withLimit(RestartLimit.of(3, LONG)));
       Pid sup = supervisor.pid().orElseThrow();
       var watch = node.system().watchExit(sup);
       broken.set(true);

@@ -81,8 +81,10 @@ final class TestWorker implements GenServer<String, TestWorker.Message> {
   /** Makes the worker of {@code child} end with {@code reason} and waits until it has. */
   static void end(LocalNode node, ChildInfo child, ExitReason reason) {
     Pid pid = child.pid().orElseThrow();
+    // An earlier watch fires after the links; a later one can return before them.
+    var watch = node.system().watchExit(pid);
     ServerRef.<Message>of(node.system(), pid).cast(new Stop(reason));
-    var _ = node.system().awaitExit(pid, LocalNode.DEADLINE);
+    var _ = watch.await(LocalNode.DEADLINE);
   }
 
   /** Traps exits and throws when it is asked to stop. */
