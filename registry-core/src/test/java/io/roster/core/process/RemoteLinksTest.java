@@ -54,6 +54,7 @@ class RemoteLinksTest {
                   }
                 }
               });
+      does(_ -> {}); // Waits until it traps exits.
     }
 
     private void does(Consumer<ProcessContext> code) {

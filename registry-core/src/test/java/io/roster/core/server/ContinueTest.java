@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessReport;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
@@ -72,6 +73,6 @@ class ContinueTest {
     node.system().exit(pid, ExitReason.killed());
 
     LocalNode.eventually("its code has ended", () -> node.system().stats().zombies() == 0);
-    assertThat(node.reports()).isEmpty();
+    assertThat(node.reports()).allMatch(ProcessReport.Zombie.class::isInstance);
   }
 }

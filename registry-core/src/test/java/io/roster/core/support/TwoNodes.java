@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.RemoteRouter;
 import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.process.ProcessReport;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
 import io.roster.core.process.SendResult;
@@ -140,12 +141,13 @@ public final class TwoNodes implements AfterEachCallback {
     deliverAll();
     for (ProcessSystem system : List.of(a, b)) {
       LocalNode.eventually("no zombie is left", () -> system.stats().zombies() == 0);
-      assertThat(system.stats().processes()).as("processes left").isZero();
+      LocalNode.eventually("no process is left", () -> system.stats().processes() == 0);
       assertThat(system.stats().aliases()).as("aliases left").isZero();
       // Another thread may still be forwarding a request.
       LocalNode.eventually(
           "no remote link or monitor is left", () -> system.stats().remoteRelations() == 0);
     }
-    assertThat(reports).as("reports").isEmpty();
+    // A killed process that is slow to return is reported, and has returned by now.
+    assertThat(reports).as("reports").allMatch(ProcessReport.Zombie.class::isInstance);
   }
 }
