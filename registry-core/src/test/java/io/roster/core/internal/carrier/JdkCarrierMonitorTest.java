@@ -217,7 +217,7 @@ class JdkCarrierMonitorTest {
   void all_leases_share_one_thread() {
     var first = JdkCarrierMonitor.ofJvm().acquire();
     var second = JdkCarrierMonitor.ofJvm().acquire();
-    LocalNode.eventually("only one runs", () -> watchers() == 1);
+    assertThat(watchers()).isEqualTo(1);
 
     first.close();
     assertThat(watchers()).isEqualTo(1);
