@@ -129,6 +129,8 @@
                 <groups>alone</groups>
                 <excludedGroups>none()</excludedGroups>
                 <forkCount>1</forkCount>
+                <!-- A class may have tests in both executions. -->
+                <reportNameSuffix>alone</reportNameSuffix>
               </configuration>
             </execution>
           </executions>
