@@ -3,7 +3,6 @@ package io.roster.testkit.drill.intruder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,13 +18,11 @@ class IntruderDrillIT {
   @ValueSource(booleans = {true, false})
   @Timeout(600)
   void every_attack_is_refused_and_no_caller_notices(boolean encrypted) throws Exception {
-    var progress = new CopyOnWriteArrayList<String>();
-
-    var verdict = IntruderDrill.run(folder, encrypted, progress::add);
+    var verdict = IntruderDrill.run(folder, encrypted, System.err::println);
 
     assertThat(verdict.attempts()).allMatch(IntruderVerdict.Attempted::refused);
     assertThat(verdict.complaints()).isEmpty();
-    assertThat(verdict.calls().failed()).as(() -> String.join("\n", progress)).isZero();
+    assertThat(verdict.calls().failed()).isZero();
     assertThat(verdict.isPass()).as(verdict.summary()).isTrue();
   }
 }
