@@ -189,9 +189,10 @@ class StatusPageIT {
     awaitHealthy();
   }
 
-  private void showsRestart(JvmNode c) throws InterruptedException {
+  private void showsRestart(JvmNode c) throws Exception {
     c.askToEnd();
     awaitVerdict("busy", "c has left, \\d+ workers moved elsewhere");
+    c.awaitExit(TIMEOUT);
     start(3).awaitReady(TIMEOUT);
     awaitHealthy();
   }
