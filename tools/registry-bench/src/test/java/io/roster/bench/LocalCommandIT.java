@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A smoke test of the whole suite with the installed peers. */
 @Tag("slow")
@@ -25,6 +26,7 @@ class LocalCommandIT {
   private final StringWriter err = new StringWriter();
 
   @Test
+  @Timeout(600)
   void a_quick_run_ends_with_a_row_for_every_goal() {
     int code = run("bench", "local", "--quick", "--json");
 

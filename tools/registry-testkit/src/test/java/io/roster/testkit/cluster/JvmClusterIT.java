@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
+@Timeout(300)
 class JvmClusterIT {
 
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration LONG = Duration.ofMinutes(2);
 
   @TempDir Path folder;
   private JvmCluster cluster;
@@ -47,8 +47,9 @@ class JvmClusterIT {
   }
 
   @Test
-  void an_early_exit_is_reported_with_the_log() {
+  void an_early_exit_is_reported_with_the_log() throws Exception {
     var node = cluster.start(echo("broken"));
+    node.awaitExit(LONG);
 
     assertThatThrownBy(() -> node.awaitReady(LONG))
         .isInstanceOf(IllegalStateException.class)

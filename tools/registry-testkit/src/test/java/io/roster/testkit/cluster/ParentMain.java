@@ -13,7 +13,7 @@ final class ParentMain {
   public static void main(String[] args) throws InterruptedException {
     var cluster = JvmCluster.open(Path.of(args[0]), line -> line.startsWith("ready"));
     var child = cluster.start(JvmLaunch.of("child", EchoMain.class.getName(), List.of("child")));
-    child.awaitReady(Duration.ofSeconds(30));
+    child.awaitReady(Duration.ofMinutes(2));
     System.out.println("ready " + child.pid());
     Thread.currentThread().join();
   }

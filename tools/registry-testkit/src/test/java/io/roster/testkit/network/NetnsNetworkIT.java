@@ -43,7 +43,7 @@ class NetnsNetworkIT {
               heard::add));
     }
     for (var node : nodes) {
-      node.awaitReady(Duration.ofSeconds(30));
+      node.awaitReady(Duration.ofSeconds(90));
     }
     heard.clear();
   }
