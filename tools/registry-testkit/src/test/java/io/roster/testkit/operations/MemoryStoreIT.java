@@ -34,7 +34,12 @@ class MemoryStoreIT {
     assertThat(metric(a, "roster_memory_store_bytes")).isGreaterThan(10_003);
     assertThat(metric(a, "roster_memory_store_fill_ratio")).isStrictlyBetween(0.0, 0.8);
     assertThat(get(a, "/metrics")).doesNotContain("roster_store");
-    assertThat(run(a, "doctor")).containsPattern("room for states +ok").doesNotContain("WRONG");
+    eventually()
+        .untilAsserted(
+            () ->
+                assertThat(run(a, "doctor"))
+                    .containsPattern("room for states +ok")
+                    .doesNotContain("WRONG"));
     eventually().until(() -> !get(a, "/picture").contains("brief/"));
     assertThat(run(a, "workers").lines()).hasSize(10_004).doesNotHaveDuplicates();
     assertThat(run(a, "workers --limit 1")).endsWith("--after brief/0");

@@ -106,7 +106,7 @@ class StoreOutageIT {
       eventually()
           .untilAsserted(
               () -> assertThat(run(a, "doctor")).containsPattern("all working +WRONG +1 .*: b"));
-      assertThat(b.view().verdict().headline()).contains("cannot be reached");
+      eventually().until(() -> b.view().verdict().headline().contains("cannot be reached"));
 
       execute(postgres, "ALTER ROLE b LOGIN");
       eventually().until(() -> a.view().verdict().level().equals("good"));

@@ -52,7 +52,7 @@ class StoredWorkersIT {
     eventually().until(() -> run(a, "members").contains("2 workers running, 1,003 idle"));
     assertThat(metric(a, "roster_workers", "running")).isEqualTo(2);
     eventually().until(() -> metric(a, "roster_names"), names -> names == 2);
-    assertThat(metric(a, "roster_store_up")).isEqualTo(1);
+    eventually().until(() -> metric(a, "roster_store_up"), up -> up == 1);
     assertThat(metric(a, "roster_store_working")).isEqualTo(1);
     eventually()
         .untilAsserted(
@@ -129,6 +129,7 @@ class StoredWorkersIT {
     use(a, BUSY, 1);
     try (var connection = DriverManager.getConnection(store);
         var statement = connection.createStatement()) {
+      statement.execute("PRAGMA busy_timeout = 60000");
       statement.execute(KEEP_A_STATE);
     }
 
