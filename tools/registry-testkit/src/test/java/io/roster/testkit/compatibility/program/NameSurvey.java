@@ -127,7 +127,13 @@ public final class NameSurvey {
     admin.json("GET /health/ready", "");
     admin.awaitRows("/nodes", others -> others.size() == 1);
     var listener = node.system().spawn(self -> self.receive(_ -> false));
-    var _ = node.names().register("listener", listener);
+    await("the name of the listener")
+        .atMost(DEADLINE)
+        .until(
+            () -> {
+              var _ = node.names().register("listener", listener);
+              return node.names().whereis("listener").isPresent();
+            });
     var _ = node.groups().join("staff", listener);
     var _ = node.topics().subscribe("quiet", listener);
     var _ = node.locks().lock("door", DEADLINE).orElseThrow();
