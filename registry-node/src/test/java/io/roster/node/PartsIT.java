@@ -16,16 +16,12 @@ import io.roster.node.admin.Admin;
 import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
 import io.roster.node.internal.NodeStopper;
 import io.roster.worker.RosterModule;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.BindException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -87,7 +83,7 @@ class PartsIT {
 
   @Test
   void a_restart_of_admin_restarts_the_http_server_on_the_same_port() throws Exception {
-    var options = withFixedAdminPort("a").withAdminToken("fixed");
+    var options = FixedPorts.loopback("a").withAdminToken("fixed");
     try (var node = RosterNode.builder(options).start()) {
       var address = node.adminAddress();
       var first = TokenFile.find(address).orElseThrow();
@@ -104,7 +100,7 @@ class PartsIT {
 
   @Test
   void admin_retries_until_its_port_is_free_again() throws Exception {
-    try (var node = RosterNode.builder(withFixedAdminPort("retrying")).start();
+    try (var node = RosterNode.builder(FixedPorts.loopback("retrying")).start();
         var log = new LogLines(Admin.class)) {
       var address = node.adminAddress();
       stopHttpServer(node);
@@ -163,7 +159,7 @@ class PartsIT {
 
   @Test
   void the_node_logs_the_reason_and_stops_when_the_supervisor_exits() throws Exception {
-    try (var node = start("a");
+    try (var node = RosterNode.start(FixedPorts.loopback("a"), new CounterModule());
         var log = new LogLines(RosterNode.class);
         var warnings = new LogLines(NodeStopper.class)) {
       var _ = use(node, "busy");
@@ -206,18 +202,6 @@ class PartsIT {
     @Override
     public void start(RosterNode node) {
       node.system().exit(Part.supervisor(node.system()), ExitReason.killed());
-    }
-  }
-
-  /** Uses a port below the ephemeral range, so that no other test gets it while it is closed. */
-  private static NodeOptions withFixedAdminPort(String name) throws IOException {
-    var loopback = InetAddress.getLoopbackAddress();
-    for (int port = 20_000 + (int) (ProcessHandle.current().pid() % 10_000); ; port++) {
-      try (var _ = new ServerSocket(port, 1, loopback)) {
-        return NodeOptions.loopback(name).withAdmin(loopback, port);
-      } catch (BindException e) {
-        // Try the next port.
-      }
     }
   }
 

@@ -39,7 +39,7 @@ class ReplacedNodeIT {
   @Test
   void a_replaced_node_stops_and_notifies_the_application() throws Exception {
     var other = start("b");
-    var first = start("a", seed(other));
+    var first = start(FixedPorts.loopback("a").withSeeds(List.of(seed(other))));
     assertThat(first.awaitReady(TIMEOUT)).as(first.view().readiness().failing()).isTrue();
     var server = new ExitRecorder(new CompletableFuture<>(), first);
     first.system().start(server);
@@ -83,7 +83,11 @@ class ReplacedNodeIT {
   }
 
   private RosterNode start(String name, HostPort... seeds) throws NodeStartException {
-    var node = RosterNode.builder(NodeOptions.loopback(name, seeds)).start();
+    return start(NodeOptions.loopback(name, seeds));
+  }
+
+  private RosterNode start(NodeOptions options) throws NodeStartException {
+    var node = RosterNode.builder(options).start();
     nodes.add(node);
     return node;
   }
