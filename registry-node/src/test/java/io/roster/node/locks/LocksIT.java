@@ -112,14 +112,16 @@ class LocksIT {
 
   @Test
   void after_a_split_the_holder_of_the_lower_token_gets_an_exit_signal() {
+    var taken = new CompletableFuture<HeldLock>();
     Pid first =
         a.system()
             .spawn(
                 self -> {
-                  var _ = onA.tryLock("l").orElseThrow();
+                  taken.complete(onA.tryLock("l").orElseThrow());
                   self.receive();
                 });
     var end = a.system().watchExit(first);
+    assertThat(taken).succeedsWithin(TIMEOUT);
     await().atMost(TIMEOUT).until(() -> !onB.list().isEmpty());
     cluster.split(a);
     var second = onB.lock("l", TIMEOUT).orElseThrow();
@@ -147,7 +149,11 @@ class LocksIT {
   void an_attempt_that_times_out_leaks_no_process() {
     store.close();
 
-    assertThat(onA.lock("l", Duration.ofMillis(500))).isInstanceOf(LockResult.Unavailable.class);
+    // The result is Busy if the time ends before the first attempt.
+    await()
+        .pollInSameThread()
+        .atMost(TIMEOUT)
+        .until(() -> onA.lock("l", Duration.ofMillis(500)) instanceof LockResult.Unavailable);
     assertThat(a.system().processes()).hasSize(systemProcesses);
   }
 

@@ -45,7 +45,9 @@ class GlobalNamesIT {
   private final SplitStore storeOfA = new SplitStore(store);
   private final NamesCluster cluster =
       new NamesCluster(
-          NamesOptions.DEFAULT.withLoserGrace(Duration.ofMillis(200)),
+          NamesOptions.DEFAULT
+              .withRegisterTimeout(TIMEOUT.multipliedBy(3))
+              .withLoserGrace(Duration.ofSeconds(5)),
           node -> node.id().name().value().equals("a") ? storeOfA : store);
   private final NamesNode a = cluster.start("a");
   private final NamesNode b = cluster.start("b");
@@ -190,7 +192,7 @@ class GlobalNamesIT {
 
       cluster.split(a);
 
-      assertThat(given).succeedsWithin(Duration.ofSeconds(2)).isEqualTo(false);
+      assertThat(given).succeedsWithin(TIMEOUT).isEqualTo(false);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -39,6 +40,13 @@ public final class InMemoryCluster implements AutoCloseable {
     nodes.put(node.id.name(), node);
     others(node).forEach(other -> meet(node, other));
     return node;
+  }
+
+  /** Waits until every node has received its earlier events and frames. */
+  void awaitDelivery() {
+    for (var node : all()) {
+      CompletableFuture.runAsync(() -> {}, node.thread).join();
+    }
   }
 
   public synchronized void crash(Node node) {

@@ -49,6 +49,7 @@ public final class NamesCluster implements AutoCloseable {
         GlobalNames.start(system, node.transport(), node.membership(), stores.apply(node), options);
     var started = new NamesNode(node, system, names);
     nodes.add(started);
+    cluster.awaitDelivery();
     return started;
   }
 
