@@ -207,7 +207,7 @@ class ClusterIT {
 
     c.close();
 
-    await().atMost(TIMEOUT).until(() -> ownedBy(a, c) == 0 && isSpread(a));
+    await().atMost(TIMEOUT).until(() -> ownedBy(a, c) == 0 && isSpread(a) && isSpread(b));
     names.forEach(name -> assertThat(add(b, name, 1)).isEqualTo(new CallResult.Replied<>(10L)));
   }
 

@@ -3,6 +3,7 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,7 +19,7 @@ class EmbeddedLogIT {
   @Test
   void nodes_that_start_join_and_leave_log_no_warning() throws Exception {
     try (var app = NodeJvm.start(folder, EmbeddedLifecycle.class)) {
-      assertThat(app.exitCode()).as(app.err()).isZero();
+      assertThat(app.exitCode(Duration.ofMinutes(4))).as(app.err()).isZero();
 
       assertThat(app.err()).isEmpty();
     }

@@ -101,7 +101,7 @@ class KeysCommandIT {
     var needed = keys(a, "remove", old);
     b.terminate();
     assertThat(b.exitCode()).isZero();
-    start("b", flag[0], flag[1], "--seeds", text(a, "gossip"));
+    start("b", flag[0], flag[1], "--seeds", text(a, "gossip")).ready();
     await().atMost(TIMEOUT).until(() -> nodes(a).size() == 2);
     var usedAgain = keys(a, "use", id);
     Files.writeString(file, next.encoded() + "\n");

@@ -131,6 +131,7 @@ class WorkerPlacementIT {
     var first = startTwo();
     for (var name : names) {
       first.fleet().start(name, CounterModule.WORKER, new CounterModule.Count(7)).orElseThrow();
+      assertThat(first.names().await(name, TIMEOUT)).isPresent();
       assertThat(add(first, name)).isEqualTo(8);
     }
     var stopped = names.getLast();

@@ -106,6 +106,7 @@ class WorkerSurvivalIT {
     var names = IntStream.range(0, 30).mapToObj(i -> new ProcessName("worker-" + i)).toList();
     for (ProcessName name : names) {
       node.fleet().start(name, CounterModule.WORKER, new CounterModule.Count(7)).orElseThrow();
+      assertThat(node.names().await(name, TIMEOUT)).isPresent();
       assertThat(add(node, name, 1)).isEqualTo(replied(8));
     }
     // A worker that has started before the ring had all nodes moves a second later.
