@@ -131,8 +131,16 @@ class StoreOutageTest {
                   failure instanceof CallFailure.TimedOut
                       || (failure.certainlyNotRun()
                           && failure.toString().contains("connection refused")));
-      assertThat(cluster.nodes().stream().mapToInt(node -> node.fleet().stats().running()).sum())
-          .isEqualTo(1);
+      // On another node, a deadline counts from the arrival of the call.
+      await()
+          .atMost(Scripted.TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          cluster.nodes().stream()
+                              .mapToInt(node -> node.fleet().stats().running())
+                              .sum())
+                      .isEqualTo(1));
       assertThatThrownBy(cluster.node().fleet()::workers)
           .hasMessageContaining("connection refused");
       isAway = false;
