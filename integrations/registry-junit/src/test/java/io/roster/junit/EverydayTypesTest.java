@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.server.Next;
@@ -82,9 +83,9 @@ class EverydayTypesTest {
 
   private static void passivate(TestCluster cluster) {
     var ledger = cluster.worker(Ledger.TYPE, "a");
-    UUID life = ledger.call(Life::new);
+    UUID life = ledger.call(Life::new, TIMEOUT).orElseThrow();
     cluster.advance(PAST_IDLE_TIMEOUT);
-    assertThat(ledger.call(Life::new)).isNotEqualTo(life);
+    assertThat(ledger.call(Life::new, TIMEOUT).orElseThrow()).isNotEqualTo(life);
   }
 
   @Test
@@ -121,11 +122,11 @@ class EverydayTypesTest {
   @RosterCluster(nodes = 1, modules = Accounting.class)
   void a_state_may_have_more_elements_than_a_message(TestCluster cluster) {
     var ledger = cluster.worker(Ledger.TYPE, "a");
-    ledger.<Integer>call(reply -> new Append(1_000_001, reply));
+    var _ = ledger.<Integer>call(reply -> new Append(1_000_001, reply), TIMEOUT).orElseThrow();
 
     passivate(cluster);
 
-    int size = ledger.call(reply -> new Append(1, reply));
+    int size = ledger.<Integer>call(reply -> new Append(1, reply), TIMEOUT).orElseThrow();
     assertThat(size).isEqualTo(1_000_002);
   }
 }
