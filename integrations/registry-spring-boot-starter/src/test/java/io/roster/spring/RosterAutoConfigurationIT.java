@@ -162,7 +162,7 @@ class RosterAutoConfigurationIT {
           roster.client.addresses=localhost | expected host:port
           roster.client.addresses=h:1 roster.cluster.cert=/x | got: roster.cluster.cert
           roster.client.addresses=h:1 roster.cluster.client-secret-file=/none | got: /none
-          roster.name=a roster.port=0 roster.cluster.seeds=127.0.0.1:1 roster.ready-within=0s | ready within 0 s (roster.ready-within), got:
+          roster.name=a roster.port=0 roster.cluster.seeds=127.0.0.1:1 roster.quorum.voters=a,b,c roster.ready-within=0s | ready within 0 s (roster.ready-within), got:
           """)
   void a_wrong_configuration_fails_with_what_was_expected(String properties, String message) {
     runner
