@@ -367,6 +367,11 @@ final class FleetCluster implements AutoCloseable {
           id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), state, 1, metadata);
     }
 
+    /** False from the moment of a kill or a cut, before this node has heard of it. */
+    boolean isOnSideOf(NodeId other) {
+      return side().anyMatch(n -> n.id.equals(other));
+    }
+
     private Stream<Node> side() {
       return nodes().stream().filter(n -> otherSide.contains(n) == otherSide.contains(this));
     }

@@ -196,6 +196,7 @@ final class FleetFaultIT {
     tallies.awaitPlaced(other, List.of(name));
     assertThat(other.fleet.stop(name)).isTrue();
     await().atMost(TIMEOUT).until(() -> other.names.whereis(name).isEmpty());
+    await().atMost(TIMEOUT).until(() -> other.workers().headers().isEmpty());
     var ended = new CompletableFuture<ExitReason>();
     home.processes.whenExited(worker, ended::complete);
 

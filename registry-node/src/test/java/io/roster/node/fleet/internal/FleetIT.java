@@ -90,6 +90,8 @@ final class FleetIT {
     ProcessName name = tallies.startAll(a, 1).getFirst();
     Pid worker = a.names.whereis(name).orElseThrow();
     Node home = worker.nodeName().equals(a.id.name()) ? a : b;
+    // The reply shows that no message of the start is left in the mailbox.
+    assertThat(TallyLoad.numbers(home, name)).isEmpty();
     home.processes.suspend(worker);
     var given = new ArrayList<PendingReply<Integer>>();
     // A remote call's time starts again when it arrives, so the local calls must expire last.
@@ -268,6 +270,13 @@ final class FleetIT {
     Node b = cluster.start("b");
     await().atMost(TIMEOUT).until(() -> b.fleet.stats().movedIn() > 0);
     tallies.awaitPlaced(a, names);
+    // A monitor follows when the old process exits, which can be after the name has moved.
+    List<Pid> moved =
+        pids(a, names).values().stream().filter(pid -> pid.node().equals(b.id)).toList();
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> moved.stream().allMatch(pid -> b.processes.info(pid).orElseThrow().watchers() > 0));
 
     names.forEach(name -> TallyLoad.server(a, name).cast(new Tally.Finish()));
 

@@ -73,6 +73,10 @@ final class LostStateIT {
     cluster.lose(c, ShardId.declared(name));
     cluster.delays = (_, _) -> false;
 
+    // Until c has heard of the cut, its calls reach the worker.
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> c.names.whereis(name).filter(pid -> !pid.node().equals(c.id)).isEmpty());
     awaitRefusal(c, name);
     assertThat(add(a, name, 7)).isEqualTo(new CallResult.Replied<>(1));
     cluster.heal();

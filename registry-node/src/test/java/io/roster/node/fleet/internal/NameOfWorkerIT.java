@@ -98,7 +98,7 @@ final class NameOfWorkerIT {
 
   @Test
   void a_worker_starts_when_another_process_releases_its_name() {
-    try (var tallies = new TallyFleet(Duration.ofSeconds(2))) {
+    try (var tallies = new TallyFleet(Duration.ofSeconds(5))) {
       Node a = tallies.cluster.start("a");
       Node b = tallies.cluster.start("b");
       tallies.cluster.awaitWorking();

@@ -193,6 +193,7 @@ final class PerIdIT {
     assertThat(add(caller, FEW, "ada", 2)).isEqualTo(2);
 
     caller.fleet.stop("few/joe");
+    await().atMost(TIMEOUT).until(() -> !caller.fleet.isDesired("few/joe"));
     assertThat(add(caller, FEW, "kim", 1)).isEqualTo(1);
   }
 

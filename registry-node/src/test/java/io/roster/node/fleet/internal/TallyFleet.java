@@ -74,7 +74,7 @@ final class TallyFleet implements AutoCloseable {
   }
 
   static boolean isPlaced(Node node, ProcessName name) {
-    Optional<Pid> pid = node.names.whereis(name);
+    Optional<Pid> pid = node.names.whereis(name).filter(it -> node.isOnSideOf(it.node()));
     return pid.isPresent() && pid.map(Pid::nodeName).equals(node.fleet.placeOf(name));
   }
 
