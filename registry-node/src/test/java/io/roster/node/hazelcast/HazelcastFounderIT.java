@@ -27,6 +27,8 @@ class HazelcastFounderIT {
 
   private final InMemoryCluster cluster = new InMemoryCluster();
   private final List<HazelcastArbiter> arbiters = new ArrayList<>();
+  private final long startNanos = Ticker.SYSTEM.nowNanos();
+  private volatile boolean isClockRunning;
 
   @AfterEach
   void stop() {
@@ -66,9 +68,10 @@ class HazelcastFounderIT {
             "founder-" + ProcessHandle.current().pid(),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
             Protection.SECRET_ONLY.security());
+    Ticker ticker = () -> isClockRunning ? Ticker.SYSTEM.nowNanos() : startNanos;
     var arbiter =
         HazelcastArbiter.start(
-            options, options.bind(), cluster.start(name, 1).membership(), Ticker.SYSTEM);
+            options, options.bind(), cluster.start(name, 1).membership(), ticker);
     arbiters.add(arbiter);
     return arbiter;
   }
@@ -80,10 +83,12 @@ class HazelcastFounderIT {
   }
 
   /*
-   * The port is still free, because a node waits a second before it founds a cluster.
+   * The port is still free, because a node waits a second of its clock before it founds a cluster.
    */
-  private static ServerSocket occupy(HazelcastArbiter arbiter) throws IOException {
+  private ServerSocket occupy(HazelcastArbiter arbiter) throws IOException {
     var address = arbiter.address();
-    return new ServerSocket(address.getPort(), 1, address.getAddress());
+    var socket = new ServerSocket(address.getPort(), 1, address.getAddress());
+    isClockRunning = true;
+    return socket;
   }
 }

@@ -62,7 +62,13 @@ class HazelcastNameStoreIT implements NameStoreContract {
     second = arbiter(cluster.start("b", 1), Protection.CERTIFICATES);
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> first.members().size() == 2 && second.members().size() == 2);
+        .until(() -> isUsable(first, 2) && isUsable(second, 2));
+  }
+
+  /** An arbiter lists its members before its stores have the member. The partitions get it last. */
+  static boolean isUsable(HazelcastArbiter arbiter, int members) {
+    return arbiter.members().size() == members
+        && arbiter.partitions().side().nodes().size() == members;
   }
 
   @AfterAll

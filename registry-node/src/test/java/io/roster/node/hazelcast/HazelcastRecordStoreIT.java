@@ -69,7 +69,7 @@ class HazelcastRecordStoreIT {
   private void awaitMembers(int count) {
     await()
         .atMost(TIMEOUT)
-        .until(() -> arbiters.stream().allMatch(arbiter -> arbiter.members().size() == count));
+        .until(() -> arbiters.stream().allMatch(it -> HazelcastNameStoreIT.isUsable(it, count)));
   }
 
   private static void awaitPartitions(int owners) {
@@ -342,7 +342,14 @@ class HazelcastRecordStoreIT {
     cluster.heal();
 
     var write = write(other.record(), "a c");
-    assertThat(ask(arbiters.get(2), write)).isEqualTo(new RecordAnswer.Stored(2, List.of()));
+    // Just after a failure, the store gives up on a batch that takes 250 ms.
+    RecordAnswer answer =
+        await()
+            .pollDelay(Duration.ZERO)
+            .atMost(TIMEOUT)
+            .until(
+                () -> ask(arbiters.get(2), write), it -> !(it instanceof RecordAnswer.Indeterminate));
+    assertThat(answer).isEqualTo(new RecordAnswer.Stored(2, List.of()));
 
     await()
         .atMost(TIMEOUT)

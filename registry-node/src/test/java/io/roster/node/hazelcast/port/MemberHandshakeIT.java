@@ -131,9 +131,10 @@ class MemberHandshakeIT {
 
   @Test
   void a_node_with_certificates_learns_that_the_other_has_none() {
+    var withCertificates = Protection.CERTIFICATES.security(); // slow on first use
     accept(Protection.SECRET_ONLY.security());
 
-    assertThat(dialRefused(Protection.CERTIFICATES.security()))
+    assertThat(dialRefused(withCertificates))
         .hasMessage("expected no TLS, because this node has no certificates");
   }
 
