@@ -244,8 +244,7 @@ class SupervisorRestartsTest extends SupervisorCase {
       var broken = new AtomicBoolean();
       SupervisorRef supervisor =
           start(
-              Supervisor.oneForOne(failingWhile("a", broken))
-                  .withLimit(RestartLimit.of(3, LONG)));
+              Supervisor.oneForOne(failingWhile("a", broken)).withLimit(RestartLimit.of(3, LONG)));
       Pid sup = supervisor.pid().orElseThrow();
       var watch = node.system().watchExit(sup);
       broken.set(true);

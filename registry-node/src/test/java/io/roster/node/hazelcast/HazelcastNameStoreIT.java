@@ -60,9 +60,7 @@ class HazelcastNameStoreIT implements NameStoreContract {
   void start() throws IOException {
     first = arbiter(cluster.start("a", 1), Protection.CERTIFICATES);
     second = arbiter(cluster.start("b", 1), Protection.CERTIFICATES);
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> isUsable(first, 2) && isUsable(second, 2));
+    await().atMost(Duration.ofSeconds(60)).until(() -> isUsable(first, 2) && isUsable(second, 2));
   }
 
   /** An arbiter lists its members before its stores have the member. The partitions get it last. */

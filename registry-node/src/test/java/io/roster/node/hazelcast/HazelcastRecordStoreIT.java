@@ -348,7 +348,8 @@ class HazelcastRecordStoreIT {
             .pollDelay(Duration.ZERO)
             .atMost(TIMEOUT)
             .until(
-                () -> ask(arbiters.get(2), write), it -> !(it instanceof RecordAnswer.Indeterminate));
+                () -> ask(arbiters.get(2), write),
+                it -> !(it instanceof RecordAnswer.Indeterminate));
     assertThat(answer).isEqualTo(new RecordAnswer.Stored(2, List.of()));
 
     await()

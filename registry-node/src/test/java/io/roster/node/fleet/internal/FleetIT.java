@@ -276,7 +276,8 @@ final class FleetIT {
     await()
         .atMost(TIMEOUT)
         .until(
-            () -> moved.stream().allMatch(pid -> b.processes.info(pid).orElseThrow().watchers() > 0));
+            () ->
+                moved.stream().allMatch(pid -> b.processes.info(pid).orElseThrow().watchers() > 0));
 
     names.forEach(name -> TallyLoad.server(a, name).cast(new Tally.Finish()));
 
