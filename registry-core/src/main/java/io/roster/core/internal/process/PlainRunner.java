@@ -205,7 +205,7 @@ final class PlainRunner implements Runner {
   }
 
   private static @Nullable Object next(ProcessCell cell) {
-    return cell.isSuspended() ? null : cell.mailbox().take();
+    return cell.mayTakeMessage() ? cell.mailbox().take() : null;
   }
 
   private static @Nullable Object unwrap(ProcessCell cell, Object item) {

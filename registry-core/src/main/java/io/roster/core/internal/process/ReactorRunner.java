@@ -199,7 +199,7 @@ final class ReactorRunner implements Runner {
     boolean wasCall = false;
     long sliceBegan = turnBegan;
     while (cell.isAlive() && !cell.isSuspended()) {
-      Object item = cell.mailbox().poll();
+      Object item = next(cell);
       if (item == null && taken > 0 && maySpin(cell, context)) {
         item = spin.await(() -> next(cell), wasCall ? 1 : SPIN_PAUSES);
       }
@@ -230,7 +230,7 @@ final class ReactorRunner implements Runner {
   }
 
   private static @Nullable Object next(ProcessCell cell) {
-    return cell.isAlive() && !cell.isSuspended() ? cell.mailbox().poll() : null;
+    return cell.isAlive() && cell.mayTakeMessage() ? cell.mailbox().poll() : null;
   }
 
   /** Virtual threads are not preempted, so a busy server must yield. */

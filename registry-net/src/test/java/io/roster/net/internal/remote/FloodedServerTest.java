@@ -1,12 +1,10 @@
 package io.roster.net.internal.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessContext;
-import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
 import io.roster.core.process.SendResult;
@@ -53,7 +51,6 @@ class FloodedServerTest {
       network.link(client.name(), flooded.name());
       var options = StartOptions.DEFAULT.withMailboxMax(1);
       var server = there.start(new EchoServer(), options).pid().orElseThrow();
-      await().until(() -> there.info(server).orElseThrow().status() == ProcessInfo.Status.WAITING);
       there.suspend(server);
       ServerRef<EchoMessage> ref = ServerRef.of(here, server);
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.Report;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions;
@@ -70,12 +69,6 @@ interface RemoteSignalsContract extends SignalsContract {
     assertThat(received.get(20, TimeUnit.SECONDS))
         .containsExactly(new Signal.Exit(pid, lost, true), lost, "end");
     assertThat(there().isAlive(pid)).isTrue();
-  }
-
-  /** A server that is still in its first turn could take one more message. */
-  private void suspend(Pid pid) {
-    await().until(() -> there().info(pid).orElseThrow().status() == ProcessInfo.Status.WAITING);
-    there().suspend(pid);
   }
 
   private Pid echoPid() {
@@ -155,7 +148,7 @@ interface RemoteSignalsContract extends SignalsContract {
   @Test
   default void a_full_remote_mailbox_fails_the_call() {
     Pid full = echoPid();
-    suspend(full);
+    there().suspend(full);
     ServerRef<EchoMessage> server = ServerRef.of(here(), full);
     for (int n = 0; n < 6500; n++) {
       server.cast(new EchoMessage.Note(n));
@@ -168,7 +161,7 @@ interface RemoteSignalsContract extends SignalsContract {
   @Test
   default void the_receiver_drops_a_call_that_timed_out() {
     Pid busy = echoPid();
-    suspend(busy);
+    there().suspend(busy);
     ServerRef<EchoMessage> server = ServerRef.of(here(), busy);
     server.<String>call(to -> new EchoMessage.Say("late", to), Duration.ofMillis(20));
     await().until(() -> there().info(busy).orElseThrow().mailboxLength() == 1);
@@ -183,7 +176,7 @@ interface RemoteSignalsContract extends SignalsContract {
   @Test
   default void the_receiver_drops_an_abandoned_call_without_a_deadline() {
     Pid busy = echoPid();
-    suspend(busy);
+    there().suspend(busy);
     ServerRef<EchoMessage> server = ServerRef.of(here(), busy);
     var call = server.<String>ask(to -> new EchoMessage.Say("late", to));
     await().until(() -> there().info(busy).orElseThrow().mailboxLength() == 1);
@@ -199,8 +192,8 @@ interface RemoteSignalsContract extends SignalsContract {
   default void a_cast_with_the_reply_handle_of_an_abandoned_call_is_handled() {
     Pid asked = echoPid();
     Pid other = echoPid();
-    suspend(asked);
-    suspend(other);
+    there().suspend(asked);
+    there().suspend(other);
     var handle = new AtomicReference<ReplyTo<String>>();
     var call =
         ServerRef.<EchoMessage>of(here(), asked)
@@ -224,7 +217,7 @@ interface RemoteSignalsContract extends SignalsContract {
   default void a_cast_that_a_full_mailbox_refused_is_an_event_on_both_nodes() throws Exception {
     Pid full =
         there().start(new EchoServer(), StartOptions.DEFAULT.withMailboxMax(1)).pid().orElseThrow();
-    suspend(full);
+    there().suspend(full);
     ServerRef<EchoMessage> server = ServerRef.of(here(), full);
 
     server.cast(new EchoMessage.Note(1));
