@@ -2,9 +2,16 @@ package io.roster.core.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.Pid;
+import io.roster.core.process.PendingStart;
+import io.roster.core.process.PlainProcess;
+import io.roster.core.process.ProcessBody;
+import io.roster.core.process.Startable;
 import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +49,41 @@ class ChildSpecTest extends SupervisorCase {
                 .withRestart(Restart.TRANSIENT)));
 
     assertThat(ran.next(2)).hasSize(2);
+  }
+
+  @Test
+  void a_transient_task_that_finishes_before_its_supervisor_watches_it_runs_once() {
+    var runs = new AtomicInteger();
+    var isDead = new Probe<Pid>();
+    var mayBreakLink = new CompletableFuture<Boolean>();
+    ProcessBody body =
+        self -> {
+          runs.incrementAndGet();
+          self.system()
+              .onExit(
+                  self.pid(),
+                  (pid, _) -> {
+                    isDead.put(pid);
+                    mayBreakLink.join();
+                  });
+        };
+    Startable<Pid> task =
+        (system, options) -> {
+          PendingStart<Pid> start = PlainProcess.of(body).begin(system, options);
+          assertThat(isDead.next()).isEqualTo(start.pid());
+          return start;
+        };
+
+    SupervisorRef supervisor =
+        start(
+            Supervisor.oneForOne(ChildSpec.worker("a", () -> task).withRestart(Restart.TRANSIENT)));
+    // With this reply, the supervisor has handled all that it heard before the link breaks.
+    assertThat(supervisor.counts().specs()).isOne();
+    mayBreakLink.complete(true);
+
+    LocalNode.eventually(
+        "it is down", () -> supervisor.child("a").orElseThrow().status() == ChildInfo.Status.DOWN);
+    assertThat(runs).hasValue(1);
   }
 
   @Test

@@ -370,7 +370,19 @@ final class Exits {
     public void notifyOnExit(Pid process) {
       ProcessCell cell = system.find(process).orElse(null);
       if (cell != null) {
-        whenExited(reason -> cell.offerSystem(new Signal.Exit(target, reason, true)));
+        whenExited(reason -> notify(cell, reason));
+      }
+    }
+
+    /** A watch that began during the exit must not overtake the link, which has the reason. */
+    private void notify(ProcessCell cell, ExitReason reason) {
+      boolean linkWillTell =
+          reason instanceof ExitReason.NoProcess
+              && system.isHere(target)
+              && cell.trapsExits()
+              && cell.isLinkedTo(target);
+      if (!linkWillTell) {
+        cell.offerSystem(new Signal.Exit(target, reason, true));
       }
     }
 

@@ -417,6 +417,10 @@ final class ProcessCell implements Schedulable {
     return update(it -> it.addLink(other));
   }
 
+  boolean isLinkedTo(Pid other) {
+    return withRelations(it -> it.links().containsKey(other));
+  }
+
   boolean removeLink(Pid other) {
     return withRelations(it -> it.links().remove(other) != null);
   }
