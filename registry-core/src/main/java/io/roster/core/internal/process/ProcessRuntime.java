@@ -189,12 +189,14 @@ public final class ProcessRuntime implements ProcessSystem {
 
   private ProcessCell create(
       Runner runner, @Nullable ProcessCell starter, int mailboxMax, StartRelations relations) {
-    if (closed) {
-      throw new IllegalStateException("process system " + node + ": already closed");
-    }
     PidChain ancestors = starter == null ? null : starter.ancestorsOfChildren();
     var cell = new ProcessCell(this, processes.nextPid(), ancestors, runner, mailboxMax);
     processes.add(cell.pid(), cell);
+    // Add before checking: either close() sees the process, or this sees the close.
+    if (closed) {
+      processes.remove(cell.pid(), cell);
+      throw new IllegalStateException("process system " + node + ": already closed");
+    }
     if (starter != null) {
       linker.attachChild(starter, cell.pid(), relations);
     }
