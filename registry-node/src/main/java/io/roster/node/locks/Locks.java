@@ -156,7 +156,7 @@ public final class Locks {
     var changes = new Semaphore(0);
     try (var _ = names.watch(wanted.name, _ -> changes.release());
         Quorum.Subscription _ = leases.onChange(changes::release)::run) {
-      while (deadline - System.nanoTime() > 0) {
+      do {
         changes.drainPermits();
         if (!leases.isHeld()) {
           return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
@@ -173,7 +173,7 @@ public final class Locks {
         var _ =
             changes.tryAcquire(
                 isTaken ? left : Math.min(left, RETRY.toNanos()), TimeUnit.NANOSECONDS);
-      }
+      } while (deadline - System.nanoTime() > 0);
       return result;
     } finally {
       queue.release();

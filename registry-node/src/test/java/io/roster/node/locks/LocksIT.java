@@ -149,12 +149,13 @@ class LocksIT {
   void an_attempt_that_times_out_leaks_no_process() {
     store.close();
 
-    // The result is Busy if the time ends before the first attempt.
-    await()
-        .pollInSameThread()
-        .atMost(TIMEOUT)
-        .until(() -> onA.lock("l", Duration.ofMillis(500)) instanceof LockResult.Unavailable);
+    assertThat(onA.lock("l", Duration.ofMillis(500))).isInstanceOf(LockResult.Unavailable.class);
     assertThat(a.system().processes()).hasSize(systemProcesses);
+  }
+
+  @Test
+  void a_free_lock_is_not_busy_however_short_the_timeout() {
+    assertThat(onA.lock("l", Duration.ofNanos(1))).isNotInstanceOf(LockResult.Busy.class);
   }
 
   @Test
