@@ -192,6 +192,7 @@ public final class ShardNode {
   public boolean isEmpty() {
     return shards.isEmpty()
         && busy.isEmpty()
+        && handovers.isIdle()
         && errands.isIdle()
         && unsaved.isIdle()
         && lingering.isEmpty();
