@@ -63,13 +63,15 @@ public final class Incarnations {
     incarnation = Math.max(incarnation, memory.map(NodeMemory::incarnation).orElse(0L) + 1);
     var refusedBy = new ConcurrentLinkedQueue<InetSocketAddress>();
     int answered = 0;
-    long deadline = System.nanoTime() + timeout.toNanos();
-    for (var reply :
+    var replies =
         seeds.stream()
             .distinct()
             .limit(SEEDS_MAX)
             .map(seed -> query(name, seed, timeout, refusedBy))
-            .toList()) {
+            .toList();
+    // Not earlier: to prepare the first query, a new JVM loads many classes.
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (var reply : replies) {
       try {
         if (reply.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
                 instanceof StreamMessage.ThisIs(var latest)
