@@ -11,7 +11,6 @@ import io.roster.core.naming.Via;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions.StartRelations;
 import io.roster.core.signal.ExitReason;
-import io.roster.core.signal.Signal;
 import java.util.Optional;
 
 /**
@@ -57,15 +56,7 @@ final class Linker {
     if (!system.isHere(other)) {
       system.remoteLinks.unlink(cell, other);
     } else if (cell.removeLink(other)) {
-      system.find(other).ifPresent(peer -> unlinkPeer(cell, peer));
-    }
-  }
-
-  private static void unlinkPeer(ProcessCell cell, ProcessCell peer) {
-    if (peer.removeLink(cell.pid()) && peer.trapsExits()) {
-      // The process may have been killed halfway, and the peer may count on the link's signal.
-      cell.exited()
-          .ifPresent(reason -> peer.offerSystem(new Signal.Exit(cell.pid(), reason, true)));
+      system.find(other).ifPresent(peer -> peer.unlinkedBy(cell));
     }
   }
 

@@ -425,6 +425,19 @@ final class ProcessCell implements Schedulable {
     return withRelations(it -> it.links().remove(other) != null);
   }
 
+  /** If the other was killed in its unlink, the link breaks: a watch may count on its signal. */
+  void unlinkedBy(ProcessCell other) {
+    ExitReason reason;
+    synchronized (this) {
+      reason = other.exited;
+      if (reason == null || !trapsExits) {
+        removeLink(other.pid);
+        return;
+      }
+    }
+    var _ = linkBroken(other.pid, reason);
+  }
+
   /** Retargets a monitor by name. Returns empty for other monitors and removed ones. */
   Optional<MonitorTarget> moveMonitor(Ref ref, @Nullable ProcessCell to) {
     return withRelations(
