@@ -2,19 +2,13 @@ package io.roster.testkit.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /** Nodes of {@code roster node} on loopback, with one log file for all starts of a name. */
@@ -26,7 +20,7 @@ final class RealNodes implements AutoCloseable {
   private final SecretFile secret;
   private final Map<String, JvmNode> running = new LinkedHashMap<>();
   private final Map<String, ReadyLine> addresses = new LinkedHashMap<>();
-  private final Set<Integer> ports = new HashSet<>();
+  private final NodePorts ports = new NodePorts();
 
   RealNodes(Path folder) {
     cluster = JvmCluster.open(folder, ReadyLine::is);
@@ -42,10 +36,10 @@ final class RealNodes implements AutoCloseable {
       arguments.add("--seeds=" + seeds());
     }
     arguments.add("--port=0");
-    var before = addresses.get(name);
-    arguments.add("--gossip-port=" + (before == null ? freePort() : before.gossip().port()));
-    arguments.add("--link-port=" + (before == null ? freePort() : before.link().port()));
-    arguments.add("--admin-port=" + (before == null ? freePort() : before.admin().port()));
+    int port = ports.of(name);
+    arguments.add("--gossip-port=" + port);
+    arguments.add("--link-port=" + (port + 100));
+    arguments.add("--admin-port=" + (port + 200));
     var node = cluster.start(JvmLaunch.node(name, arguments));
     addresses.put(name, ReadyLine.parse(node.awaitReady(TIMEOUT)));
     running.put(name, node);
@@ -90,25 +84,6 @@ final class RealNodes implements AutoCloseable {
     var node = node(name);
     running.remove(name);
     return node;
-  }
-
-  /** Below the ephemeral ports, so that no other socket gets it while its node restarts. */
-  private int freePort() {
-    return ThreadLocalRandom.current()
-        .ints(100, 20_000, 32_000)
-        .filter(port -> ports.add(port) && isFree(port))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static boolean isFree(int port) {
-    var loopback = InetAddress.getLoopbackAddress();
-    try (var _ = new ServerSocket(port, 1, loopback);
-        var _ = new DatagramSocket(port, loopback)) {
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   private String seeds() {

@@ -6,21 +6,16 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.cluster.JvmLaunch;
+import io.roster.testkit.cluster.NodePorts;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.compatibility.program.AdminPort;
 import java.io.File;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
@@ -44,7 +39,7 @@ final class Lab implements AutoCloseable {
   private final Path program;
   private final Path options;
   private final ChildProcesses children = ChildProcesses.open();
-  private final Map<String, Integer> ports = new HashMap<>();
+  private final NodePorts ports = new NodePorts();
   private int started;
 
   /** A started {@code roster node}. */
@@ -85,7 +80,7 @@ final class Lab implements AutoCloseable {
                 "--json",
                 "--ready-within=0",
                 "--name=" + name,
-                "--port=" + port(name),
+                "--port=" + ports.of(name),
                 "--config=" + options,
                 "--data-dir=" + dataDirectory(name),
                 "--module=" + program));
@@ -93,7 +88,7 @@ final class Lab implements AutoCloseable {
       arguments.add("--seeds=" + gossipAddress(seed));
     }
     var jvm = start(build, name, build.classPath(), arguments);
-    return new Node(jvm, new AdminPort("127.0.0.1:" + (port(name) + 200)));
+    return new Node(jvm, new AdminPort("127.0.0.1:" + (ports.of(name) + 200)));
   }
 
   Jvm run(Build build, Class<?> main, List<String> arguments) throws IOException {
@@ -104,11 +99,11 @@ final class Lab implements AutoCloseable {
   }
 
   String gossipAddress(String node) {
-    return "127.0.0.1:" + port(node);
+    return "127.0.0.1:" + ports.of(node);
   }
 
   String linkAddress(String node) {
-    return "127.0.0.1:" + (port(node) + 100);
+    return "127.0.0.1:" + (ports.of(node) + 100);
   }
 
   Path dataDirectory(String node) {
@@ -153,27 +148,5 @@ final class Lab implements AutoCloseable {
         .filter(entry -> entry.matches(".*/(awaitility|hamcrest)-[^/]*\\.jar"))
         .forEach(classPath::add);
     return classPath;
-  }
-
-  /** Below the ephemeral ports, so that no connection takes a port while its node restarts. */
-  private int port(String node) {
-    while (!ports.containsKey(node)) {
-      int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-      if (ports.values().stream().allMatch(other -> other % 100 != port % 100)
-          && Stream.of(0, 100, 200, 300).allMatch(offset -> isFree(port + offset))) {
-        ports.put(node, port);
-      }
-    }
-    return ports.get(node);
-  }
-
-  private static boolean isFree(int port) {
-    var loopback = InetAddress.getLoopbackAddress();
-    try (var _ = new ServerSocket(port, 1, loopback);
-        var _ = new DatagramSocket(port, loopback)) {
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
   }
 }
