@@ -102,7 +102,7 @@ class ShutdownIT {
     await().atMost(TIMEOUT).until(() -> second.getState() == Thread.State.WAITING);
     assertThat(secondReport).isNotDone();
     mayEnd.countDown();
-    assertThat(secondReport.get()).isSameAs(first.get());
+    assertThat(secondReport.get()).isSameAs(first.get()).isSameAs(node.leave());
   }
 
   /** Blocks in terminate until released. */
