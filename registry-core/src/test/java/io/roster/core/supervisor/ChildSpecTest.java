@@ -77,7 +77,7 @@ class ChildSpecTest extends SupervisorCase {
     SupervisorRef supervisor =
         start(
             Supervisor.oneForOne(ChildSpec.worker("a", () -> task).withRestart(Restart.TRANSIENT)));
-    // With this reply, the supervisor has handled all that it heard before the link breaks.
+    // The reply shows that the supervisor has handled all earlier signals.
     assertThat(supervisor.counts().specs()).isOne();
     mayBreakLink.complete(true);
 

@@ -367,7 +367,7 @@ final class FleetCluster implements AutoCloseable {
           id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), state, 1, metadata);
     }
 
-    /** False from the moment of a kill or a cut, before this node has heard of it. */
+    /** Returns false immediately after a kill or a split, even before this node detects it. */
     boolean isOnSideOf(NodeId other) {
       return side().anyMatch(n -> n.id.equals(other));
     }

@@ -73,7 +73,7 @@ final class LostStateIT {
     cluster.lose(c, ShardId.declared(name));
     cluster.delays = (_, _) -> false;
 
-    // Until c has heard of the cut, its calls reach the worker.
+    // Calls from c reach the worker until c detects the split.
     await()
         .atMost(TIMEOUT)
         .until(() -> c.names.whereis(name).filter(pid -> !pid.node().equals(c.id)).isEmpty());
