@@ -11,6 +11,7 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.TypeWarnings;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
@@ -74,6 +75,9 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
     }
     parts.fleet().inspector().countDeadLetters().map(Doctor::examineLetters).ifPresent(checks::add);
+    TypeWarnings.of(parts.system())
+        .byTitle()
+        .forEach((title, it) -> checks.add(new NodeView.Check(title, true, Doctor.WARNING + it)));
     if (parts.fleet().isFrozen()) {
       checks.add(new NodeView.Check("not frozen", false, FROZEN));
     }

@@ -43,6 +43,7 @@ final class WorkerRuntime {
   final CallProbes probes;
   final RefusedCasts refusedCasts = new RefusedCasts();
   final WorkerFailures failures;
+  final TypeWarnings warnings;
   final Map<String, WorkerType<?, ?, ?>> types = new ConcurrentHashMap<>();
 
   /** Completes if this node must stop, because an older one has another store. */
@@ -59,6 +60,7 @@ final class WorkerRuntime {
     handlers = new HandlerWatch(part.nowNanos());
     probes = new CallProbes(this);
     failures = WorkerFailures.of(system);
+    warnings = TypeWarnings.of(system);
   }
 
   /** Adds a type. See {@link Fleet#register}. */

@@ -1,0 +1,57 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.process.ProcessSystem;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warnings about worker types that work, but probably not as their author expects. A node logs each
+ * once, and its {@code roster doctor} lists it until the node stops. Thread-safe.
+ */
+public final class TypeWarnings {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TypeWarnings.class);
+
+  private record Key(String type, String topic) {}
+
+  private final Map<Key, String> warnings = new ConcurrentHashMap<>();
+
+  private TypeWarnings() {}
+
+  public static TypeWarnings of(ProcessSystem system) {
+    return system.extension(TypeWarnings.class, TypeWarnings::new);
+  }
+
+  /**
+   * Does nothing if the type already has a warning on this topic.
+   *
+   * @param type the alias of a registered type
+   * @param topic a constant of a few words, so that the number of warnings is bounded
+   * @param text says what happens and what to change
+   */
+  public void warnOnce(String type, String topic, Supplier<String> text) {
+    if (!hasWarned(type, topic)) {
+      String warning = "worker type " + type + ": " + text.get();
+      if (warnings.putIfAbsent(new Key(type, topic), warning) == null) {
+        LOG.warn("{}", warning);
+      }
+    }
+  }
+
+  /** Lets a caller skip an expensive check. */
+  public boolean hasWarned(String type, String topic) {
+    return warnings.containsKey(new Key(type, topic));
+  }
+
+  /** The warnings by a title that consists of type and topic. */
+  public SortedMap<String, String> byTitle() {
+    var titled = new TreeMap<String, String>();
+    warnings.forEach((key, warning) -> titled.put(key.type + ": " + key.topic, warning));
+    return titled;
+  }
+}
