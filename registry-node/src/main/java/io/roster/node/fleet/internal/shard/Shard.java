@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A shard that this node has opened, with the workers that run in it. Thread-safe. Its lock also
@@ -74,6 +75,8 @@ public final class Shard {
 
   /** While it is paused: the slots that still run code or write. */
   private final Set<Slot> restless = new HashSet<>();
+
+  private Predicate<Slot> heldBack = _ -> false;
 
   private volatile Header lease;
   private volatile Phase phase = Phase.ARRIVING;
@@ -200,12 +203,18 @@ public final class Shard {
   }
 
   /** Opens or continues, perhaps under a new lease that has followed the last one directly. */
-  synchronized void open(Header current) {
+  void open(Header current) {
+    open(current, _ -> false);
+  }
+
+  /** Workers that {@code isHeldBack} matches begin nothing new. It is called under the lock. */
+  synchronized void open(Header current, Predicate<Slot> isHeldBack) {
     if (phase != Phase.LOST && phase != Phase.ENDING) {
       if (current.term() != lease.term()) {
         uncertain.clear();
       }
       lease = current;
+      heldBack = isHeldBack;
       enter(Phase.OPEN);
     }
   }
@@ -262,6 +271,16 @@ public final class Shard {
   /** Whether workers may run their code. */
   boolean isRunning() {
     return phase == Phase.OPEN || phase == Phase.ENDING;
+  }
+
+  /** Whether a worker that has work must leave it for its successor. */
+  boolean holdsBack(Slot slot) {
+    return phase == Phase.OPEN && heldBack.test(slot);
+  }
+
+  /** The workers that keep a paused shard from being sealed. */
+  synchronized List<ProcessName> restless() {
+    return restless.stream().map(Slot::name).toList();
   }
 
   /** Whether an earlier attempt to write may still be on its way to the store. */
