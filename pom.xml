@@ -19,6 +19,7 @@
     <module>registry-net</module>
     <module>integrations/registry-client</module>
     <module>registry-node</module>
+    <module>tools/registry-harness</module>
     <module>integrations/registry-sql</module>
     <module>integrations/registry-junit</module>
     <module>integrations/registry-spring-boot-starter</module>
@@ -103,7 +104,7 @@
     <surefire.timeout>1200</surefire.timeout>
     <!-- The heap limit leaves room for the nodes that some tests start. -->
     <roster.test.flags>-Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml -Xmx1536m -XX:+EnableDynamicAgentLoading -Xshare:auto ${roster.test.jit}</roster.test.flags>
-    <!-- Each skipped test writes a line here: see Requires in registry-testkit. -->
+    <!-- Each skipped test writes a line here: see Requires in registry-harness. -->
     <roster.leftOut>${maven.multiModuleProjectDirectory}/target/left-out</roster.leftOut>
   </properties>
 
@@ -244,6 +245,11 @@
       <dependency>
         <groupId>io.roster</groupId>
         <artifactId>registry-fuzz</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
+        <artifactId>registry-harness</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -484,7 +490,7 @@
             <!-- One site for the API: ./mvnw -DskipTests javadoc:aggregate -->
             <doctitle>Roster ${project.version}</doctitle>
             <windowtitle>Roster</windowtitle>
-            <skippedModules>proto,registry-fuzz,registry-sql,registry-testkit,registry-demo,registry-bench,deploy</skippedModules>
+            <skippedModules>proto,registry-fuzz,registry-harness,registry-sql,registry-testkit,registry-demo,registry-bench,deploy</skippedModules>
             <!-- The jars have module names, but no descriptors that Javadoc could read. -->
             <legacyMode>true</legacyMode>
             <!-- What users do not need. The tag @hidden alone would leave the pages of nested types. -->

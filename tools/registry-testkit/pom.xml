@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>io.roster</groupId>
+      <artifactId>registry-harness</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
       <artifactId>registry-net</artifactId>
     </dependency>
     <dependency>
@@ -51,12 +55,6 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Optional: tests declare JUnit themselves, and nodes do not need it. -->
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

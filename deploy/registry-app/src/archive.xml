@@ -38,6 +38,7 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.roster:registry-demo</exclude>
+        <exclude>io.roster:registry-harness</exclude>
         <exclude>io.roster:registry-testkit</exclude>
         <exclude>org.webjars:*</exclude>
       </excludes>
@@ -48,6 +49,7 @@
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>io.roster:registry-demo</include>
+        <include>io.roster:registry-harness</include>
         <include>io.roster:registry-testkit</include>
         <include>org.webjars:echarts</include>
       </includes>

@@ -62,7 +62,7 @@ class ArchiveIT {
 
     assertThat(jars(image, 3))
         .containsAll(node)
-        .noneMatch(jar -> jar.matches(".*(demo|testkit|junit|echarts|zrender|tslib).*"));
+        .noneMatch(jar -> jar.matches(".*(demo|harness|testkit|junit|echarts|zrender|tslib).*"));
   }
 
   @Test

@@ -47,7 +47,8 @@ final class ContainerNode implements NodeHandle {
             .withCommand("node", "--json", "--name=" + name, "--module=" + MODULES + "user.jar")
             .withCopyFileToContainer(MountableFile.forHostPath(module), MODULES + "user.jar")
             .withCopyFileToContainer(
-                MountableFile.forHostPath(testkit()), CLASS_PATH + "testkit.jar")
+                jarOf(DrillModule.class), CLASS_PATH + "testkit.jar")
+            .withCopyFileToContainer(jarOf(NodeHandle.class), CLASS_PATH + "harness.jar")
             .withEnv("JDK_JAVA_OPTIONS", "-Xmx256m -D" + DrillModule.PROPERTY + "=on")
             .withExposedPorts(LINK_PORT)
             .withCreateContainerCmdModifier(command -> command.withStdinOpen(true))
@@ -55,10 +56,9 @@ final class ContainerNode implements NodeHandle {
             .waitingFor(new Unawaited());
   }
 
-  /** The jar with the drill agent. */
-  private static Path testkit() {
+  private static MountableFile jarOf(Class<?> type) {
     try {
-      return Path.of(DrillModule.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      return MountableFile.forHostPath(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()));
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

@@ -1,4 +1,4 @@
-package io.roster.testkit.store;
+package io.roster.sql.internal;
 
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;

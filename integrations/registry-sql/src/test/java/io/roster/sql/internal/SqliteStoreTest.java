@@ -1,4 +1,4 @@
-package io.roster.testkit.store;
+package io.roster.sql.internal;
 
 import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
