@@ -25,6 +25,7 @@
     <module>integrations/registry-spring-boot-starter</module>
     <module>tools/registry-testkit</module>
     <module>examples/registry-demo</module>
+    <module>tools/registry-checks</module>
     <module>deploy/registry-app</module>
     <module>tools/registry-bench</module>
     <module>tools/launcher</module>
@@ -490,7 +491,7 @@
             <!-- One site for the API: ./mvnw -DskipTests javadoc:aggregate -->
             <doctitle>Roster ${project.version}</doctitle>
             <windowtitle>Roster</windowtitle>
-            <skippedModules>proto,registry-fuzz,registry-harness,registry-sql,registry-testkit,registry-demo,registry-bench,deploy</skippedModules>
+            <skippedModules>proto,registry-fuzz,registry-harness,registry-sql,registry-testkit,registry-demo,registry-checks,registry-bench,deploy</skippedModules>
             <!-- The jars have module names, but no descriptors that Javadoc could read. -->
             <legacyMode>true</legacyMode>
             <!-- What users do not need. The tag @hidden alone would leave the pages of nested types. -->

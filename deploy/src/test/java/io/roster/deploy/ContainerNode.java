@@ -46,8 +46,7 @@ final class ContainerNode implements NodeHandle {
         new GenericContainer<>(image)
             .withCommand("node", "--json", "--name=" + name, "--module=" + MODULES + "user.jar")
             .withCopyFileToContainer(MountableFile.forHostPath(module), MODULES + "user.jar")
-            .withCopyFileToContainer(
-                jarOf(DrillModule.class), CLASS_PATH + "testkit.jar")
+            .withCopyFileToContainer(jarOf(DrillModule.class), CLASS_PATH + "testkit.jar")
             .withCopyFileToContainer(jarOf(NodeHandle.class), CLASS_PATH + "harness.jar")
             .withEnv("JDK_JAVA_OPTIONS", "-Xmx256m -D" + DrillModule.PROPERTY + "=on")
             .withExposedPorts(LINK_PORT)
@@ -58,7 +57,8 @@ final class ContainerNode implements NodeHandle {
 
   private static MountableFile jarOf(Class<?> type) {
     try {
-      return MountableFile.forHostPath(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()));
+      return MountableFile.forHostPath(
+          Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()));
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

@@ -1,4 +1,4 @@
-package io.roster.demo.docs;
+package io.roster.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 /** Runs the examples in the docs. */
 @NullMarked
-package io.roster.demo.docs;
+package io.roster.docs;
 
 import org.jspecify.annotations.NullMarked;

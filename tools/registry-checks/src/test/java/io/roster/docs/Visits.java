@@ -1,4 +1,4 @@
-package io.roster.demo.docs;
+package io.roster.docs;
 
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.GenServer;
