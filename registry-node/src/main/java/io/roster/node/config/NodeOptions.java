@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Range;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.Limits;
+import io.roster.net.internal.input.Secrets;
 import io.roster.net.membership.internal.discovery.SeedName;
 import io.roster.node.config.internal.IpAddresses;
 import io.roster.node.config.internal.StoreUrl;
@@ -62,6 +63,8 @@ public final class NodeOptions {
     Optional<DataSource> storeDataSource = Optional.empty();
     String storeUser = "";
     String storePassword = "";
+    Optional<Path> storePasswordFile = Optional.empty();
+    Duration storeTimeout = Duration.ofSeconds(3);
     int storeShards;
     List<Path> modules = List.of();
     int weight = 1;
@@ -294,7 +297,26 @@ public final class NodeOptions {
 
   /** Sets the password for a PostgreSQL URL. Empty: the URL's parameter {@code password}. */
   public NodeOptions withStorePassword(String password) {
-    return with(next -> next.storePassword = password);
+    return with(
+        next -> {
+          next.storePassword = password;
+          next.storePasswordFile = Optional.empty();
+        });
+  }
+
+  /** Reads the password from a file's first line, at once and whenever a login is refused. */
+  public NodeOptions withStorePasswordFile(Path file) {
+    return withStorePassword(Secrets.in("roster.store-password-file", file))
+        .with(next -> next.storePasswordFile = Optional.of(file));
+  }
+
+  /** Sets how long the database may take to reply. The limits for connecting scale with it. */
+  public NodeOptions withStoreTimeout(Duration timeout) {
+    checkArgument(
+        Range.closed(Duration.ofSeconds(1), Duration.ofMinutes(10)).contains(timeout),
+        "expected a store timeout from 1s to 10m, got: %sms",
+        timeout.toMillis());
+    return with(next -> next.storeTimeout = timeout);
   }
 
   /** Sets jars that contain a {@code RosterModule}. */
@@ -485,6 +507,14 @@ public final class NodeOptions {
 
   public String storePassword() {
     return values.storePassword;
+  }
+
+  public Optional<Path> storePasswordFile() {
+    return values.storePasswordFile;
+  }
+
+  public Duration storeTimeout() {
+    return values.storeTimeout;
   }
 
   public List<Path> modules() {

@@ -107,6 +107,7 @@ public final class OptionsReader {
     options = options.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax));
     options = size("roster.message-max", options::withMessageBytesMax);
     options = number("roster.store-shards", options::withStoreShards);
+    options = duration("roster.store-timeout", options::withStoreTimeout);
     NodeOptions withoutQuorum = options;
     options =
         words(
@@ -117,9 +118,13 @@ public final class OptionsReader {
 
   private NodeOptions withStore(NodeOptions options) {
     String url = UserValues.unquoted(exactText("roster.store"));
-    return read("roster.store", "a URL", _ -> url.isEmpty() ? options : options.withStore(url))
-        .withStoreUser(text("roster.store-user"))
-        .withStorePassword(textOrFile("roster.store-password"));
+    var withUser =
+        read("roster.store", "a URL", _ -> url.isEmpty() ? options : options.withStore(url))
+            .withStoreUser(text("roster.store-user"));
+    String key = "roster.store-password";
+    return isInFile(key, exactText(key))
+        ? path(key + "-file", withUser::withStorePasswordFile)
+        : withUser.withStorePassword(Secrets.of(key, exactText(key)));
   }
 
   private NodeOptions withAddresses(NodeOptions options) {
@@ -276,14 +281,17 @@ public final class OptionsReader {
   }
 
   private String textOrFile(String key, String value) {
+    return isInFile(key, value)
+        ? path(key + "-file", path -> Secrets.in(key + "-file", path))
+        : Secrets.of(key, value);
+  }
+
+  private boolean isInFile(String key, String value) {
     var file = text(key + "-file");
-    if (file.isEmpty()) {
-      return Secrets.of(key, value);
-    }
-    if (!value.isEmpty()) {
+    if (!file.isEmpty() && !value.isEmpty()) {
       throw new BadOption(key + "-file", "not to be set together with " + key, file);
     }
-    return path(key + "-file", path -> Secrets.in(key + "-file", path));
+    return !file.isEmpty();
   }
 
   private <T> T read(String key, String expected, Function<String, T> getter) {

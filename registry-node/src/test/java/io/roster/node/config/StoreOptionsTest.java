@@ -43,6 +43,15 @@ class StoreOptionsTest {
     assertThat(options.storePassword()).isEqualTo("hunter2");
     assertThat(read(Map.of("ROSTER_STORE_PASSWORD_FILE", file.toString())).storePassword())
         .isEqualTo("from-file");
+    assertThat(read(Map.of("ROSTER_STORE_PASSWORD_FILE", file.toString())).storePasswordFile())
+        .contains(file);
+  }
+
+  @Test
+  void the_timeout_has_a_range() {
+    assertThat(read(Map.of("ROSTER_STORE_TIMEOUT", "30s")).storeTimeout()).hasSeconds(30);
+    assertThatThrownBy(() -> read(Map.of("ROSTER_STORE_TIMEOUT", "30ms")))
+        .hasMessageContainingAll("roster.store-timeout", "from 1s to 10m, got: 30ms");
   }
 
   @Test

@@ -23,12 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class BorrowedConnections implements Connections {
 
   private final DataSource source;
+  private final TimeLimits limits;
   private final Semaphore shared = new Semaphore(SHARED, true);
   private final AtomicReference<@Nullable Connection> forHeartbeats = new AtomicReference<>();
   private volatile boolean isClosed;
 
-  BorrowedConnections(DataSource source) {
+  BorrowedConnections(DataSource source, TimeLimits limits) {
     this.source = source;
+    this.limits = limits;
   }
 
   /** Asks on another thread, because the data source may wait much longer. */
@@ -63,20 +65,21 @@ final class BorrowedConnections implements Connections {
   }
 
   private static SQLException noConnection(Duration wait) {
-    return new SQLException("the DataSource gave no connection within " + wait.toSeconds() + " s");
+    return new SQLException("the DataSource gave no connection within " + wait.toMillis() + " ms");
   }
 
   @Override
   public Connection take(Access access) throws SQLException {
+    Duration wait = limits.borrow(access);
     if (access == Access.HEARTBEAT) {
       Connection kept = forHeartbeats.getAndSet(null);
-      return kept != null ? kept : borrow(source, HEARTBEAT_WAIT);
+      return kept != null ? kept : borrow(source, wait);
     }
-    if (!Uninterruptibles.tryAcquireUninterruptibly(shared, WAIT)) {
-      throw noConnection(WAIT);
+    if (!Uninterruptibles.tryAcquireUninterruptibly(shared, wait)) {
+      throw noConnection(wait);
     }
     try {
-      return borrow(source, WAIT);
+      return borrow(source, wait);
     } catch (SQLException e) {
       shared.release();
       throw e;

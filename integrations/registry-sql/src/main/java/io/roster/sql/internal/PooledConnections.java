@@ -7,7 +7,6 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,19 +20,19 @@ final class PooledConnections implements Connections {
   private final HikariDataSource shared;
   private final HikariDataSource heartbeats;
 
-  PooledConnections(PostgresLogin login) {
+  PooledConnections(PostgresLogin login, TimeLimits limits) {
     source = new Reconnecting(login);
-    shared = pool("roster-store", SHARED, WAIT);
-    heartbeats = pool("roster-heartbeat", 1, HEARTBEAT_WAIT);
+    shared = pool("roster-store", SHARED, Access.WRITE, limits);
+    heartbeats = pool("roster-heartbeat", 1, Access.HEARTBEAT, limits);
   }
 
-  private HikariDataSource pool(String name, int size, Duration wait) {
+  private HikariDataSource pool(String name, int size, Access access, TimeLimits limits) {
     var config = new HikariConfig();
     config.setPoolName(name);
     config.setDataSource(source);
     config.setMaximumPoolSize(size);
-    config.setConnectionTimeout(wait.toMillis());
-    config.setValidationTimeout(500);
+    config.setConnectionTimeout(limits.borrow(access).toMillis());
+    config.setValidationTimeout(Math.max(250, limits.timeout().toMillis() / 6));
     config.setInitializationFailTimeout(-1);
     return new HikariDataSource(config);
   }

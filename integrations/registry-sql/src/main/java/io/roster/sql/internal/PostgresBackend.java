@@ -3,17 +3,11 @@ package io.roster.sql.internal;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** Runs requests as calls of the functions in {@code postgresql.sql}, each in one round trip. */
 final class PostgresBackend implements Backend {
-
-  /** Longer than the functions' lock timeout, whose error says more. */
-  private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
-
-  private static final Duration HEARTBEAT_LIMIT = Duration.ofMillis(1_500);
 
   /** The slowest transfer that succeeds: 4 MB a second. */
   private static final int BYTES_PER_MILLI = 4_000;
@@ -40,9 +34,12 @@ final class PostgresBackend implements Backend {
   private final String location;
   private final Connections connections;
   private final boolean isReadCommitted;
+  private final TimeLimits limits;
   private final Watchdog watchdog = Watchdog.start();
 
-  PostgresBackend(String location, Connections connections, boolean isReadCommitted) {
+  PostgresBackend(
+      String location, Connections connections, boolean isReadCommitted, TimeLimits limits) {
+    this.limits = limits;
     this.location = location;
     this.connections = connections;
     this.isReadCommitted = isReadCommitted;
@@ -59,8 +56,7 @@ final class PostgresBackend implements Backend {
 
   private <T> T run(Access access, PostgresWork<T> work) throws StoreException {
     Connection connection = take(access);
-    var watch =
-        watchdog.watch(connection, access == Access.HEARTBEAT ? HEARTBEAT_LIMIT : CALL_LIMIT);
+    var watch = watchdog.watch(connection, limits.reply(access));
     boolean isBroken = false;
     try (var _ = Autocommit.enter(connection, !isReadCommitted)) {
       return work.run(

@@ -3,6 +3,7 @@ package io.roster.sql.internal;
 import io.roster.node.config.internal.StoreUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 
@@ -10,9 +11,11 @@ import java.util.Properties;
 final class PostgresLogin {
 
   private final String url;
+  private final TimeLimits limits;
   private final Properties properties = new Properties();
 
-  PostgresLogin(StoreUrl.Postgres url, String user, String password) {
+  PostgresLogin(StoreUrl.Postgres url, String user, String password, TimeLimits limits) {
+    this.limits = limits;
     this.url = url.location() + url.parameters();
     properties.putAll(url.credentials());
     if (!user.isEmpty()) {
@@ -30,16 +33,32 @@ final class PostgresLogin {
 
   /** For the start of a node, where a failure is final. */
   Connection connectPatiently() throws SQLException {
-    return connect(Map.of("connectTimeout", "5", "socketTimeout", "10"));
+    return connect(
+        Map.of(
+            "connectTimeout",
+            seconds(limits.atStart(5)),
+            "socketTimeout",
+            seconds(limits.atStart(10))));
   }
 
   /** For a pool, which tries again. */
   Connection connectPromptly() throws SQLException {
     Connection connection =
-        connect(Map.of("socketFactory", PromptSockets.class.getName(), "socketTimeout", "3"));
+        connect(
+            Map.of(
+                "socketFactory",
+                PromptSockets.class.getName(),
+                "socketTimeout",
+                seconds(limits.timeout()),
+                PromptSockets.CONNECT_MILLIS,
+                Long.toString(limits.connect().toMillis())));
     // From here on, each call has its own time limit.
     connection.setNetworkTimeout(Runnable::run, 0);
     return connection;
+  }
+
+  private static String seconds(Duration time) {
+    return Long.toString(time.toSeconds());
   }
 
   private Connection connect(Map<String, String> more) throws SQLException {

@@ -26,7 +26,6 @@ final class PostgresSetup {
               Stream.of(SqlRequest.values()).map(SqlRequest::postgresFunction))
           .toList();
   private static final String ADVICE = "; 'roster store sql' prints the SQL for an administrator";
-  private static final int TIMEOUT_MILLIS = 15_000;
 
   private static final String UNFIT =
       """
@@ -65,9 +64,9 @@ final class PostgresSetup {
   }
 
   /** Returns whether the connection's isolation level was READ COMMITTED. */
-  static boolean prepare(Connection connection) throws SQLException {
+  static boolean prepare(Connection connection, TimeLimits limits) throws SQLException {
     int timeout = connection.getNetworkTimeout();
-    connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
+    connection.setNetworkTimeout(Runnable::run, (int) limits.atStart(15).toMillis());
     try (var mode = Autocommit.enter(connection, true)) {
       List<String> unfit = texts(connection, UNFIT);
       if (!unfit.isEmpty()) {

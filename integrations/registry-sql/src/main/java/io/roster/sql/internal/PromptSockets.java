@@ -12,13 +12,15 @@ import javax.net.SocketFactory;
  */
 public final class PromptSockets extends SocketFactory {
 
-  /** The kernel repeats a lost SYN only after a second, which is also the driver's lowest limit. */
-  private static final int CONNECT_MILLIS = 400;
+  /** The property with the limit of a connect. The driver's own cannot be below a second. */
+  static final String CONNECT_MILLIS = "rosterConnectMillis";
 
   private final boolean hasOwnTimeout;
+  private final int connectMillis;
 
   public PromptSockets(Properties driverProperties) {
     hasOwnTimeout = driverProperties.getProperty("connectTimeout") != null;
+    connectMillis = Integer.parseInt(driverProperties.getProperty(CONNECT_MILLIS));
   }
 
   @Override
@@ -26,7 +28,7 @@ public final class PromptSockets extends SocketFactory {
     return new Socket() {
       @Override
       public void connect(SocketAddress address, int timeout) throws IOException {
-        super.connect(address, hasOwnTimeout ? timeout : CONNECT_MILLIS);
+        super.connect(address, hasOwnTimeout ? timeout : connectMillis);
       }
 
       /*

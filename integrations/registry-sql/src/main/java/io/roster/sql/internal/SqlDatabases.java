@@ -8,7 +8,6 @@ import io.roster.node.internal.Databases;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -28,16 +27,18 @@ public final class SqlDatabases implements Databases.Provider {
   }
 
   private static Backend connect(NodeOptions options) throws StoreException {
+    var limits = new TimeLimits(options.storeTimeout());
     if (options.storeDataSource().isPresent()) {
-      return connect(options.storeDataSource().get());
+      return connect(options.storeDataSource().get(), limits);
     }
     return switch (StoreUrl.parse(options.storeUrl().orElseThrow())) {
-      case StoreUrl.Sqlite(Path file) -> SqliteBackend.open(file);
+      case StoreUrl.Sqlite(Path file) -> SqliteBackend.open(file, limits);
       case StoreUrl.Postgres url -> {
-        var login = new PostgresLogin(url, options.storeUser(), options.storePassword());
+        var login = new PostgresLogin(url, options.storeUser(), options.storePassword(), limits);
         try (Connection first = login.connectPatiently()) {
-          boolean isReadCommitted = PostgresSetup.prepare(first);
-          yield new PostgresBackend(url.location(), new PooledConnections(login), isReadCommitted);
+          boolean isReadCommitted = PostgresSetup.prepare(first, limits);
+          yield new PostgresBackend(
+              url.location(), new PooledConnections(login, limits), isReadCommitted, limits);
         } catch (SQLException e) {
           throw Failures.notSent(url.location(), Failures.describe(e));
         }
@@ -45,18 +46,19 @@ public final class SqlDatabases implements Databases.Provider {
     };
   }
 
-  private static Backend connect(DataSource source) throws StoreException {
+  private static Backend connect(DataSource source, TimeLimits limits) throws StoreException {
     String location = "in the application's DataSource";
-    try (Connection first = BorrowedConnections.borrow(source, Duration.ofSeconds(10))) {
+    try (Connection first = BorrowedConnections.borrow(source, limits.atStart(10))) {
       String product = first.getMetaData().getDatabaseProductName();
       return switch (product) {
         case "PostgreSQL" -> {
           location = locationOf(first.getMetaData().getURL()).orElse(location);
-          boolean isReadCommitted = PostgresSetup.prepare(first);
-          yield new PostgresBackend(location, new BorrowedConnections(source), isReadCommitted);
+          boolean isReadCommitted = PostgresSetup.prepare(first, limits);
+          yield new PostgresBackend(
+              location, new BorrowedConnections(source, limits), isReadCommitted, limits);
         }
         // Durability depends on the settings of each connection, so the node opens its own.
-        case "SQLite" -> SqliteBackend.open(SqliteBackend.fileOf(first));
+        case "SQLite" -> SqliteBackend.open(SqliteBackend.fileOf(first), limits);
         default -> throw new SQLException("expected PostgreSQL or SQLite, got: " + product);
       };
     } catch (SQLException e) {

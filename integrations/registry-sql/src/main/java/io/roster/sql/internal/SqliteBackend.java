@@ -25,13 +25,10 @@ import org.sqlite.SQLiteOpenMode;
  */
 final class SqliteBackend implements Backend {
 
-  private static final Duration WAIT = Duration.ofSeconds(3);
-  private static final Duration HEARTBEAT_WAIT = Duration.ofMillis(1_500);
-  private static final Duration START_WAIT = Duration.ofSeconds(15);
-
   private final Path file;
   private final String location;
   private final WriteTurns turns;
+  private final TimeLimits limits;
   private final Lane reads = new Lane();
   private final Lane writes = new Lane();
   private final Lane heartbeats = new Lane();
@@ -49,13 +46,14 @@ final class SqliteBackend implements Backend {
     }
   }
 
-  private SqliteBackend(Path file, String location, WriteTurns turns) {
+  private SqliteBackend(Path file, String location, WriteTurns turns, TimeLimits limits) {
     this.file = file;
     this.location = location;
     this.turns = turns;
+    this.limits = limits;
   }
 
-  static SqliteBackend open(Path file) throws StoreException {
+  static SqliteBackend open(Path file, TimeLimits limits) throws StoreException {
     String location = new StoreUrl.Sqlite(file).location();
     if (Files.isDirectory(file)) {
       throw Failures.notSent(location, "expected a file, got: a folder");
@@ -66,7 +64,7 @@ final class SqliteBackend implements Backend {
     SqliteBackend backend;
     try {
       Path real = Files.exists(file) ? file.toRealPath() : file;
-      backend = new SqliteBackend(file, location, new WriteTurns(Path.of(real + "-turns")));
+      backend = new SqliteBackend(file, location, new WriteTurns(Path.of(real + "-turns")), limits);
     } catch (IOException e) {
       throw Failures.notSent(location, "cannot write in its folder: " + e);
     }
@@ -92,10 +90,10 @@ final class SqliteBackend implements Backend {
 
   private void prepare() throws SQLException {
     var config = new SQLiteConfig();
-    config.setBusyTimeout((int) WAIT.toMillis());
+    config.setBusyTimeout((int) limits.timeout().toMillis());
     // Loading the native library takes long, so it happens before the turn.
     try (Connection connection = config.createConnection(StoreUrl.SQLITE + file);
-        var _ = turns.take(System.nanoTime() + START_WAIT.toNanos());
+        var _ = turns.take(System.nanoTime() + limits.atStart(15).toNanos());
         Statement statement = connection.createStatement()) {
       String library = text(statement, "SELECT sqlite_version()");
       if (Runtime.Version.parse(library.replaceFirst("(\\.0)+$", ""))
@@ -138,7 +136,7 @@ final class SqliteBackend implements Backend {
 
   @Override
   public <T> T call(Access access, Work<T> work) throws StoreException {
-    Duration wait = access == Access.HEARTBEAT ? HEARTBEAT_WAIT : WAIT;
+    Duration wait = limits.reply(access);
     long deadline = System.nanoTime() + wait.toNanos();
     Lane lane =
         switch (access) {
