@@ -1,6 +1,7 @@
 package io.roster.testkit.postgres;
 
 import static java.nio.file.StandardOpenOption.APPEND;
+import static java.util.Objects.requireNonNull;
 
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.internal.Signals;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -42,11 +44,13 @@ public final class LocalPostgres implements AutoCloseable {
   private final List<String> prefix;
   private final List<String> addresses;
   private final int port = freePort();
-  private final String password = UUID.randomUUID().toString();
+  private final String password;
   private final ChildProcesses children = ChildProcesses.open();
-  private @Nullable Process postmaster;
+  private volatile @Nullable Process postmaster;
 
-  private LocalPostgres(Path binaries, Path folder, List<String> prefix, List<String> addresses) {
+  private LocalPostgres(
+      Path binaries, Path folder, List<String> prefix, List<String> addresses, String password) {
+    this.password = password;
     this.binaries = binaries;
     this.folder = folder;
     this.prefix = List.copyOf(prefix);
@@ -74,16 +78,27 @@ public final class LocalPostgres implements AutoCloseable {
    * @throws IllegalStateException if PostgreSQL is not installed or does not start
    */
   public static LocalPostgres start(List<String> prefix, List<String> addresses) {
+    return start(prefix, addresses, null);
+  }
+
+  private static LocalPostgres start(
+      List<String> prefix, List<String> addresses, @Nullable LocalPostgres primary) {
+    String password = primary == null ? UUID.randomUUID().toString() : primary.password;
     Path binaries =
         PostgresBinaries.folder()
             .orElseThrow(
                 () -> new IllegalStateException("install PostgreSQL: " + PostgresBinaries.MISSING));
     try {
       var folder = Files.createTempDirectory("roster-postgres-");
-      var server = new LocalPostgres(binaries, folder, prefix, addresses);
+      var server = new LocalPostgres(binaries, folder, prefix, addresses, password);
       try {
-        server.initialize();
-        server.restart();
+        handOver(folder);
+        if (primary == null) {
+          server.initialize();
+          server.restart();
+        } else {
+          server.follow(primary);
+        }
         return server;
       } catch (IOException | RuntimeException e) {
         server.close();
@@ -107,28 +122,146 @@ public final class LocalPostgres implements AutoCloseable {
     throw new IllegalStateException("cannot start PostgreSQL: found no free port");
   }
 
-  private void initialize() throws IOException {
-    Path passwordFile = Files.writeString(folder.resolve("password"), password);
+  private static void handOver(Path file) throws IOException {
     if (IS_ROOT) {
-      var owner = folder.getFileSystem().getUserPrincipalLookupService();
-      Files.setOwner(folder, owner.lookupPrincipalByName(NOBODY));
-      Files.setOwner(passwordFile, owner.lookupPrincipalByName(NOBODY));
+      var users = file.getFileSystem().getUserPrincipalLookupService();
+      Files.setOwner(file, users.lookupPrincipalByName(NOBODY));
     }
-    Process initdb =
-        launch(
-            "initdb",
-            "--pgdata=data",
-            "--username=" + USER,
-            "--pwfile=password",
-            "--auth=scram-sha-256",
-            "--encoding=UTF8",
-            "--locale=C",
-            "--no-sync");
-    if (!exits(initdb, WAIT_SECONDS * 1000) || initdb.exitValue() != 0) {
-      throw failure("initdb failed");
-    }
+  }
+
+  private void initialize() throws IOException {
+    handOver(Files.writeString(folder.resolve("password"), password));
+    run(
+        "initdb",
+        "--pgdata=data",
+        "--username=" + USER,
+        "--pwfile=password",
+        "--auth=scram-sha-256",
+        "--encoding=UTF8",
+        "--locale=C",
+        "--no-sync");
     Files.writeString(
         folder.resolve("data/pg_hba.conf"), "host all all all scram-sha-256\n", APPEND);
+  }
+
+  /** Starts an asynchronous standby with the same login, and waits until it streams. */
+  public LocalPostgres startStandby() {
+    return start(prefix, addresses, this);
+  }
+
+  /** Discards this server's data, and starts it as an asynchronous standby on the same port. */
+  public synchronized void follow(LocalPostgres primary) {
+    stop();
+    delete(folder.resolve("data"));
+    primary.set("wal_keep_size", "1GB");
+    run(
+        "pg_basebackup",
+        "--port=" + primary.port,
+        "--pgdata=data",
+        "--checkpoint=fast",
+        "--write-recovery-conf",
+        "--no-sync");
+    restart();
+    set("wal_retrieve_retry_interval", "100ms");
+    set("synchronous_standby_names", "");
+    primary.awaitStandby(this, "state = 'streaming'");
+  }
+
+  /** Makes the commits of this server wait for {@code standby}. */
+  public void replicateSynchronouslyTo(LocalPostgres standby) {
+    set("synchronous_standby_names", standby.name());
+    awaitStandby(standby, "sync_state = 'sync'");
+    // The checkpointer tells the backends whether to wait, once it has read the setting.
+    sql("CHECKPOINT");
+    awaitReplayOn(standby);
+  }
+
+  /** Waits until {@code standby} shows all that this server has flushed. */
+  public void awaitReplayOn(LocalPostgres standby) {
+    String position = sql("SELECT pg_current_wal_flush_lsn()");
+    standby.await("SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position));
+  }
+
+  /**
+   * Disconnects this standby from its primary. It still serves reads, and unlike a {@linkplain
+   * #pause paused} one, it has no later commits in a socket buffer. Closing the result reconnects
+   * it.
+   */
+  public Closeable stall() {
+    String source = sql("SHOW primary_conninfo");
+    set("primary_conninfo", "");
+    await("SELECT count(*) = 0 FROM pg_stat_wal_receiver");
+    return () -> set("primary_conninfo", source);
+  }
+
+  /** Makes this standby a primary, and waits until it accepts writes. */
+  public void promote() {
+    sql("SELECT pg_promote(wait => false)");
+    await("SELECT NOT pg_is_in_recovery()");
+  }
+
+  /** Changes a setting of the server that needs no restart. */
+  public void set(String setting, String value) {
+    sql("ALTER SYSTEM SET %s = $$%s$$".formatted(setting, value));
+    sql("SELECT pg_reload_conf()");
+  }
+
+  /** Runs a statement as the superuser, and returns its rows as lines. */
+  public String sql(String statement) {
+    return run("psql", "--no-psqlrc", "--no-align", "--tuples-only", "--command=" + statement);
+  }
+
+  /** Repeats a query until it returns true. */
+  public void await(String query) {
+    long begun = System.nanoTime();
+    while (!sql(query).equals("t")) {
+      if (exits(requireNonNull(postmaster), 50)
+          || System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(WAIT_SECONDS)) {
+        throw failure("waited in vain for " + query);
+      }
+    }
+  }
+
+  private void awaitStandby(LocalPostgres standby, String condition) {
+    await(
+        "SELECT count(*) > 0 FROM pg_stat_replication WHERE application_name = '%s' AND %s"
+            .formatted(standby.name(), condition));
+  }
+
+  private String name() {
+    return "server" + port;
+  }
+
+  /**
+   * Runs a program such as {@code pg_dump} with this server's login and in its folder, and returns
+   * the output.
+   */
+  public String run(String program, String... arguments) {
+    try {
+      Path output = Files.createTempFile(folder, program, ".out");
+      ProcessBuilder builder = command(program, arguments).redirectOutput(output.toFile());
+      builder
+          .environment()
+          .putAll(
+              Map.of(
+                  "PGHOST",
+                  LOOPBACK,
+                  "PGPORT",
+                  Integer.toString(port),
+                  "PGDATABASE",
+                  "postgres",
+                  "PGUSER",
+                  USER,
+                  "PGPASSWORD",
+                  password));
+      Process process = children.start(builder);
+      if (!exits(process, WAIT_SECONDS * 1000) || process.exitValue() != 0) {
+        throw failure(program + " failed");
+      }
+      return Files.readString(output).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot run " + program + ": " + e.getMessage(), e);
+    }
   }
 
   /** The JDBC URL on loopback, with the user and the password. */
@@ -140,6 +273,11 @@ public final class LocalPostgres implements AutoCloseable {
   public String url(String address) {
     return "jdbc:postgresql://%s:%d/postgres?user=%s&password=%s"
         .formatted(address, port, USER, password);
+  }
+
+  /** Like {@link #url(String)}, for whichever of the two servers is the primary. */
+  public String url(String address, LocalPostgres other) {
+    return url("%s:%d,%s".formatted(address, other.port, address));
   }
 
   public int port() {
@@ -182,13 +320,15 @@ public final class LocalPostgres implements AutoCloseable {
       // A start fails while a process of the killed server is still exiting.
       for (int attempt = 0; attempt < START_ATTEMPTS_MAX; attempt++) {
         postmaster =
-            launch(
-                "postgres",
-                "-D",
-                "data",
-                "--port=" + port,
-                "--listen_addresses=" + String.join(",", addresses),
-                "--unix_socket_directories=");
+            children.start(
+                command(
+                    "postgres",
+                    "-D",
+                    "data",
+                    "--port=" + port,
+                    "--listen_addresses=" + String.join(",", addresses),
+                    "--cluster_name=" + name(),
+                    "--unix_socket_directories="));
         if (becomesReady(postmaster)) {
           return;
         }
@@ -220,24 +360,27 @@ public final class LocalPostgres implements AutoCloseable {
     return false;
   }
 
-  private Process launch(String program, String... arguments) throws IOException {
+  private ProcessBuilder command(String program, String... arguments) {
     var command = new ArrayList<>(prefix);
     if (IS_ROOT) {
       command.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=65534", "--clear-groups"));
     }
     command.add(binaries.resolve(program).toString());
     command.addAll(List.of(arguments));
-    var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()));
+    var builder = new ProcessBuilder(command).directory(folder.toFile());
+    var log = ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
-    return children.start(builder);
+    return builder.redirectOutput(log).redirectError(log);
   }
 
-  private IllegalStateException failure(String what) throws IOException {
-    List<String> log = Files.readAllLines(folder.resolve("log"));
-    var end = log.subList(Math.max(0, log.size() - 5), log.size());
-    return new IllegalStateException(
-        "cannot start PostgreSQL: %s: %s".formatted(what, String.join(" ", end)));
+  private IllegalStateException failure(String what) {
+    try {
+      List<String> log = Files.readAllLines(folder.resolve("log"));
+      var end = log.subList(Math.max(0, log.size() - 5), log.size());
+      return new IllegalStateException("PostgreSQL: %s: %s".formatted(what, String.join(" ", end)));
+    } catch (IOException e) {
+      return new IllegalStateException("PostgreSQL: " + what, e);
+    }
   }
 
   private static boolean exits(Process process, int millis) {
@@ -253,12 +396,22 @@ public final class LocalPostgres implements AutoCloseable {
   @Override
   public synchronized void close() {
     try (children) {
-      if (postmaster != null) {
-        // An immediate shutdown. Unlike SIGKILL, it frees the shared memory.
-        Signals.send("QUIT", List.of(postmaster.toHandle()));
-        var _ = exits(postmaster, 10_000);
-        kill();
-      }
+      stop();
+      delete(folder);
+    }
+  }
+
+  private void stop() {
+    if (postmaster != null) {
+      // An immediate shutdown. Unlike SIGKILL, it frees the shared memory.
+      Signals.send("QUIT", List.of(postmaster.toHandle()));
+      var _ = exits(postmaster, 10_000);
+      kill();
+    }
+  }
+
+  private static void delete(Path folder) {
+    try {
       if (Files.exists(folder)) {
         try (Stream<Path> files = Files.walk(folder)) {
           for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 final class PostgresBinaries {
 
   static final String MISSING =
-      "initdb and postgres are not on the PATH, in the folder of pg_config --bindir or in"
-          + " /usr/lib/postgresql/*/bin";
+      "initdb, postgres, psql and pg_basebackup are not on the PATH, in the folder of"
+          + " pg_config --bindir or in /usr/lib/postgresql/*/bin";
 
   private PostgresBinaries() {}
 
@@ -56,7 +56,8 @@ final class PostgresBinaries {
   }
 
   private static boolean hasServer(Path folder) {
-    return Files.isExecutable(folder.resolve("initdb"))
-        && Files.isExecutable(folder.resolve("postgres"));
+    return Stream.of("initdb", "postgres", "psql", "pg_basebackup")
+        .map(folder::resolve)
+        .allMatch(Files::isExecutable);
   }
 }
