@@ -1,18 +1,18 @@
 package io.roster.node.fleet.internal;
 
+import io.roster.core.internal.process.SteppedOutput;
 import io.roster.core.signal.Signal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a worker's output until the corresponding state is stored. Messages are numbered from one.
  * Thread-safe, but only one thread at a time may {@link #release}.
  */
-public final class HeldOutput implements Executor {
+public final class HeldOutput implements SteppedOutput {
 
   /** How many sends of one handler wait for its end, if they need not wait for a write. */
   private static final int BRIEFLY_HELD_MAX = 10_000;
@@ -46,7 +46,8 @@ public final class HeldOutput implements Executor {
     return hasSentEarly;
   }
 
-  synchronized long current() {
+  @Override
+  public synchronized long current() {
     return current;
   }
 
@@ -57,9 +58,7 @@ public final class HeldOutput implements Executor {
 
   /** Drops what the current message has sent so far. */
   synchronized void dropCurrent() {
-    while (!sends.isEmpty() && sends.getLast().number == current) {
-      sends.removeLast();
-    }
+    sends.removeIf(send -> send.number == current && !(send.value instanceof Cleanup));
   }
 
   /** Sends what is held, and keeps holding. Only for output that does not wait for a write. */

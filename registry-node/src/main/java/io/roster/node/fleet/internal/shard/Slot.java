@@ -401,6 +401,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private boolean mayRun() {
     return isLoaded
         && shard.isRunning()
+        && (stop != null || !shard.holdsBack(this))
         && (!shard.holdsAnswers || (handled - released < WAITING_MAX && !shard.host.isStoreAway()));
   }
 
