@@ -119,8 +119,12 @@ public interface WorkerContext extends Workers {
   /**
    * Like {@link #schedule(String, Instant, Object)}, at {@code first} and then after each period,
    * until the timer is cancelled. Ticks that were missed are all handled, one after the other;
-   * {@link #dueTime} tells a handler how late it is. {@link Worker#onStart} can set the same times
-   * at each start: ticks that were handled do not come again.
+   * {@link #dueTime} tells a handler how late it is.
+   *
+   * <p>If it replaces a repeating timer, it leaves out all ticks up to the last one that was
+   * handled, whatever the period. To repeat those, {@link #cancel} the timer first. In {@link
+   * Worker#onStart}, the same period and phase also keep the ticks that are due, with their
+   * retries, so {@code first} can be the next midnight.
    *
    * @param period at least 10 ms
    */

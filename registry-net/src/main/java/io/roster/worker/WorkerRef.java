@@ -39,8 +39,9 @@ public interface WorkerRef<M> {
    * all others with that call's reply, whatever their message and caller. A call whose handler has
    * thrown does not count. A key belongs to the worker, so use each for one kind of message.
    *
-   * <p>A key that is used again for a message with another reply type causes a {@link
-   * ClassCastException}.
+   * <p>A key that is used again for another request causes one warning for each type, and a {@link
+   * ClassCastException} if the reply type differs. {@link WorkerType#withStrictKeys} refuses such a
+   * call.
    *
    * @param key 1 to 255 characters
    * @throws UnsupportedOperationException without {@link WorkerType#withExactlyOnce}

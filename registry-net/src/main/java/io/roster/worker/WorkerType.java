@@ -58,6 +58,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Optional<String> role = Optional.empty();
     Optional<Duration> idleTimeout = Optional.empty();
     Optional<Duration> keysKept = Optional.empty();
+    boolean hasStrictKeys;
     int outboxMax = 1_000;
     Traits.Retries retries = Traits.Retries.DEFAULT;
     Optional<Function<S, ? extends Collection<String>>> tags = Optional.empty();
@@ -82,6 +83,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
       copy.role = role;
       copy.idleTimeout = idleTimeout;
       copy.keysKept = keysKept;
+      copy.hasStrictKeys = hasStrictKeys;
       copy.outboxMax = outboxMax;
       copy.retries = retries;
       copy.tags = tags;
@@ -95,7 +97,16 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
     Traits<S> traits() {
       return new Traits<>(
-          keysKept, outboxMax, retries, tags, topics, expiry, storesOnChange, version, migrations);
+          keysKept,
+          hasStrictKeys,
+          outboxMax,
+          retries,
+          tags,
+          topics,
+          expiry,
+          storesOnChange,
+          version,
+          migrations);
     }
   }
 
@@ -298,6 +309,18 @@ public final class WorkerType<S, M, A> implements RosterModule {
   public WorkerType<S, M, A> withExactlyOnce(Duration keysKept) {
     requireSpan("a time for keys", keysKept);
     return with(next -> next.keysKept = Optional.of(keysKept));
+  }
+
+  /**
+   * Refuses a call with {@code NotSent} if its {@linkplain WorkerRef#withKey key} is remembered for
+   * another request. By default, such a call gets the first reply. Keys need {@link
+   * #withExactlyOnce}.
+   *
+   * <p>Requests are compared by a hash of their encoding, without reply handles and without the
+   * order in sets and maps. So a repeat must not contain a new timestamp or random id.
+   */
+  public WorkerType<S, M, A> withStrictKeys() {
+    return with(next -> next.hasStrictKeys = true);
   }
 
   /**

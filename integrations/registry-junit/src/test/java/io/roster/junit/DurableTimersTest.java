@@ -16,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -161,6 +162,69 @@ class DurableTimersTest {
       cluster.advance(Duration.ofMinutes(150));
 
       assertThat(words.read(cluster.worker(type, "1"))).containsExactly("PT1H", "PT1H40M", "PT2H");
+    }
+  }
+
+  /** Adds the label and the hours from {@code start} to its due time. */
+  private Message tick(String label, Instant start) {
+    return words.tell(
+        turn ->
+            turn.words()
+                .add(
+                    label
+                        + Duration.between(start, turn.worker().dueTime().orElseThrow())
+                            .toHours()));
+  }
+
+  @Test
+  void a_changed_timer_does_not_repeat_handled_time_until_it_is_cancelled() {
+    try (var cluster = TestCluster.start(1, RosterCluster.DATABASE, type)) {
+      Instant start = now(cluster);
+      run(cluster, "1", it -> it.scheduleEvery("k", start, Duration.ofHours(3), tick("a", start)));
+      cluster.advance(Duration.ofHours(4));
+      run(cluster, "1", it -> it.scheduleEvery("k", start, Duration.ofHours(3), tick("b", start)));
+      cluster.advance(Duration.ofHours(3));
+      run(cluster, "1", it -> it.scheduleEvery("k", start, Duration.ofDays(9), tick("no", start)));
+      cluster.restartAll();
+      run(cluster, "1", it -> it.scheduleEvery("k", start, Duration.ofHours(2), tick("c", start)));
+      cluster.advance(Duration.ofHours(2));
+      run(cluster, "1", it -> it.cancel("k"));
+      run(cluster, "1", it -> it.scheduleEvery("k", start, Duration.ofDays(1), tick("d", start)));
+      cluster.advance(Duration.ofHours(1));
+
+      assertThat(words.read(cluster.worker(type, "1")))
+          .containsExactly("a0", "a3", "b6", "c8", "d0");
+    }
+  }
+
+  @Test
+  void a_start_with_the_same_period_and_phase_keeps_due_ticks_and_their_retries() {
+    try (var cluster = TestCluster.start(1, type.withRetries(2, Duration.ofMinutes(150)))) {
+      Instant start = now(cluster);
+      Duration hour = Duration.ofHours(1);
+      var failedIds = new CopyOnWriteArrayList<String>();
+      Scripted.Script failFirstTick =
+          turn -> {
+            Duration due = Duration.between(start, turn.worker().dueTime().orElseThrow());
+            if (due.equals(hour)) {
+              failedIds.add(turn.worker().messageId().orElseThrow());
+              Scripted.fail(turn);
+            }
+            turn.words().add(due.toString());
+          };
+      // Each start names the next full hour, and has another message.
+      words.onStart =
+          (worker, _) -> {
+            long next = Duration.between(start, worker.now()).toHours() + 1;
+            worker.scheduleEvery(
+                "k", start.plus(hour.multipliedBy(next)), hour, words.tell(failFirstTick));
+          };
+      run(cluster, "1", _ -> {});
+
+      cluster.advance(Duration.ofMinutes(270));
+
+      assertThat(words.read(cluster.worker(type, "1"))).containsExactly("PT2H", "PT3H", "PT4H");
+      assertThat(failedIds).hasSize(2).containsOnly(failedIds.getFirst());
     }
   }
 

@@ -120,6 +120,10 @@ final class AliasTable {
     return types.buildOrThrow();
   }
 
+  static boolean isBuiltIn(String alias) {
+    return STANDARD.containsKey(alias) || CAPITALIZED.containsKey(alias);
+  }
+
   static boolean isBuiltIn(Class<?> type) {
     return STANDARD.containsValue(type) || CAPITALIZED.containsValue(type);
   }

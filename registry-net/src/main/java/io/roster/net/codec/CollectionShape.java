@@ -6,6 +6,7 @@ import io.roster.net.codec.CollectionTraits.Wrapper;
 import io.roster.net.codec.Slots.Slot;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +79,10 @@ final class CollectionShape implements Shape {
 
   @Override
   public void write(WireWriter out, int number, Object value) throws CodecException {
+    if (out.isCanonical()) {
+      writeCanonical(out, number, value);
+      return;
+    }
     Inspection found = Inspection.of(value);
     StateWriter state = out.state();
     CollectionTraits traits = state == null ? traitsToSend(found) : traitsToStore(state, found);
@@ -97,6 +103,26 @@ final class CollectionShape implements Shape {
       }
     } else if (!traits.kind().isImmutable()) {
       state.onMutableCollection(found, number);
+    }
+  }
+
+  private void writeCanonical(WireWriter out, int number, Object value) throws CodecException {
+    Collection<?> items = entry == null ? (Collection<?>) value : ((Map<?, ?>) value).entrySet();
+    var parts = new ArrayList<byte[]>(items.size());
+    int start = out.size();
+    for (Object item : items) {
+      if (entry == null) {
+        Shape.writeField(out, number, keys, Shape.requireValue(item, "an element"));
+      } else {
+        writeEntries(out, number, Map.ofEntries((Map.Entry<?, ?>) item), entry);
+      }
+      parts.add(out.cut(start));
+    }
+    if (items instanceof Set) {
+      parts.sort(Arrays::compare);
+    }
+    for (byte[] part : parts) {
+      out.bytes(part);
     }
   }
 

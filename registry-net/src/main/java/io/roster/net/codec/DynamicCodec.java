@@ -33,6 +33,7 @@ final class DynamicCodec implements MessageBody {
   @Override
   public void writeBody(WireWriter out, Object value) throws CodecException {
     var entry = types().entryOf(value);
+    out.onAlias(entry, value);
     out.varint(ALIAS);
     out.string(entry.alias());
     out.varint(VALUE);

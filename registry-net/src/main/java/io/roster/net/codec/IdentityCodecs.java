@@ -68,7 +68,9 @@ enum IdentityCodecs implements MessageBody {
       case REPLY -> {
         var alias = ((ReplyTo<?>) value).alias();
         out.setReplyAlias(alias);
-        writeNumbered(out, alias.node(), alias.id());
+        if (!out.isCanonical()) {
+          writeNumbered(out, alias.node(), alias.id());
+        }
       }
       case INSTANT -> {
         var instant = (Instant) value;

@@ -33,10 +33,19 @@ final class LayoutBuilder {
 
   static StateLayout layoutOf(MessageBody body) {
     var builder = new LayoutBuilder();
-    Target root = builder.target(body);
+    return builder.build(builder.target(body));
+  }
+
+  /** The layout of a sealed interface that has only this variant. */
+  static StateLayout layoutOf(SealedCodec.Variant variant) {
+    var builder = new LayoutBuilder();
+    return builder.build(builder.define(variant, () -> builder.sealed("", List.of(variant))));
+  }
+
+  private StateLayout build(Target root) {
     var definitions = new ArrayList<Definition>();
-    while (!builder.pending.isEmpty()) {
-      definitions.add(builder.pending.remove().get());
+    while (!pending.isEmpty()) {
+      definitions.add(pending.remove().get());
     }
     return new StateLayout(root, definitions);
   }
@@ -49,7 +58,8 @@ final class LayoutBuilder {
     return switch (codec) {
       case ConvertedCodec converted -> target(converted.form());
       case RecordCodec record -> define(record, () -> record(record));
-      case SealedCodec sealed -> define(sealed, () -> sealed(sealed));
+      case SealedCodec sealed ->
+          define(sealed, () -> sealed(sealed.type().getSimpleName(), sealed.variantsByName()));
       case EnumCodec constants -> define(constants.type(), () -> constants(constants.type()));
       case WrapperCodec wrapper -> define(wrapper, () -> tuple(wrapper.shape()));
       case ArrayCodec array -> define(array, () -> tuple(array.shape()));
@@ -78,13 +88,13 @@ final class LayoutBuilder {
         hasGaps ? Kind.NUMBERED_RECORD : Kind.RECORD, codec.type().getSimpleName(), members);
   }
 
-  private Definition sealed(SealedCodec codec) {
+  private Definition sealed(String name, List<SealedCodec.Variant> variants) {
     var members = new ArrayList<Member>();
-    for (SealedCodec.Variant variant : codec.variantsByName()) {
+    for (SealedCodec.Variant variant : variants) {
       var content = Content.once(target(variant.codec()));
       members.add(Member.named(members.size() + 1, variant.name(), content));
     }
-    return new Definition(Kind.SEALED, codec.type().getSimpleName(), members);
+    return new Definition(Kind.SEALED, name, members);
   }
 
   private static Definition constants(Class<?> type) {

@@ -12,12 +12,19 @@ final class LayoutCheck {
   static final int ACCEPTED_MAX = 64;
 
   private final String where;
+  private final String remedy;
   private final StateLayout layout;
   private final ByteString bytes;
   private final Cache<ByteString, Boolean> accepted =
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(ACCEPTED_MAX).build();
 
   LayoutCheck(String where, MessageBody body) {
+    this(where, body, "convert the state with withVersion and withMigration");
+  }
+
+  /** {@code remedy} ends the advice in a refusal. */
+  LayoutCheck(String where, MessageBody body, String remedy) {
+    this.remedy = remedy;
     this.where = where;
     layout = LayoutBuilder.layoutOf(body);
     bytes = LayoutFormat.write(layout);
@@ -32,7 +39,7 @@ final class LayoutCheck {
       return;
     }
     try {
-      LayoutComparison.requireReadable(where, LayoutFormat.read(stored), layout);
+      LayoutComparison.requireReadable(where, LayoutFormat.read(stored), layout, remedy);
     } catch (IOException e) {
       throw new CodecException(
           Kind.MALFORMED,

@@ -30,10 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LayoutComparison {
 
-  private static final String MIGRATE = "convert the state with withVersion and withMigration";
-  private static final String ADVICE =
-      "; append new components, keep the old numbers with @Field, or " + MIGRATE;
-
+  private final String remedy;
+  private final String advice;
   private final StateLayout stored;
   private final StateLayout current;
 
@@ -45,14 +43,16 @@ final class LayoutComparison {
   /** {@code where} names the innermost component of the current type. */
   private record Step(String where, Target before, Target now) {}
 
-  private LayoutComparison(StateLayout stored, StateLayout current) {
+  private LayoutComparison(StateLayout stored, StateLayout current, String remedy) {
     this.stored = stored;
     this.current = current;
+    this.remedy = remedy;
+    advice = "; append new components, keep the old numbers with @Field, or " + remedy;
   }
 
-  static void requireReadable(String where, StateLayout stored, StateLayout current)
+  static void requireReadable(String where, StateLayout stored, StateLayout current, String remedy)
       throws CodecException {
-    var comparison = new LayoutComparison(stored, current);
+    var comparison = new LayoutComparison(stored, current, remedy);
     comparison.add(where, stored.root(), current.root());
     while (!comparison.pending.isEmpty()) {
       comparison.compare(comparison.pending.remove());
@@ -125,14 +125,14 @@ final class LayoutComparison {
     boolean wasRepeated = before.presence() == Presence.REPEATED;
     boolean isRepeated = now.presence() == Presence.REPEATED;
     if (wasRepeated && !isRepeated) {
-      throw refusal(where + ": was stored as a collection or map, and is now one value" + ADVICE);
+      throw refusal(where + ": was stored as a collection or map, and is now one value" + advice);
     }
     if (before.presence() == Presence.UNLESS_DEFAULT
         && now.presence() != Presence.UNLESS_DEFAULT
         && isEnum(stored, before.type())
         && isEnum(current, now.type())) {
       throw refusal(
-          where + ": was stored as a plain enum, whose first constant would be lost" + ADVICE);
+          where + ": was stored as a plain enum, whose first constant would be lost" + advice);
     }
     boolean isPacked = before.type() instanceof BuiltInType array && array.isPacked(now.type());
     if (!(isPacked && isRepeated && !wasRepeated)) {
@@ -149,7 +149,7 @@ final class LayoutComparison {
    * A name has moved if its hash has left one number and arrived at another. A member that keeps
    * its name and number does neither, so its hash may collide with any other.
    */
-  private static void requireSameNumbers(Definition before, Definition now) throws CodecException {
+  private void requireSameNumbers(Definition before, Definition now) throws CodecException {
     var departed = new HashMap<Integer, Member>();
     changed(before, now).forEach(member -> departed.put(member.hash(), member));
     for (Member member : changed(now, before)) {
@@ -160,9 +160,9 @@ final class LayoutComparison {
       throw refusal(
           now.kind() == Kind.ENUM
               ? "%s: was stored with ordinal %s, and now has ordinal %s; append new constants, or %s"
-                  .formatted(nameOf(now, member), old.number() - 1, member.number() - 1, MIGRATE)
+                  .formatted(nameOf(now, member), old.number() - 1, member.number() - 1, remedy)
               : "%s: was stored with number %s, and now has number %s%s"
-                  .formatted(nameOf(now, member), old.number(), member.number(), ADVICE));
+                  .formatted(nameOf(now, member), old.number(), member.number(), advice));
     }
   }
 
@@ -208,7 +208,7 @@ final class LayoutComparison {
     return refusal(
         "%s: was stored with the type %s, and now has the type %s%s"
             .formatted(
-                step.where(), label(stored, step.before()), label(current, step.now()), ADVICE));
+                step.where(), label(stored, step.before()), label(current, step.now()), advice));
   }
 
   private static String label(StateLayout layout, Target type) {

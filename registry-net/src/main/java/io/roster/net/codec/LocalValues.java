@@ -2,6 +2,7 @@ package io.roster.net.codec;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
@@ -10,6 +11,7 @@ import io.roster.net.codec.WireReader.Source;
 import io.roster.net.internal.codec.Conversion;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.net.internal.mail.Packed;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class LocalValues implements LocalCodec<CodecException> {
 
   private final AliasTable table;
+  private final MessageLayouts messages;
   private final Map<Type, LayoutCheck> layouts = new ConcurrentHashMap<>();
 
   LocalValues(AliasTable table) {
     this.table = table;
+    messages = new MessageLayouts(table);
   }
 
   @Override
@@ -171,6 +175,35 @@ final class LocalValues implements LocalCodec<CodecException> {
         ? known
         : layouts.computeIfAbsent(
             type, _ -> new LayoutCheck(type.getTypeName(), table.codecOf(type).body()));
+  }
+
+  @Override
+  public Packed pack(@Nullable Object message) throws CodecException {
+    Object value = Shape.requireValue(message, "a message");
+    var entry = table.entryOf(value);
+    return messages.pack(entry.alias(), entry.body(), value);
+  }
+
+  @Override
+  public Packed pack(Type type, Object value) throws CodecException {
+    return messages.pack("", table.codecOf(type).body(), value);
+  }
+
+  @Override
+  public void checkPacked(Packed message) throws CodecException {
+    messages.check(message.type(), table.entryOf(message.type()).body(), message.layouts());
+  }
+
+  @Override
+  public void checkPacked(Type type, byte[] stored) throws CodecException {
+    messages.check(type.getTypeName(), table.codecOf(type).body(), stored);
+  }
+
+  @Override
+  public long fingerprint(Object message) throws CodecException {
+    var out = WireWriter.canonical();
+    TypeCodec.write(table.dynamic(), out, message);
+    return Hashing.farmHashFingerprint64().hashBytes(out.cut(0)).asLong();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.roster.net.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -9,6 +10,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -51,7 +53,7 @@ record ProtobufCodec(Parser<? extends MessageLite> parser, boolean isRecursive)
           CodecException.Kind.NOT_ENCODABLE, "expected all required protobuf fields, got: some");
     }
     out.requireRoom(message.getSerializedSize());
-    ByteString bytes = message.toByteString();
+    ByteString bytes = out.isCanonical() ? withSortedMaps(message) : message.toByteString();
     if (isRecursive && out.state() == null) {
       try {
         var _ = parser.parseFrom(bytes); // only the parser limits the depth
@@ -60,6 +62,18 @@ record ProtobufCodec(Parser<? extends MessageLite> parser, boolean isRecursive)
       }
     }
     out.raw(bytes);
+  }
+
+  private static ByteString withSortedMaps(MessageLite message) {
+    var bytes = new byte[message.getSerializedSize()];
+    var out = CodedOutputStream.newInstance(bytes);
+    out.useDeterministicSerialization();
+    try {
+      message.writeTo(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException("invariant: the array has the message's size", e);
+    }
+    return ByteString.copyFrom(bytes);
   }
 
   @Override

@@ -56,7 +56,7 @@ final class SealedCodec implements MessageBody {
     return requireNonNull(copier.copy(variantOf(value).codec(), value));
   }
 
-  private Variant variantOf(Object value) throws CodecException {
+  Variant variantOf(Object value) throws CodecException {
     var variant =
         byClass.get(
             value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());

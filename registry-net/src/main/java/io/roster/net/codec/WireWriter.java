@@ -30,11 +30,18 @@ final class WireWriter {
   /** Room for the small fields that follow a large one. */
   private static final int SPARE_BYTES = 48;
 
+  /** Is told of each part that is written with its alias. */
+  interface AliasListener {
+    void accept(AliasTable.Entry entry, Object part) throws CodecException;
+  }
+
   private byte[] bytes = new byte[48];
   private int size;
   private int depth;
   private @Nullable Alias replyAlias;
   private int elements;
+  private @Nullable AliasListener aliasListener;
+  private boolean isCanonical;
   private final int bytesMax;
   private final @Nullable StateWriter state;
 
@@ -46,6 +53,30 @@ final class WireWriter {
   WireWriter(int bytesMax, @Nullable StateWriter state) {
     this.bytesMax = Math.min(bytesMax, BYTES_MAX);
     this.state = state;
+  }
+
+  /**
+   * Writes bytes to compare, which cannot be decoded. They do not depend on reply handles, on the
+   * classes of collections, or on the order in sets and maps.
+   */
+  static WireWriter canonical() {
+    var out = new WireWriter();
+    out.isCanonical = true;
+    return out;
+  }
+
+  boolean isCanonical() {
+    return isCanonical;
+  }
+
+  void setAliasListener(AliasListener listener) {
+    aliasListener = listener;
+  }
+
+  void onAlias(AliasTable.Entry entry, Object part) throws CodecException {
+    if (aliasListener != null) {
+      aliasListener.accept(entry, part);
+    }
   }
 
   /** Null unless a state is written. */

@@ -15,6 +15,7 @@ import java.util.function.Function;
  */
 public record Traits<S>(
     Optional<Duration> keysKept,
+    boolean hasStrictKeys,
     int outboxMax,
     Retries retries,
     Optional<Function<S, ? extends Collection<String>>> tags,

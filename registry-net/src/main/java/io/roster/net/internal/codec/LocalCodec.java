@@ -3,6 +3,7 @@ package io.roster.net.internal.codec;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.internal.mail.Packed;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.function.Function;
@@ -67,6 +68,23 @@ public interface LocalCodec<E extends Exception> {
    * content of a protobuf message or of a value that is declared as {@code Object}.
    */
   void checkLayout(Type type, ByteString layout) throws E;
+
+  /** Encodes a message to be stored, with the layouts of the types that it uses. */
+  Packed pack(@Nullable Object message) throws E;
+
+  /** The same for {@link #loadValue}. The result has no alias. */
+  Packed pack(Type type, Object value) throws E;
+
+  /** Like {@link #checkLayout}, for a stored message. */
+  void checkPacked(Packed message) throws E;
+
+  /** The same for the layouts from {@link #pack(Type, Object)}. */
+  void checkPacked(Type type, byte[] layouts) throws E;
+
+  /**
+   * A hash of a message without its reply handles, which is the same on every node. It is stored.
+   */
+  long fingerprint(Object message) throws E;
 
   /** The codec that a module has added for {@code type} or one of its supertypes. */
   Optional<Conversion> addedCodecOf(Class<?> type);

@@ -1,10 +1,28 @@
 package io.roster.net.internal.mail;
 
-/** An encoded message with the alias of its type. Its bytes are never changed. */
-@SuppressWarnings("ArrayRecordComponent") // the codec has no other type for bytes
-public record Packed(String type, byte[] value) {
+import java.util.Arrays;
 
+/**
+ * An encoded message with the alias of its type. Its bytes are never changed.
+ *
+ * @param layouts describes the types that the value was encoded with; empty if it is not checked. A
+ *     node that does not know this component drops it when it writes the message again
+ */
+@SuppressWarnings("ArrayRecordComponent") // the codec has no other type for bytes
+public record Packed(String type, byte[] value, byte[] layouts) {
+
+  private static final byte[] UNCHECKED = {};
+
+  public Packed(String type, byte[] value) {
+    this(type, value, UNCHECKED);
+  }
+
+  public boolean hasValueOf(Packed other) {
+    return type.equals(other.type) && Arrays.equals(value, other.value);
+  }
+
+  /** Its size as it is stored. */
   public int bytes() {
-    return type.length() + value.length;
+    return type.length() + value.length + layouts.length;
   }
 }

@@ -10,12 +10,12 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
-import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.store.StoredArgs;
 import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
@@ -56,12 +56,21 @@ public final class MessageCodec {
   }
 
   Packed pack(@Nullable Object message) throws CodecException {
-    Encoded encoded = types.encode(message);
-    return new Packed(encoded.type(), encoded.value().toByteArray());
+    return local.pack(message);
   }
 
-  /** The codec reads the array and does not change it. */
+  /** Tells requests apart; zero if the request cannot be encoded. */
+  long fingerprint(Object request) {
+    try {
+      return local.fingerprint(request);
+    } catch (CodecException _) {
+      return 0;
+    }
+  }
+
+  /** Refuses a message that it would misread. The codec does not change the array. */
   Object unpack(Packed message) throws CodecException {
+    local.checkPacked(message);
     return types.decode(message.type(), UnsafeByteOperations.unsafeWrap(message.value()), replies);
   }
 
@@ -133,16 +142,22 @@ public final class MessageCodec {
     return previous != null && now == before ? previous : new StateSnapshot(now);
   }
 
+  /** Encodes arguments. The empty string stands for none, and needs no layout. */
   ByteString encodeValue(Type type, Object value) throws CodecException {
     if (!TypeToken.of(type).getRawType().isInstance(value)) {
       throw new IllegalArgumentException(
           "expected a %s, got: %s".formatted(type.getTypeName(), value.getClass().getName()));
     }
-    return types.codecOf(type).encode(value);
+    Packed packed = local.pack(type, value);
+    ByteString layouts =
+        value.equals("") ? ByteString.EMPTY : ByteString.copyFrom(packed.layouts());
+    return new StoredArgs(layouts, UnsafeByteOperations.unsafeWrap(packed.value())).encode();
   }
 
   Object decodeValue(Type type, ByteString bytes) throws CodecException {
-    return local.loadValue(type, bytes, replies::replyTo);
+    StoredArgs stored = StoredArgs.decode(bytes);
+    local.checkPacked(type, stored.layouts().toByteArray());
+    return local.loadValue(type, stored.value(), replies::replyTo);
   }
 
   <S> ByteString encodeState(WorkerType<S, ?, ?> type, S state) throws CodecException {

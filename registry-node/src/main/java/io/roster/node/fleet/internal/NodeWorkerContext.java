@@ -120,17 +120,12 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
         period);
     long firstMillis = millisOf(first);
     long periodMillis = period.toMillis();
-    // A start that names the first tick again must not bring back those that were handled.
-    long dueMillis =
-        dueOf(key, period)
-            .map(Instant::toEpochMilli)
-            .filter(
-                due ->
-                    host.isStarting()
-                        && due > firstMillis
-                        && (due - firstMillis) % periodMillis == 0)
-            .orElse(firstMillis);
-    desk("schedule").schedule(checked(key), dueMillis, periodMillis, pack(host.type, message));
+    MailDesk desk = desk("schedule");
+    if (host.isStarting()) {
+      desk.scheduleAtStart(checked(key), firstMillis, periodMillis, pack(host.type, message));
+    } else {
+      desk.schedule(checked(key), firstMillis, periodMillis, pack(host.type, message));
+    }
   }
 
   @Override
@@ -189,12 +184,13 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
         message.getClass().getName());
     try {
       Packed packed = fleet().ports.messages().pack(message);
+      int bytes = packed.bytes() - packed.layouts().length;
       int bytesMax = Math.min(MESSAGE_BYTES_MAX, fleet().messageBytesMax / 2);
       checkArgument(
-          packed.bytes() <= bytesMax,
+          bytes <= bytesMax,
           "expected a stored message of at most %s bytes, got: %s",
           bytesMax,
-          packed.bytes());
+          bytes);
       return packed;
     } catch (CodecException e) {
       throw new IllegalArgumentException("the message cannot be stored: " + e.getMessage(), e);

@@ -110,6 +110,12 @@ final class PostOffice {
     arrive.run();
   }
 
+  void onUnreadable(ProcessName worker, String problem) {
+    if (warnings.tryAcquire()) {
+      LOG.warn("worker {}: cannot read a stored message, which stays stored: {}", worker, problem);
+    }
+  }
+
   void onStuck(ProcessName sender, Addressee to) {
     if (warnings.tryAcquire()) {
       LOG.warn(

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.SignalGateway;
@@ -44,7 +46,7 @@ final class WorkerMail implements MailDesk.Host {
   record Chore(Runnable task) {}
 
   /** Stands for the message of a durable timer, or of a dead letter to retry. */
-  record Due(Packed message) {}
+  record Due(Object message) {}
 
   /** What becomes of a message. */
   enum Verdict {
@@ -63,6 +65,9 @@ final class WorkerMail implements MailDesk.Host {
 
   /** The time that the alarm is set for; zero if there is none. */
   private long alarmMillis;
+
+  /** The message of the reliable send that was admitted last, until its handler gets it. */
+  private @Nullable Object posted;
 
   private boolean hasRung;
   private boolean needsWrite;
@@ -110,7 +115,29 @@ final class WorkerMail implements MailDesk.Host {
       return null;
     }
     hasRung = false;
-    return desk.takeDue().map(it -> new Signal.Message(new Due(it))).orElse(null);
+    return desk.takeDue().map(this::read).map(it -> new Signal.Message(new Due(it))).orElse(null);
+  }
+
+  /**
+   * Decodes the stored message that the desk has admitted. One that does not fit this code counts
+   * as a failed attempt, and the result is null. The worker must not crash: that could be its end,
+   * and the end of its timers.
+   */
+  private @Nullable Object read(Packed stored) {
+    String problem;
+    try {
+      Object message = worker.fleet.ports.messages().unpack(stored);
+      if (worker.type.messages().isInstance(message)) {
+        return message;
+      }
+      problem = "expected a message of %s, got: %s".formatted(worker.type, stored.type());
+    } catch (CodecException e) {
+      problem = String.valueOf(e.getMessage());
+    }
+    worker.office.onUnreadable(worker.name, problem);
+    var _ = desk.fail("the message cannot be read: " + problem);
+    storeSoon();
+    return null;
   }
 
   /** Whether a step without a message has something to store or to send. */
@@ -137,7 +164,14 @@ final class WorkerMail implements MailDesk.Host {
       }
       case Post post when isFrozen -> answer(post.replyTo().alias(), Answer.BUSY);
       case Post post -> {
-        return desk.admit(post) ? Verdict.RUN : Verdict.ANSWERED;
+        if (!desk.admit(post)) {
+          return Verdict.ANSWERED;
+        }
+        if (worker.row.isDeleted) {
+          return Verdict.RUN; // it creates the worker, and is then admitted again
+        }
+        posted = read(post.message());
+        return posted == null ? Verdict.ANSWERED : Verdict.RUN;
       }
       case MailMessage.Notice notice -> {
         return worker.row.hasLabel(Labels.topic(notice.topic())) ? Verdict.RUN : Verdict.NOTED;
@@ -164,9 +198,13 @@ final class WorkerMail implements MailDesk.Host {
     MessageCodec codec = worker.fleet.ports.messages();
     return switch (item instanceof Signal.Message message ? message.body() : item) {
       case OnceCall call -> new Signal.Message(call.body());
-      case Post post -> new Signal.Message(codec.unpack(post.message()));
+      case Post _ -> {
+        var message = new Signal.Message(requireNonNull(posted));
+        posted = null;
+        yield message;
+      }
       case MailMessage.Notice notice -> new Signal.Message(codec.unpack(notice.message()));
-      case Due due -> new Signal.Message(codec.unpack(due.message()));
+      case Due due -> new Signal.Message(due.message());
       default -> item;
     };
   }
@@ -311,6 +349,21 @@ final class WorkerMail implements MailDesk.Host {
                 letter.source(),
                 letter.id(),
                 letter.reason()));
+  }
+
+  @Override
+  public long fingerprint(Object request) {
+    return worker.fleet.ports.messages().fingerprint(request);
+  }
+
+  @Override
+  public void onReusedKey() {
+    worker.fleet.warnings.warnOnce(
+        worker.type.alias(),
+        "reused key",
+        () ->
+            "a key was used again for another request, which got the first reply and did not run;"
+                + " use a new key for each request, or refuse such calls with withStrictKeys");
   }
 
   @Override

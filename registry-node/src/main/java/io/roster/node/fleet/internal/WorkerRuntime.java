@@ -16,6 +16,7 @@ import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.store.StoredArgs;
 import io.roster.node.fleet.internal.wire.FleetWire;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.worker.WorkerType;
@@ -88,12 +89,13 @@ final class WorkerRuntime {
   /** Throws if the arguments of a worker cannot be encoded, or are too large. */
   ByteString encodeArgs(WorkerType<?, ?, ?> type, Object args) throws CodecException {
     ByteString encoded = ports.messages().encodeValue(type.args(), args);
+    int bytes = StoredArgs.decode(encoded).value().size();
     int bytesMax = messageBytesMax - (1 << 20); // leaves room for the rest of a frame
     checkArgument(
-        encoded.size() <= bytesMax,
+        bytes <= bytesMax,
         "expected arguments of at most %s bytes (see roster.message-max), got: %s",
         bytesMax,
-        encoded.size());
+        bytes);
     return encoded;
   }
 

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.primitives.Bytes;
+import com.google.protobuf.ByteString;
 import io.roster.core.process.ProcessSystem;
 import io.roster.fuzz.Fuzz;
 import io.roster.net.codec.CodecException;
@@ -30,6 +31,21 @@ class StateFuzzTest {
           message -> join(messages.pack(message)),
           CodecException.class,
           IllegalArgumentException.class);
+    }
+  }
+
+  record Args(String name, List<Long> limits) {}
+
+  @Test
+  void arguments_with_their_layouts() throws Exception {
+    try (var system = ProcessSystem.local("fuzz")) {
+      var messages = MessageCodec.of(MessageTypes.standard(), system);
+
+      Fuzz.codec(
+          List.of(messages.encodeValue(Args.class, new Args("a", List.of(1L))).toByteArray()),
+          bytes -> messages.decodeValue(Args.class, ByteString.copyFrom(bytes)),
+          args -> messages.encodeValue(Args.class, args).toByteArray(),
+          CodecException.class);
     }
   }
 

@@ -97,6 +97,7 @@ final class MailSim {
     traits =
         new Traits<>(
             Optional.of(kept),
+            false,
             oneIn(2) ? 2 : 100,
             new Traits.Retries(3, Duration.ofMillis(50)),
             Optional.empty(),

@@ -360,6 +360,14 @@ final class SimAccount implements MailDesk.Host {
   }
 
   @Override
+  public long fingerprint(Object request) {
+    return 0;
+  }
+
+  @Override
+  public void onReusedKey() {}
+
+  @Override
   public long random() {
     return world.random.nextLong();
   }

@@ -48,6 +48,12 @@ public final class MailDesk {
     /** Empty if the reply has no codec. */
     Optional<Packed> pack(@Nullable Object reply);
 
+    /** Equal for equal requests; zero if it is unknown. */
+    long fingerprint(Object request);
+
+    /** A call gets the reply to another request with its key. */
+    void onReusedKey();
+
     void answer(Alias to, @Nullable Object reply);
 
     void replay(Alias to, Packed reply);
@@ -85,6 +91,9 @@ public final class MailDesk {
       new OnceCall.Failed(
           true, "the call ran, but its reply has no codec, or the worker ended before it replied");
 
+  private static final OnceCall.Failed KEY_REUSED =
+      new OnceCall.Failed(false, "its key was used for another request");
+
   private record Reply(Alias to, @Nullable Object value) {}
 
   /** A handler's changes, until they are committed. */
@@ -93,6 +102,9 @@ public final class MailDesk {
 
     /** A call, a post, a timer or a dead letter; null for any other message. */
     @Nullable Object subject;
+
+    /** The fingerprint of a call with a key, taken before the handler can change the message. */
+    long request;
 
     final List<StoredOutbox.Entry> sends = new ArrayList<>(0);
     final List<Reply> replies = new ArrayList<>(1);
@@ -138,11 +150,23 @@ public final class MailDesk {
   public boolean admit(OnceCall call, boolean isDeleted) {
     long now = host.nowMillis();
     Alias caller = call.replyTo().alias();
+    long request = call.key().isEmpty() ? 0 : host.fingerprint(call.body());
     RememberedCalls.Call known = mail.calls().find(call, now).orElse(null);
     if (known == null) {
       Optional<String> refusal = mail.calls().refusal(call, now);
       refusal.ifPresent(why -> host.answer(caller, new OnceCall.Failed(false, why)));
-      return refusal.isEmpty() && begin(mail, call);
+      if (refusal.isEmpty()) {
+        step = new Step(mail, call);
+        step.request = request;
+      }
+      return refusal.isEmpty();
+    }
+    if (!known.isOf(call) && known.hasOtherRequest(request)) {
+      if (host.traits().hasStrictKeys()) {
+        host.answer(caller, KEY_REUSED);
+        return false;
+      }
+      host.onReusedKey();
     }
     if (mail.calls().outlastsKey(call, known, now)) {
       mail = mail.with(mail.calls().withCopy(call, known, now));
@@ -239,34 +263,63 @@ public final class MailDesk {
     return timers.stream().filter(timer -> timer.key().equals(key)).findFirst();
   }
 
-  public void schedule(String key, long dueMillis, long periodMillis, Packed message) {
-    var timer = new StoredTimer(key, host.random(), dueMillis, periodMillis, message, 0, 0);
-    Step current = step();
-    List<StoredTimer> timers = current.draft.timers();
+  /** Sets a timer. One that repeats skips the time that the timer with this key has handled. */
+  public void schedule(String key, long firstMillis, long periodMillis, Packed message) {
     StoredTimer known = timer(key).orElse(null);
+    long handled =
+        known == null || periodMillis == 0
+            ? StoredTimer.NONE_HANDLED
+            : known.lastHandledMillis(host.nowMillis());
+    long skipped = firstMillis > handled ? 0 : (handled - firstMillis) / periodMillis + 1;
+    long due = firstMillis + skipped * periodMillis;
+    var timer = new StoredTimer(key, host.random(), due, periodMillis, message, 0, 0, handled);
     if (known == null) {
+      Step current = step();
+      List<StoredTimer> timers = current.draft.timers();
       checkState(timers.size() < TIMERS_MAX, "expected at most %s durable timers", TIMERS_MAX);
       current.draft = current.draft.withTimers(Mail.append(timers, List.of(timer)));
       current.hasGrown |= timers.size() >= mail.timers().size();
-    } else if (!isSame(known, timer)) {
-      current.draft = current.draft.withTimers(Mail.replace(timers, known, Optional.of(timer)));
+    } else if (isSame(known, timer)) {
+      setMessage(known, message);
+    } else {
+      replace(known, Optional.of(timer));
     }
+  }
+
+  /**
+   * Sets a repeating timer in a start. If that continues one, its tick keeps its id and retries.
+   */
+  public void scheduleAtStart(String key, long firstMillis, long periodMillis, Packed message) {
+    timer(key)
+        .filter(known -> known.isContinuedBy(firstMillis, periodMillis, host.nowMillis()))
+        .ifPresentOrElse(
+            known -> setMessage(known, message),
+            () -> schedule(key, firstMillis, periodMillis, message));
+  }
+
+  private void setMessage(StoredTimer known, Packed message) {
+    Packed old = known.message();
+    if (!old.hasValueOf(message) || !Arrays.equals(old.layouts(), message.layouts())) {
+      replace(known, Optional.of(known.with(message)));
+    }
+  }
+
+  private void replace(StoredTimer known, Optional<StoredTimer> next) {
+    Step current = step();
+    current.draft = current.draft.withTimers(Mail.replace(current.draft.timers(), known, next));
   }
 
   /** A start that sets its timer again must not reset the failures, or change the message's id. */
   private static boolean isSame(StoredTimer one, StoredTimer other) {
     return one.dueMillis() == other.dueMillis()
         && one.periodMillis() == other.periodMillis()
-        && one.message().type().equals(other.message().type())
-        && Arrays.equals(one.message().value(), other.message().value());
+        && one.message().hasValueOf(other.message());
   }
 
   public boolean cancel(String key) {
     StoredTimer known = timer(key).orElse(null);
     if (known != null) {
-      Step current = step();
-      current.draft =
-          current.draft.withTimers(Mail.replace(current.draft.timers(), known, Optional.empty()));
+      replace(known, Optional.empty());
     }
     return known != null;
   }
@@ -309,9 +362,11 @@ public final class MailDesk {
     } else if (current.subject instanceof OnceCall call && needsEntry(current, call, hasEffects)) {
       long kept = host.traits().keysKept().orElse(OnceCall.SPAN_MAX).toMillis();
       current.hasGrown |= !call.key().isEmpty();
-      current.draft =
-          current.draft.with(
-              current.draft.calls().with(call, call.key().isEmpty() ? 0 : now + kept, now));
+      var key =
+          call.key().isEmpty()
+              ? RememberedCalls.Key.NONE
+              : new RememberedCalls.Key(now + kept, current.request);
+      current.draft = current.draft.with(current.draft.calls().with(call, key, now));
     }
     current.replies.forEach(reply -> record(current, reply));
     return current.draft == mail ? Change.NONE : current.hasGrown ? Change.GROWTH : Change.SOME;

@@ -25,6 +25,7 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
    * @param keyMillis until when the key counts; zero without a key
    * @param waiting until the worker replies: the address that it has, and then those of repeats
    * @param reply absent while it waits, if the reply has no codec, and if the worker has ended
+   * @param request the fingerprint of the message; zero without a key, or if it is unknown
    */
   public record Call(
       long caller,
@@ -33,7 +34,12 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
       String key,
       long keyMillis,
       List<Alias> waiting,
-      Optional<Packed> reply) {
+      Optional<Packed> reply,
+      long request) {
+
+    boolean hasOtherRequest(long fingerprint) {
+      return request != 0 && fingerprint != 0 && request != fingerprint;
+    }
 
     boolean isOf(OnceCall call) {
       return caller == call.caller() && number == call.number();
@@ -44,7 +50,7 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
     }
 
     Call replied(Optional<Packed> value) {
-      return new Call(caller, number, untilMillis, key, keyMillis, List.of(), value);
+      return new Call(caller, number, untilMillis, key, keyMillis, List.of(), value, request);
     }
 
     Call awaitedBy(Alias repeat) {
@@ -53,8 +59,14 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
       if (all.size() > WAITING_MAX) {
         all.remove(1);
       }
-      return new Call(caller, number, untilMillis, key, keyMillis, List.copyOf(all), reply);
+      return new Call(
+          caller, number, untilMillis, key, keyMillis, List.copyOf(all), reply, request);
     }
+  }
+
+  /** Until when a call's key counts, and the fingerprint of its request. */
+  record Key(long untilMillis, long request) {
+    static final Key NONE = new Key(0, 0);
   }
 
   /** A caller's calls below {@code floor} are over, except for those in {@code open}. */
@@ -120,13 +132,13 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
   }
 
   /** Adds a call that waits for its reply, and forgets those that are over. */
-  RememberedCalls with(OnceCall call, long keyMillis, long nowMillis) {
-    return add(call, keyMillis, List.of(call.replyTo().alias()), Optional.empty(), nowMillis);
+  RememberedCalls with(OnceCall call, Key key, long nowMillis) {
+    return add(call, key, List.of(call.replyTo().alias()), Optional.empty(), nowMillis);
   }
 
   /** Adds a call that has its reply without having had an effect. Its key does not count. */
   RememberedCalls withAnswered(OnceCall call, Optional<Packed> reply, long nowMillis) {
-    return calls.size() < COUNT_MAX ? add(call, 0, List.of(), reply, nowMillis) : this;
+    return calls.size() < COUNT_MAX ? add(call, Key.NONE, List.of(), reply, nowMillis) : this;
   }
 
   /** Whether an attempt of {@code call} could still run when the key of {@code known} is gone. */
@@ -139,11 +151,11 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
 
   /** Adds a call that shares the reply of another one with its key. */
   RememberedCalls withCopy(OnceCall call, Call known, long nowMillis) {
-    return add(call, 0, known.waiting.stream().limit(1).toList(), known.reply, nowMillis);
+    return add(call, Key.NONE, known.waiting.stream().limit(1).toList(), known.reply, nowMillis);
   }
 
   private RememberedCalls add(
-      OnceCall call, long keyMillis, List<Alias> waiting, Optional<Packed> reply, long nowMillis) {
+      OnceCall call, Key key, List<Alias> waiting, Optional<Packed> reply, long nowMillis) {
     long until = forgetMillis(call);
     var mark = new Mark(call.caller(), call.floor(), List.copyOf(call.open()), until);
     var nextMarks = new ArrayList<Mark>(marks.size() + 1);
@@ -162,8 +174,17 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
         next.add(known);
       }
     }
-    String key = keyMillis == 0 ? "" : call.key();
-    next.add(new Call(call.caller(), call.number(), until, key, keyMillis, waiting, reply));
+    String text = key.untilMillis == 0 ? "" : call.key();
+    next.add(
+        new Call(
+            call.caller(),
+            call.number(),
+            until,
+            text,
+            key.untilMillis,
+            waiting,
+            reply,
+            key.request));
     return new RememberedCalls(List.copyOf(next), List.copyOf(nextMarks));
   }
 

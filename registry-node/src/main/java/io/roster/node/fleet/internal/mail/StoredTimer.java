@@ -11,6 +11,8 @@ import java.util.UUID;
  * @param periodMillis zero unless it repeats
  * @param failures of the current tick
  * @param retryMillis the time of the next attempt after a failure
+ * @param handledMillis the due time of the last tick that was handled; negative if there is none,
+ *     and zero if a node that does not know this component has written the timer
  */
 public record StoredTimer(
     String key,
@@ -19,7 +21,10 @@ public record StoredTimer(
     long periodMillis,
     Packed message,
     int failures,
-    long retryMillis) {
+    long retryMillis,
+    long handledMillis) {
+
+  static final long NONE_HANDLED = -1;
 
   long nextMillis() {
     return Math.max(1, Math.max(dueMillis, retryMillis));
@@ -33,11 +38,33 @@ public record StoredTimer(
     return periodMillis == 0
         ? Optional.empty()
         : Optional.of(
-            new StoredTimer(key, id, dueMillis + periodMillis, periodMillis, message, 0, 0));
+            new StoredTimer(
+                key, id, dueMillis + periodMillis, periodMillis, message, 0, 0, dueMillis));
   }
 
   StoredTimer failed(long nextAttemptMillis) {
     return new StoredTimer(
-        key, id, dueMillis, periodMillis, message, failures + 1, nextAttemptMillis);
+        key, id, dueMillis, periodMillis, message, failures + 1, nextAttemptMillis, handledMillis);
+  }
+
+  StoredTimer with(Packed next) {
+    return new StoredTimer(
+        key, id, dueMillis, periodMillis, next, failures, retryMillis, handledMillis);
+  }
+
+  /** If that is not recorded, the tick before the next one counts as handled once it is past. */
+  long lastHandledMillis(long nowMillis) {
+    if (handledMillis != 0) {
+      return handledMillis;
+    }
+    long previous = dueMillis - periodMillis;
+    return periodMillis > 0 && previous <= nowMillis ? previous : NONE_HANDLED;
+  }
+
+  /** Whether a start that sets these times continues this timer. It can put off a future tick. */
+  boolean isContinuedBy(long firstMillis, long period, long nowMillis) {
+    return period == periodMillis
+        && (dueMillis - firstMillis) % period == 0
+        && (firstMillis <= dueMillis || dueMillis <= nowMillis);
   }
 }

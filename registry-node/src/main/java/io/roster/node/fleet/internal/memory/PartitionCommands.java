@@ -9,6 +9,7 @@ import io.roster.node.fleet.internal.memory.PartitionCopy.Entry;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoredArgs;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryDeclaration;
@@ -285,7 +286,8 @@ final class PartitionCommands {
   }
 
   private static boolean isSame(MemoryDeclaration one, MemoryDeclaration other) {
-    return one.getType().equals(other.getType()) && one.getArgs().equals(other.getArgs());
+    return one.getType().equals(other.getType())
+        && StoredArgs.areSame(one.getArgs(), other.getArgs());
   }
 
   private void scan(MemoryCommand command, MemoryOutcome.Builder out) {

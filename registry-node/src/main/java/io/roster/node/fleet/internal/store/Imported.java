@@ -61,7 +61,8 @@ public record Imported(
    */
   public boolean matches(Optional<Header> header, Row row) {
     boolean isSameDeclaration =
-        header.map(Header::type).equals(Optional.of(type)) && args.equals(Optional.of(row.args()));
+        header.map(Header::type).equals(Optional.of(type))
+            && args.filter(it -> StoredArgs.areSame(it, row.args())).isPresent();
     return (args.isEmpty() || isSameDeclaration) && (state.isEmpty() || state.equals(row.state()));
   }
 

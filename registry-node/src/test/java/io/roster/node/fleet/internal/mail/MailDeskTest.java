@@ -201,7 +201,7 @@ class MailDeskTest {
 
   @Test
   void a_retried_dead_letter_of_a_timer_has_its_due_time() {
-    var timer = new StoredTimer("k", 1, START - 5, 0, TEXT, 100, 0);
+    var timer = new StoredTimer("k", 1, START - 5, 0, TEXT, 100, 0, 0);
     desk.load(Mail.NONE.withTimers(List.of(timer)));
     assertThat(desk.takeDue()).isPresent();
     assertThat(desk.fail("thrown")).isTrue();
@@ -214,7 +214,7 @@ class MailDeskTest {
 
   @Test
   void at_the_limit_of_timers_only_a_known_key_can_be_set() {
-    var timer = new StoredTimer("known", 1, START, 0, TEXT, 0, 0);
+    var timer = new StoredTimer("known", 1, START, 0, TEXT, 0, 0, 0);
     desk.load(Mail.NONE.withTimers(Collections.nCopies(MailDesk.TIMERS_MAX, timer)));
 
     desk.schedule("known", START + 1, 0, TEXT);
@@ -224,7 +224,7 @@ class MailDeskTest {
 
   @Test
   void at_the_limit_of_remembered_calls_a_new_one_is_refused() {
-    var known = new RememberedCalls.Call(9, 1, START + 1, "", 0, List.of(), Optional.of(TEXT));
+    var known = new RememberedCalls.Call(9, 1, START + 1, "", 0, List.of(), Optional.of(TEXT), 0);
     var calls = Collections.nCopies(RememberedCalls.COUNT_MAX, known);
     desk.load(Mail.NONE.with(new RememberedCalls(calls, List.of())));
 
@@ -271,6 +271,21 @@ class MailDeskTest {
     assertThat(desk.mail().dead()).isEmpty();
   }
 
+  @Test
+  void a_timer_that_does_not_record_its_last_tick_repeats_none_and_skips_no_future_one() {
+    var running = new StoredTimer("running", 1, START + 20, 30, TEXT, 0, 0, 0);
+    var future = new StoredTimer("future", 2, START + 900, 30, TEXT, 0, 0, 0);
+    desk.load(Mail.NONE.withTimers(List.of(running, future)));
+
+    desk.schedule("running", START - 100, 45, TEXT);
+    desk.schedule("future", START + 10, 30, TEXT);
+
+    assertThat(finish()).isEmpty();
+    assertThat(desk.mail().timers())
+        .extracting(it -> it.dueMillis() - START)
+        .containsExactly(35L, 10L);
+  }
+
   private record Attempt(Post post, Consumer<Answer> done) {}
 
   private final class FakeDeskHost implements MailDesk.Host {
@@ -288,6 +303,7 @@ class MailDeskTest {
     public Traits<?> traits() {
       return new Traits<String>(
           Optional.of(Duration.ofMillis(KEYS_KEPT)),
+          false,
           OUTBOX_MAX,
           new Traits.Retries(1, Duration.ofMillis(5)),
           Optional.empty(),
@@ -302,6 +318,14 @@ class MailDeskTest {
     public long nowMillis() {
       return now;
     }
+
+    @Override
+    public long fingerprint(Object request) {
+      return 0;
+    }
+
+    @Override
+    public void onReusedKey() {}
 
     @Override
     public long random() {
