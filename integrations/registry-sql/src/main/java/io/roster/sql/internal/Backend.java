@@ -2,10 +2,12 @@ package io.roster.sql.internal;
 
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 
 /** The connections to one database, and its dialect. Thread-safe. */
 interface Backend extends AutoCloseable {
@@ -53,6 +55,11 @@ interface Backend extends AutoCloseable {
     /** Creates the workers that do not exist, all or none. Returns their indexes. */
     List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)
         throws SQLException;
+
+    /** Those of the shards for whose locks a request would probably wait in vain. */
+    default Set<ShardId> stuck(long cluster, List<ShardId> shards) throws SQLException {
+      return Set.of();
+    }
 
     /** Extends the call's time limit for the transfer of so many bytes. */
     void allow(long bytes);

@@ -1,5 +1,6 @@
 package io.roster.sql.internal;
 
+import com.google.common.collect.Comparators;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.roster.sql.internal.Backend.Access;
@@ -7,6 +8,7 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -16,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 /** The node's own connections: one pool for heartbeats, and one for all other calls. */
 final class PooledConnections implements Connections {
 
+  private static final Duration LOGIN_INTERVAL = Duration.ofMillis(150);
+  private static final Duration LOGIN_INTERVAL_MAX = Duration.ofSeconds(3);
+
   private final Reconnecting source;
   private final HikariDataSource shared;
   private final HikariDataSource heartbeats;
 
-  PooledConnections(PostgresLogin login, TimeLimits limits) {
-    source = new Reconnecting(login);
+  PooledConnections(PostgresLogin login, TimeLimits limits, ReasonLog reasons) {
+    source = new Reconnecting(login, reasons);
     shared = pool("roster-store", SHARED, Access.WRITE, limits);
     heartbeats = pool("roster-heartbeat", 1, Access.HEARTBEAT, limits);
   }
@@ -70,34 +75,47 @@ final class PooledConnections implements Connections {
     heartbeats.close();
   }
 
+  /** A refused login costs the server a process and a log line, so those back off. */
+  static Duration intervalAfter(SQLException failure, Duration previous) {
+    return PostgresErrors.isRefusedLogin(failure)
+        ? Comparators.min(previous.multipliedBy(2), LOGIN_INTERVAL_MAX)
+        : LOGIN_INTERVAL;
+  }
+
   /**
    * Tries until it has a connection. If it threw instead, HikariCP would back off for up to five
    * seconds, which cannot be configured.
    */
   private static final class Reconnecting implements DataSource {
 
-    private static final int ATTEMPT_EVERY_MILLIS = 150;
-
     private final PostgresLogin login;
+    private final ReasonLog reasons;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable SQLException lastFailure;
 
-    Reconnecting(PostgresLogin login) {
+    Reconnecting(PostgresLogin login, ReasonLog reasons) {
       this.login = login;
+      this.reasons = reasons;
     }
 
     @Override
     public Connection getConnection() throws SQLException {
       try {
         long next = System.nanoTime();
+        Duration interval = LOGIN_INTERVAL;
         while (!closed.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-          next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ATTEMPT_EVERY_MILLIS);
+          next = System.nanoTime();
           try {
             Connection connection = login.connectPromptly();
             lastFailure = null;
             return connection;
           } catch (SQLException e) {
             lastFailure = e;
+            if (closed.getCount() > 0) {
+              reasons.add(Failures.describe(e));
+            }
+            interval = intervalAfter(e, interval);
+            next += interval.toNanos();
           }
         }
       } catch (InterruptedException _) {

@@ -4,19 +4,9 @@ import io.roster.node.fleet.internal.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Runs requests as calls of the functions in {@code postgresql.sql}, each in one round trip. */
 final class PostgresBackend implements Backend {
-
-  /** The slowest transfer that succeeds: 4 MB a second. */
-  private static final int BYTES_PER_MILLI = 4_000;
-
-  /** The classes of SQLSTATE for bad data, a constraint, a limit, and an error from a trigger. */
-  private static final Pattern REFUSAL = Pattern.compile("(22|23|54|P0)...");
-
-  /** A failed connection, a server that shuts down, or one that is now a standby. */
-  private static final Pattern BROKEN = Pattern.compile("08...|57P..|25006|null");
 
   private static final String WARNINGS =
       """
@@ -27,22 +17,26 @@ final class PostgresBackend implements Backend {
         ('autovacuum', 'the tables grow without limit')) AS s (name, effect)
       WHERE current_setting(name) = 'off'
       UNION ALL SELECT 'replication is asynchronous: a failover can lose acknowledged writes'
-      WHERE EXISTS (SELECT FROM pg_stat_replication) AND
+      WHERE EXISTS (SELECT FROM pg_stat_replication
+        WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal') AND state IS DISTINCT FROM 'backup') AND
         (current_setting('synchronous_standby_names') = '' OR current_setting('synchronous_commit') = 'local')
       """;
 
   private final String location;
   private final Connections connections;
-  private final boolean isReadCommitted;
   private final TimeLimits limits;
+  private final ReasonLog reasons;
+  private final PostgresTransactions transactions;
+  private final StuckLocks stuckLocks;
   private final Watchdog watchdog = Watchdog.start();
 
-  PostgresBackend(
-      String location, Connections connections, boolean isReadCommitted, TimeLimits limits) {
-    this.limits = limits;
+  PostgresBackend(String location, Connections connections, TimeLimits limits, ReasonLog reasons) {
     this.location = location;
     this.connections = connections;
-    this.isReadCommitted = isReadCommitted;
+    this.limits = limits;
+    this.reasons = reasons;
+    transactions = new PostgresTransactions(limits);
+    stuckLocks = new StuckLocks(limits);
   }
 
   @Override
@@ -58,17 +52,33 @@ final class PostgresBackend implements Backend {
     Connection connection = take(access);
     var watch = watchdog.watch(connection, limits.reply(access));
     boolean isBroken = false;
-    try (var _ = Autocommit.enter(connection, !isReadCommitted)) {
-      return work.run(
-          new PostgresSession(connection, bytes -> watch.addMillis(bytes / BYTES_PER_MILLI)));
+    try (var _ = Autocommit.enter(connection)) {
+      var session = new PostgresSession(connection, watch, transactions, stuckLocks);
+      stuckLocks.freeIfSuspected(session);
+      return work.run(session);
     } catch (SQLException e) {
-      isBroken = BROKEN.matcher(String.valueOf(e.getSQLState())).matches();
-      String problem = watch.end() ? "no reply in time" : Failures.describe(e);
-      throw Failures.sent(location, watchdog.isClosed() ? "it is closed" : problem, e);
+      isBroken = PostgresErrors.isBroken(e);
+      boolean isLate = watch.end();
+      if (isLate || PostgresErrors.has(e, PostgresErrors.LOCK_TIMEOUT)) {
+        stuckLocks.suspect();
+      } else if (isBroken) {
+        // A connection to a standby passes every check of a pool.
+        PostgresTransactions.abort(connection);
+      }
+      String problem = isLate ? "no reply in time" : PostgresErrors.describe(e);
+      throw Failures.sent(location, isRefusal(e) ? problem : report(problem), e);
     } finally {
       boolean isAborted = watch.end();
       connections.giveBack(access, connection, isBroken || isAborted);
     }
+  }
+
+  private String report(String problem) {
+    if (watchdog.isClosed()) {
+      return "it is closed";
+    }
+    reasons.add(problem);
+    return problem;
   }
 
   private Connection take(Access access) throws StoreException {
@@ -78,13 +88,13 @@ final class PostgresBackend implements Backend {
     try {
       return connections.take(access);
     } catch (SQLException e) {
-      throw Failures.notSent(location, Failures.describe(e));
+      throw Failures.notSent(location, report(Failures.describe(e)));
     }
   }
 
   @Override
   public boolean isRefusal(SQLException failure) {
-    return REFUSAL.matcher(String.valueOf(failure.getSQLState())).matches();
+    return PostgresErrors.isRefusal(failure);
   }
 
   @Override
@@ -94,7 +104,7 @@ final class PostgresBackend implements Backend {
 
   @Override
   public List<String> warnings() throws StoreException {
-    return run(Access.READ, session -> PostgresSetup.texts(session.connection(), WARNINGS));
+    return run(Access.READ, session -> session.run(WARNINGS, row -> row.getString(1)));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.roster.sql.internal;
 
+import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.StoreUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 
 /** Opens connections for a URL. The driver logs URLs, so credentials are passed beside it. */
@@ -13,16 +15,18 @@ final class PostgresLogin {
   private final String url;
   private final TimeLimits limits;
   private final Properties properties = new Properties();
+  private final Optional<PasswordFile> passwordFile;
 
-  PostgresLogin(StoreUrl.Postgres url, String user, String password, TimeLimits limits) {
-    this.limits = limits;
+  PostgresLogin(StoreUrl.Postgres url, NodeOptions options, ReasonLog reasons) {
     this.url = url.location() + url.parameters();
+    limits = new TimeLimits(options.storeTimeout());
+    passwordFile = options.storePasswordFile().map(file -> new PasswordFile(file, reasons));
     properties.putAll(url.credentials());
-    if (!user.isEmpty()) {
-      properties.setProperty("user", user);
+    if (!options.storeUser().isEmpty()) {
+      properties.setProperty("user", options.storeUser());
     }
-    if (!password.isEmpty()) {
-      properties.setProperty("password", password);
+    if (!options.storePassword().isEmpty()) {
+      properties.setProperty("password", options.storePassword());
     }
     // These are defaults. Parameters of the URL override them.
     properties.setProperty("ApplicationName", "roster");
@@ -46,6 +50,8 @@ final class PostgresLogin {
     Connection connection =
         connect(
             Map.of(
+                "targetServerType",
+                "primary",
                 "socketFactory",
                 PromptSockets.class.getName(),
                 "socketTimeout",
@@ -61,10 +67,28 @@ final class PostgresLogin {
     return Long.toString(time.toSeconds());
   }
 
+  /** Keeps a password until another works, because the file can change before the server. */
   private Connection connect(Map<String, String> more) throws SQLException {
     var all = new Properties();
     all.putAll(properties);
     all.putAll(more);
+    try {
+      return logIn(all);
+    } catch (SQLException e) {
+      String rotated =
+          passwordFile
+              .filter(_ -> PostgresErrors.isRefusedLogin(e))
+              .flatMap(PasswordFile::read)
+              .filter(password -> !password.equals(all.getProperty("password")))
+              .orElseThrow(() -> e);
+      all.setProperty("password", rotated);
+      Connection connection = logIn(all);
+      properties.setProperty("password", rotated);
+      return connection;
+    }
+  }
+
+  private Connection logIn(Properties all) throws SQLException {
     Connection connection = new org.postgresql.Driver().connect(url, all);
     if (connection == null) {
       throw new SQLException("the driver does not accept the URL");

@@ -2,22 +2,30 @@ package io.roster.sql.internal;
 
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.ShardId;
 import java.lang.reflect.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.Set;
 
 /** Calls functions on one connection. The driver prepares repeated statements on the server. */
-record PostgresSession(Connection connection, LongConsumer allowBytes) implements Backend.Session {
+record PostgresSession(
+    Connection connection,
+    Watchdog.Watch watch,
+    PostgresTransactions transactions,
+    StuckLocks stuckLocks)
+    implements Backend.Session {
+
+  /** The slowest transfer that succeeds: 4 MB a second. */
+  private static final int BYTES_PER_MILLI = 4_000;
 
   @Override
   public <T> List<T> query(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws SQLException {
-    return call(request.postgresFunction(), reader, parameters);
+    String sql = call(request.postgresFunction(), parameters);
+    return run(
+        request.awaitsStandby() ? transactions.awaitingStandby(sql) : sql, reader, parameters);
   }
 
   /** Passes each column as an array, which the driver sends in binary. */
@@ -46,8 +54,10 @@ record PostgresSession(Connection connection, LongConsumer allowBytes) implement
     var commit = new PostgresCommit(changes);
     allow(commit.bytes());
     Backend.Reader<Integer[]> problems = row -> (Integer[]) row.getArray(1).getArray();
+    Object[] parameters = commit.parameters(cluster);
+    // It locks its shards, so even a repeat that changes nothing waits for a synchronous standby.
     return commit.results(
-        call(PostgresCommit.FUNCTION, problems, commit.parameters(cluster)).getFirst());
+        run(call(PostgresCommit.FUNCTION, parameters), problems, parameters).getFirst());
   }
 
   @Override
@@ -55,31 +65,26 @@ record PostgresSession(Connection connection, LongConsumer allowBytes) implement
       throws SQLException {
     allow(workers.stream().mapToLong(Imported::bytes).sum());
     Object[] parameters = PostgresInsert.parameters(cluster, workers, shardsPerType);
-    return run(PostgresInsert.SQL, row -> row.getInt(1), parameters);
+    return run(transactions.awaitingStandby(PostgresInsert.SQL), row -> row.getInt(1), parameters);
   }
 
   @Override
   public void allow(long bytes) {
-    allowBytes.accept(bytes);
+    watch.addMillis(bytes / BYTES_PER_MILLI);
   }
 
-  private <T> List<T> call(String function, Backend.Reader<T> reader, Object[] parameters)
-      throws SQLException {
-    String sql = "SELECT * FROM " + function + "(?" + ",?".repeat(parameters.length - 1) + ")";
-    return run(sql, reader, parameters);
+  @Override
+  public Set<ShardId> stuck(long cluster, List<ShardId> shards) throws SQLException {
+    return stuckLocks.among(this, cluster, shards);
   }
 
-  private <T> List<T> run(String sql, Backend.Reader<T> reader, Object[] parameters)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
-      try (ResultSet rows = statement.executeQuery()) {
-        var result = new ArrayList<T>();
-        reader.readAll(rows, result);
-        return result;
-      }
-    }
+  private static String call(String function, Object[] parameters) {
+    return "SELECT * FROM " + function + "(?" + ",?".repeat(parameters.length - 1) + ")";
+  }
+
+  <T> List<T> run(String sql, Backend.Reader<T> reader, Object... parameters) throws SQLException {
+    List<T> rows = transactions.run(connection, sql, reader, parameters);
+    watch.renew();
+    return rows;
   }
 }

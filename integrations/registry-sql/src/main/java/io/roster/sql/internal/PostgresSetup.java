@@ -24,6 +24,7 @@ final class PostgresSetup {
       Stream.concat(
               Stream.of(PostgresCommit.FUNCTION),
               Stream.of(SqlRequest.values()).map(SqlRequest::postgresFunction))
+          .distinct()
           .toList();
   private static final String ADVICE = "; 'roster store sql' prints the SQL for an administrator";
 
@@ -33,9 +34,9 @@ final class PostgresSetup {
       WHERE current_setting('server_version_num')::int4 < 120000
       UNION ALL SELECT 'expected a database with the encoding UTF8, got: ' || current_setting('server_encoding')
       WHERE current_setting('server_encoding') NOT IN ('UTF8', 'SQL_ASCII')
-      UNION ALL SELECT 'expected a primary that accepts writes, got: a standby or a read-only session'
-      WHERE current_setting('transaction_read_only')::bool
-      """;
+      UNION ALL SELECT '%s' WHERE current_setting('transaction_read_only')::bool
+      """
+          .formatted(PostgresErrors.NOT_PRIMARY);
 
   private static final String MISSING_PRIVILEGES =
       """
@@ -51,23 +52,27 @@ final class PostgresSetup {
 
   /** The statements that give a user, who does not own the tables, all that a node needs. */
   static String grants(String user) {
-    return """
+    String grants =
+        """
+        IF NOT has_schema_privilege(_user, current_schema(), 'USAGE') THEN
+          EXECUTE format('GRANT USAGE ON SCHEMA %%I TO %%I', current_schema(), _user);
+        END IF;
         GRANT SELECT ON roster_schema TO %1$s;
         GRANT SELECT, INSERT, UPDATE, DELETE ON %2$s TO %1$s;
         GRANT USAGE ON SEQUENCE roster_serials TO %1$s;
         GRANT EXECUTE ON FUNCTION %3$s TO %1$s;
         """
-        .formatted(
-            '"' + user.replace("\"", "\"\"") + '"',
-            String.join(", ", TABLES),
-            String.join(", ", FUNCTIONS));
+            .formatted(
+                '"' + user.replace("\"", "\"\"") + '"',
+                String.join(", ", TABLES),
+                String.join(", ", FUNCTIONS));
+    return Schemas.besideTables(grants, user);
   }
 
-  /** Returns whether the connection's isolation level was READ COMMITTED. */
-  static boolean prepare(Connection connection, TimeLimits limits) throws SQLException {
+  static void prepare(Connection connection, TimeLimits limits) throws SQLException {
     int timeout = connection.getNetworkTimeout();
     connection.setNetworkTimeout(Runnable::run, (int) limits.atStart(15).toMillis());
-    try (var mode = Autocommit.enter(connection, true)) {
+    try (var _ = Autocommit.enter(connection)) {
       List<String> unfit = texts(connection, UNFIT);
       if (!unfit.isEmpty()) {
         throw new SQLException(unfit.getFirst());
@@ -84,7 +89,6 @@ final class PostgresSetup {
                 + (missing.size() > 1 ? " and " + (missing.size() - 1) + " more" : "")
                 + ADVICE);
       }
-      return mode.wasReadCommitted();
     } finally {
       if (!connection.isClosed()) {
         connection.setNetworkTimeout(Runnable::run, timeout);
@@ -109,13 +113,14 @@ final class PostgresSetup {
   private static void upgrade(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);
-      statement.execute(Schemas.postgres());
+      statement.execute(PostgresTransactions.BEGIN + Schemas.postgres("") + "COMMIT");
     } catch (SQLException e) {
+      PostgresTransactions.rollBack(connection);
       throw new SQLException("cannot create Roster's tables: " + Failures.describe(e) + ADVICE);
     }
   }
 
-  static List<String> texts(Connection connection, String query) throws SQLException {
+  private static List<String> texts(Connection connection, String query) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(query)) {
       var texts = new ArrayList<String>();

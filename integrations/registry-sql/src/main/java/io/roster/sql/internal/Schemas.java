@@ -24,8 +24,23 @@ final class Schemas {
 
   private Schemas() {}
 
-  static String postgres() {
-    return script("postgresql.sql").replace(" {settings}", FUNCTION_SETTINGS);
+  /** {@code user} is that of the nodes, or empty if a node runs the script. */
+  static String postgres(String user) {
+    return besideTables(script("postgresql.sql").replace(" {settings}", FUNCTION_SETTINGS), user);
+  }
+
+  /** A block that runs statements of PL/pgSQL in the schema of Roster's tables. */
+  static String besideTables(String statements, String user) {
+    return """
+      DO $roster$ DECLARE _user text := '%s'; _path text := current_setting('search_path'); BEGIN
+      -- Use the schema that has Roster's tables, also if it is that of the nodes' user, or else the first of the search path.
+      PERFORM set_config('search_path', replace(_path, '"$user"', quote_ident(_user) || ', "$user"'), true);
+      PERFORM set_config('search_path',
+        coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('roster_schema')), _path), true);
+      %sPERFORM set_config('search_path', _path, true);
+      END $roster$;
+      """
+        .formatted(user.replace("'", "''"), statements);
   }
 
   /** The steps that follow {@code version}, which is 0 for a database without tables. */

@@ -121,9 +121,14 @@ final class SqlDatabase implements Database {
   }
 
   private List<Header> headers(Session session, Stream<ShardId> shards) throws SQLException {
+    return headers(session, SqlRequest.HEADERS, shards);
+  }
+
+  private List<Header> headers(Session session, SqlRequest request, Stream<ShardId> shards)
+      throws SQLException {
     var keys =
         shards.distinct().map(shard -> List.<Object>of(shard.name(), shard.index())).toList();
-    return session.batch(SqlRequest.HEADERS, Columns::header, cluster.id(), keys);
+    return session.batch(request, Columns::header, cluster.id(), keys);
   }
 
   @Override
@@ -162,13 +167,15 @@ final class SqlDatabase implements Database {
     return backend.call(
         WRITE,
         session -> {
+          List<ShardId> shards = Lists.transform(openings, it -> it.next().shard());
+          Set<ShardId> stuck = session.stuck(cluster.id(), shards);
           write(
               session,
               SqlRequest.OPEN,
-              openings,
+              openings.stream().filter(it -> !stuck.contains(it.next().shard())).toList(),
               Opening::next,
               it -> columns(it.next(), Columns.owner(it.next()), it.over()));
-          return headers(session, openings.stream().map(opening -> opening.next().shard()));
+          return headers(session, shards.stream());
         });
   }
 
@@ -284,7 +291,8 @@ final class SqlDatabase implements Database {
       return new Commits(backend, cluster).apply(changes);
     }
     // A read needs no lock and no log record.
-    var current = new HashSet<>(headers(Lists.transform(changes, it -> it.lease().shard())));
+    Stream<ShardId> shards = changes.stream().map(it -> it.lease().shard());
+    var current = new HashSet<>(backend.call(READ, it -> headers(it, SqlRequest.LEASES, shards)));
     return changes.stream().map(it -> current.contains(it.lease()) ? COMMITTED : FENCED).toList();
   }
 

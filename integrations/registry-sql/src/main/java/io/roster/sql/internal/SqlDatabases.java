@@ -34,11 +34,12 @@ public final class SqlDatabases implements Databases.Provider {
     return switch (StoreUrl.parse(options.storeUrl().orElseThrow())) {
       case StoreUrl.Sqlite(Path file) -> SqliteBackend.open(file, limits);
       case StoreUrl.Postgres url -> {
-        var login = new PostgresLogin(url, options.storeUser(), options.storePassword(), limits);
+        var reasons = new ReasonLog(url.location());
+        var login = new PostgresLogin(url, options, reasons);
         try (Connection first = login.connectPatiently()) {
-          boolean isReadCommitted = PostgresSetup.prepare(first, limits);
-          yield new PostgresBackend(
-              url.location(), new PooledConnections(login, limits), isReadCommitted, limits);
+          PostgresSetup.prepare(first, limits);
+          var connections = new PooledConnections(login, limits, reasons);
+          yield new PostgresBackend(url.location(), connections, limits, reasons);
         } catch (SQLException e) {
           throw Failures.notSent(url.location(), Failures.describe(e));
         }
@@ -53,9 +54,9 @@ public final class SqlDatabases implements Databases.Provider {
       return switch (product) {
         case "PostgreSQL" -> {
           location = locationOf(first.getMetaData().getURL()).orElse(location);
-          boolean isReadCommitted = PostgresSetup.prepare(first, limits);
+          PostgresSetup.prepare(first, limits);
           yield new PostgresBackend(
-              location, new BorrowedConnections(source, limits), isReadCommitted, limits);
+              location, new BorrowedConnections(source, limits), limits, new ReasonLog(location));
         }
         // Durability depends on the settings of each connection, so the node opens its own.
         case "SQLite" -> SqliteBackend.open(SqliteBackend.fileOf(first), limits);

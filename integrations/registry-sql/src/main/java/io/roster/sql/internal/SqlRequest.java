@@ -20,6 +20,8 @@ enum SqlRequest {
       SELECT name, part, type, generation, epoch, owner FROM roster_shards
       WHERE cluster = ?1 AND name = ?2 AND part = ?3
       """),
+  /** The headers, only to check leases. */
+  LEASES(HEADERS),
   DECLARE(
       """
       INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, args)
@@ -115,10 +117,27 @@ enum SqlRequest {
   SEEDS("SELECT host, port FROM roster_nodes WHERE cluster = ?1 ORDER BY serial DESC LIMIT 16");
 
   private final ImmutableList<String> sqlite;
-  private final String function = "roster_" + name().toLowerCase(Locale.ROOT);
+  private final String function;
 
   SqlRequest(String... sqlite) {
     this.sqlite = ImmutableList.copyOf(sqlite);
+    function = "roster_" + name().toLowerCase(Locale.ROOT);
+  }
+
+  SqlRequest(SqlRequest same) {
+    sqlite = same.sqlite;
+    function = same.function;
+  }
+
+  /**
+   * Whether a synchronous standby must have all that the request has seen. A lease was replicated
+   * when it was opened. The other exceptions are hints, statistics and the nodes' own rows.
+   */
+  boolean awaitsStandby() {
+    return switch (this) {
+      case LEASES, DUE, COUNT, OLDEST_KEPT, JOIN, BEAT, CHOOSE, LEAVE, SEEDS -> false;
+      default -> true;
+    };
   }
 
   List<String> sqliteStatements() {

@@ -73,7 +73,7 @@ public final class StoreCommand implements RosterCommand {
       String sql =
           switch (chosen) {
             case "postgresql", "postgres" ->
-                Schemas.postgres() + "\n" + PostgresSetup.grants(grantee(store));
+                Schemas.postgres(grantee(store)) + "\n" + PostgresSetup.grants(grantee(store));
             case "sqlite" -> Schemas.sqliteAfter(0);
             default ->
                 throw CommandFailure.usage(

@@ -57,12 +57,19 @@ final class Watchdog implements AutoCloseable {
   final class Watch {
 
     private final Connection connection;
+    private final long limitMillis;
     private long leftMillis;
     private boolean isAborted;
 
-    private Watch(Connection connection, long leftMillis) {
+    private Watch(Connection connection, long limitMillis) {
       this.connection = connection;
-      this.leftMillis = leftMillis;
+      this.limitMillis = limitMillis;
+      leftMillis = limitMillis;
+    }
+
+    /** Gives the call's next request the whole limit. */
+    synchronized void renew() {
+      leftMillis = limitMillis;
     }
 
     synchronized void addMillis(long millis) {

@@ -1,5 +1,4 @@
--- Creates or upgrades Roster's tables and functions in the first schema of the search path. Running it again is harmless.
-DO $roster$ BEGIN
+-- Creates or upgrades Roster's tables and functions. Running it again is harmless.
 PERFORM set_config('lock_timeout', '10s', true);
 PERFORM pg_advisory_xact_lock(x'726f73746572'::int8);
 CREATE TABLE IF NOT EXISTS roster_schema (version int4 PRIMARY KEY);
@@ -98,7 +97,7 @@ CREATE TABLE IF NOT EXISTS roster_labels (
   PRIMARY KEY (label, cluster, name, type_key)
 );
 
--- Each request is one call of a function, in autocommit mode, so a paused node holds no lock. The functions' settings
+-- Each request is one call of a function, sent with its commit, so a paused node holds no lock. The functions' settings
 -- bound lock waits and keep the plans on the primary keys, whatever the statistics say, without any session state.
 -- Lock order: the cluster, shards in the order of the arrays (which nodes sort), counts by type.
 -- The lock of a shard protects its workers.
@@ -387,4 +386,3 @@ $$;
 
 INSERT INTO roster_schema VALUES (2);
 END IF;
-END $roster$;

@@ -118,6 +118,7 @@ class PostgresStoreIT extends SqlStoreContract {
 
   @Test
   void a_call_fails_if_the_server_stops_reading() throws Exception {
+    useShortTimeout();
     try (var _ = server.pause()) {
       // More than the sockets' buffers hold.
       assertThat(failureOf(() -> commit(put(lease, "x", 0, "s".repeat(12 << 20))))).isNotNull();
@@ -132,6 +133,7 @@ class PostgresStoreIT extends SqlStoreContract {
   @Test
   void acknowledged_writes_survive_a_crash_and_work_resumes() throws Exception {
     commit(put(lease, "x", 0, "one"));
+    useShortTimeout();
 
     server.kill();
     await()
@@ -240,7 +242,8 @@ class PostgresStoreIT extends SqlStoreContract {
     var idle = new LinkedBlockingQueue<Connection>();
     try (Connection only = DriverManager.getConnection(url())) {
       idle.add(only);
-      var database = closeLater(Databases.open(options().withStore(lending(idle))).orElseThrow());
+      var options = options().withStore(lending(idle)).withStoreTimeout(SHORT_TIMEOUT);
+      var database = closeLater(Databases.open(options).orElseThrow());
       database.nodes().beat(presence(A, 1));
 
       assertThat(failureOf(database::counts))
@@ -263,7 +266,7 @@ class PostgresStoreIT extends SqlStoreContract {
   }
 
   /** A pool that resets nothing. */
-  private static DataSource lending(BlockingQueue<Connection> idle) {
+  static DataSource lending(BlockingQueue<Connection> idle) {
     return proxy(
         DataSource.class,
         (_, _, _) -> {

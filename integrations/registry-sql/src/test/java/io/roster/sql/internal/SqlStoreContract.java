@@ -24,6 +24,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.Test;
 
 /** What both SQL stores do. */
 abstract class SqlStoreContract extends StoreContract {
+
+  static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
   /** The URL of the database that {@link #store} uses. */
   abstract String url();
@@ -155,7 +158,13 @@ abstract class SqlStoreContract extends StoreContract {
   }
 
   static NodeOptions options() {
-    return NodeOptions.loopback("a");
+    return NodeOptions.loopback("a").withStoreTimeout(Duration.ofMinutes(2));
+  }
+
+  /** Replaces {@link #store}, for a test that waits for a time limit. */
+  void useShortTimeout() throws StoreException {
+    var options = options().withCluster(cluster).withStore(url());
+    store = closeLater(Databases.open(options.withStoreTimeout(SHORT_TIMEOUT)).orElseThrow());
   }
 
   static StoreException failureOf(ThrowingCallable call) {

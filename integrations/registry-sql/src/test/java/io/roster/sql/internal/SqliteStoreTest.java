@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteDataSource;
@@ -61,6 +62,7 @@ class SqliteStoreTest extends SqlStoreContract {
 
   @Test
   void a_paused_writer_fails_other_writes_but_no_reads() throws Exception {
+    useShortTimeout();
     try (var turns = FileChannel.open(folder.resolve("roster.db-turns"), StandardOpenOption.WRITE);
         var _ = turns.lock()) {
       var failure = failureOf(() -> store.nodes().beat(presence(A, 1)));
@@ -70,6 +72,26 @@ class SqliteStoreTest extends SqlStoreContract {
       assertThat(store.headers()).containsExactly(lease);
     }
     assertThat(commit(put(lease, "x", 0, ""))).containsExactly(COMMITTED);
+  }
+
+  @Test
+  void vacuum_into_makes_a_backup_while_a_node_writes() throws Exception {
+    commit(put(lease, "x", 0, "one"), put(lease, "large", 0, "s".repeat(8 << 20)));
+    Path file = folder.resolve("backup.db");
+    var backup =
+        new FutureTask<>(
+            () -> {
+              execute(url(), "VACUUM INTO '" + file + "'");
+              return options().withCluster(cluster).withStore("jdbc:sqlite:" + file);
+            });
+
+    Thread.ofPlatform().start(backup);
+    for (int beats = 1; !backup.isDone(); beats++) {
+      store.nodes().beat(presence(A, beats));
+    }
+
+    store = closeLater(Databases.open(backup.get()).orElseThrow());
+    assertThat(load("x")).isEqualTo(row(1, "one"));
   }
 
   @Test

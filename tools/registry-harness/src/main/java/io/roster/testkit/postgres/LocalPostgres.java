@@ -35,7 +35,7 @@ public final class LocalPostgres implements AutoCloseable {
   private static final String LOOPBACK = "127.0.0.1";
   private static final String USER = "roster";
   private static final String NOBODY = "nobody";
-  private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+  static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
   private static final int WAIT_SECONDS = 120;
   private static final int START_ATTEMPTS_MAX = 50;
 
@@ -110,7 +110,7 @@ public final class LocalPostgres implements AutoCloseable {
   }
 
   /** Below the ephemeral ports, so that no outgoing connection takes it before a restart. */
-  private static int freePort() {
+  static int freePort() {
     for (int attempt = 0; attempt < 100; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
       try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

@@ -1,6 +1,7 @@
 package io.roster.testkit.requirement;
 
 import io.roster.testkit.network.NetnsSupport;
+import io.roster.testkit.postgres.LocalPgBouncer;
 import io.roster.testkit.postgres.LocalPostgres;
 import java.io.File;
 import java.nio.file.Files;
@@ -27,6 +28,8 @@ public enum Requirement {
 
   SYSTEMD("install systemd 250 or newer"),
 
+  PGBOUNCER("install PgBouncer, which need not run"),
+
   POSTGRES("install the PostgreSQL server, which need not run");
 
   /** The environment variable that lists the mandatory requirements, separated by commas. */
@@ -46,6 +49,7 @@ public enum Requirement {
       case DOCKER -> DockerProbe.dockerEngine(System.getenv());
       case PROMTOOL -> missingProgram("promtool");
       case SYSTEMD -> missingProgram("systemd-analyze");
+      case PGBOUNCER -> LocalPgBouncer.missing();
       case POSTGRES -> LocalPostgres.missing();
     };
   }

@@ -77,7 +77,8 @@ public interface WorkerStore {
   /**
    * Opens shards by compare-and-set, and returns the current headers of those that exist, in any
    * order. An opening over term zero creates a missing header, except for a declared worker.
-   * Nothing is opened for a node that is not on the {@linkplain NodeTable.Side working side}.
+   * Nothing is opened for a node that is not on the {@linkplain NodeTable.Side working side}. A
+   * shard that has been locked for long may be left as it is.
    *
    * <p>When it returns, no change under an earlier term of these shards can apply any more, and
    * {@link #load} sees all that did.
