@@ -302,6 +302,7 @@ public final class TestCluster implements AutoCloseable {
     idle.awaitFirst();
     var drained = services.fleet().drainToLeave();
     runProtocols(
+        SETTLE_MAX.plus(node.options.drainTimeout()),
         () ->
             drained.isDone()
                 ? Optional.empty()
@@ -394,6 +395,14 @@ public final class TestCluster implements AutoCloseable {
     runProtocols();
   }
 
+  /** Moves only the clock of the protocols, and does not wait for the cluster to settle. */
+  synchronized void skip(Duration duration) {
+    for (long i = duration.dividedBy(LONG_STEP); i > 0; i--) {
+      idle.await();
+      loop.protocolTime.advance(LONG_STEP.toNanos());
+    }
+  }
+
   private boolean hasQuorum() {
     return topology.nodes().stream().anyMatch(node -> !node.options.quorumVoters().isEmpty());
   }
@@ -428,11 +437,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void runProtocols() {
-    runProtocols(() -> running().map(this::unsettled).flatMap(Optional::stream).findFirst());
+    runProtocols(
+        SETTLE_MAX, () -> running().map(this::unsettled).flatMap(Optional::stream).findFirst());
   }
 
   /** Skips the delays of the protocols until they are over and no {@code problem} is left. */
-  private void runProtocols(Supplier<Optional<String>> problem) {
+  private void runProtocols(Duration limit, Supplier<Optional<String>> problem) {
     long startNanos = System.nanoTime();
     Duration skipped = Duration.ZERO;
     while (true) {
@@ -445,7 +455,7 @@ public final class TestCluster implements AutoCloseable {
       // Under traffic, the skipped time may run ahead of the work.
       boolean mayWait =
           idle.hasTraffic() && System.nanoTime() - startNanos < ClusterLoop.TIMEOUT.toNanos();
-      if (found.isPresent() && skipped.compareTo(SETTLE_MAX) >= 0 && !mayWait) {
+      if (found.isPresent() && skipped.compareTo(limit) >= 0 && !mayWait) {
         throw new AssertionError("the cluster did not settle: expected " + found.get());
       }
       Duration step = found.isPresent() ? SHORT_STEP : LONG_STEP;

@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** HTTP routes that act on the processes and workers of a node. */
 record OperatorRoutes(NodeParts parts, JsonMessages messages) {
@@ -285,6 +286,8 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     try {
       DrainReport report = parts.fleet().drain().get(DRAIN_MAX.toSeconds(), TimeUnit.SECONDS);
       return Map.of("moved", report.moved(), "ended", report.ended());
+    } catch (TimeoutException _) {
+      return Answer.conflict("the drain continues; repeat the request to wait for it");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof CancellationException) {
         return Answer.conflict("the drain was cancelled by an undrain");

@@ -97,6 +97,7 @@ public record NodeServices(
         .dataDirectory()
         .map(FleetOptions.DEFAULT::withDataDirectory)
         .orElse(FleetOptions.DEFAULT)
+        .withDrainTimeout(options.drainTimeout())
         .withMessageBytesMax(options.messageBytesMax());
   }
 

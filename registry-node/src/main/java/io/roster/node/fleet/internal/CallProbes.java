@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -51,6 +53,12 @@ final class CallProbes {
   private final SignalGateway gateway;
   private final Map<Pid, Wait> waits = new ConcurrentHashMap<>();
 
+  /** The local processes that the probe of a local worker has reached since its last repeat. */
+  private final Cache<Pid, Boolean> awaited =
+      CacheBuilder.newBuilder()
+          .expireAfterWrite(Duration.ofNanos(REPEAT_NANOS).plus(FIRST_PROBE))
+          .build();
+
   CallProbes(WorkerRuntime fleet) {
     this.fleet = fleet;
     gateway = SignalGateway.of(fleet.system);
@@ -70,10 +78,18 @@ final class CallProbes {
       fleet.send(to.nodeName(), new FleetMessage.Probe(to, probe.hops()));
       return;
     }
+    if (probe.hops().stream().anyMatch(hop -> hop.call().node().name().equals(fleet.self))) {
+      awaited.put(to, true);
+    }
     Wait wait = waits.get(to);
     if (wait != null && wait.probes.offer(probe.hops())) {
       LockSupport.unpark(wait.thread);
     }
+  }
+
+  /** Whether a worker of this node has just waited for {@code process}, perhaps through others. */
+  boolean isAwaited(Pid process) {
+    return awaited.getIfPresent(process) != null;
   }
 
   /** Fails a call on its caller's node. */

@@ -2,12 +2,14 @@ package io.roster.node.fleet.internal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.common.collect.Comparators;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.internal.shard.Shard;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,12 +19,14 @@ final class ShardDrain {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardDrain.class);
 
-  private static final long TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
+  /** A node that stops ends its drain itself, if it has less time. */
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(30);
 
   /** Time to forward late messages for the old processes before the drain completes. */
   private static final Duration LINGER = Duration.ofMillis(300);
 
   private final ShardHost host;
+  private final long timeoutNanos;
 
   // Guarded by this.
   private @Nullable CompletableFuture<DrainReport> requested;
@@ -35,8 +39,9 @@ final class ShardDrain {
 
   private volatile DrainReport progress = new DrainReport(0, 0);
 
-  ShardDrain(ShardHost host) {
+  ShardDrain(ShardHost host, Duration timeout) {
     this.host = host;
+    timeoutNanos = TimeUnit.NANOSECONDS.convert(Comparators.max(timeout, TIMEOUT_MIN));
   }
 
   /** Idempotent. A final drain cannot be cancelled. */
@@ -50,7 +55,7 @@ final class ShardDrain {
           () -> {
             running = result;
             before = host.running.departures();
-            deadlineNanos = host.nowNanos() + TIMEOUT_NANOS;
+            deadlineNanos = host.nowNanos() + timeoutNanos;
           });
     }
     return requested.copy();

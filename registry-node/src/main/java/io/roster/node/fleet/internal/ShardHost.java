@@ -161,7 +161,7 @@ final class ShardHost implements ShardNode.Host {
     addresses = new ShardAddresses(runtime, node, names.table, workers.shardsPerType(), upgrade);
     links = new ShardLinks(this);
     starts = new Declarations(this, options.startTimeout());
-    drain = new ShardDrain(this);
+    drain = new ShardDrain(this, options.drainTimeout());
     freeze = new Freeze(this);
     once =
         new OnceCalls(
@@ -562,6 +562,11 @@ final class ShardHost implements ShardNode.Host {
             "the name %s belongs to process %s, which is not a worker"
                 .formatted(worker, other.get()))
         : running.delay(worker);
+  }
+
+  @Override
+  public boolean isAwaited(Pid process) {
+    return runtime.probes.isAwaited(process);
   }
 
   @Override

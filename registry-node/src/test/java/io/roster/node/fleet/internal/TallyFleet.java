@@ -37,7 +37,10 @@ final class TallyFleet implements AutoCloseable {
         new FleetCluster(
             MessageTypes.builder().register("tally", Tally.Message.class).build(),
             new FleetOptions(
-                startTimeout, Optional.empty(), FleetOptions.DEFAULT.messageBytesMax()),
+                startTimeout,
+                Optional.empty(),
+                FleetOptions.DEFAULT.messageBytesMax(),
+                Duration.ZERO),
             fleet -> {
               fleet.register(Tally.type());
               more.forEach(fleet::register);

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A handler may wait for a paused worker. So a shard that does not come to rest continues, and
- * is tried again later. If the target does not take it, the source opens it again.
+ * is tried again later. On a leaving node, it continues without its {@link Stragglers}. If the
+ * target does not take it, the source opens it again.
  */
 final class Handovers {
 
@@ -40,12 +41,24 @@ final class Handovers {
   private static final long QUICK_NANOS = Duration.ofMillis(250).toNanos();
 
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
+
+  /** A drain has a deadline, so the lowest pace of a leaving node doubles this often. */
+  private static final long HURRY_NANOS = Duration.ofMillis(500).toNanos();
+
+  /** Slow handlers seldom come alone: so many shards of a drain follow each one that has them. */
+  private static final int FAN_OUT = 8;
+
   private static final int DOUBLINGS_MAX = 5;
   private static final long OFFER_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long FORWARD_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /** Also covers the time that the old processes may take to end. */
+  private static final long ARRIVE_NANOS = Duration.ofSeconds(5).toNanos();
+
   private enum Stage {
     PAUSING,
+    /** Between two pauses on a leaving node. */
+    YIELDING,
     OFFERED,
     FORWARDING,
     SETTLING,
@@ -62,13 +75,18 @@ final class Handovers {
     Stage stage;
     long deadlineNanos;
     List<ProcessName> workers = List.of();
+
+    /** Its share of the window. Zero once it has had to wait for its workers. */
     int weight = 1;
+
+    final Stragglers stragglers;
 
     Move(Header lease, NodeId peer, Stage stage, long nowNanos) {
       this.lease = lease;
       this.peer = peer;
       this.stage = stage;
       startNanos = nowNanos;
+      stragglers = new Stragglers(nowNanos);
     }
   }
 
@@ -84,6 +102,8 @@ final class Handovers {
   /** How many workers may move at once. It starts low, because a new node's code is still slow. */
   private int window = 1;
 
+  private long slowedNanos;
+
   Handovers(ShardNode node, ShardNode.Host host) {
     this.node = node;
     this.host = host;
@@ -94,12 +114,19 @@ final class Handovers {
   }
 
   boolean hasRoom() {
-    return moving < window;
+    long doublings = isDraining() ? (host.nowNanos() - slowedNanos) / HURRY_NANOS : 0;
+    return moving < Math.clamp(Math.pow(2, (double) doublings), window, WORKERS_MAX);
+  }
+
+  private boolean isDraining() {
+    return node.placement.isLeaving(node.self);
   }
 
   /** The next targets may be new nodes. */
   void slowDown() {
     window = 1;
+    slowedNanos = host.nowNanos();
+    retries.clear();
   }
 
   boolean isMoving(ShardId shard) {
@@ -130,10 +157,8 @@ final class Handovers {
       return false;
     }
     var move = new Move(shard.lease(), target, Stage.PAUSING, host.nowNanos());
-    // All callers of the shard wait meanwhile. Only a leaving node has to be that patient.
-    int doublings =
-        node.placement.isLeaving(node.self) ? retry.attempts : Math.min(1, retry.attempts);
-    move.deadlineNanos = host.nowNanos() + (PAUSE_NANOS << doublings);
+    // All callers of the shard wait meanwhile.
+    move.deadlineNanos = host.nowNanos() + (PAUSE_NANOS << Math.min(1, retry.attempts));
     move.weight += shard.size();
     moving += move.weight;
     leaving.put(id, move);
@@ -157,6 +182,30 @@ final class Handovers {
     }
   }
 
+  /** A wait for the source's own workers says nothing about the pace of the target. */
+  private void leaveWindow(Move move) {
+    moving -= move.weight;
+    window = Math.min(WORKERS_MAX, window + FAN_OUT * move.weight);
+    move.weight = 0;
+  }
+
+  /** Lets the quick workers run for a while, and those that a handler of this node waits for. */
+  private void yieldToWorkers(Move move) {
+    Shard shard = node.find(move.lease.shard()).orElseThrow();
+    leaveWindow(move);
+    move.stragglers.onPauseEnded(shard.restless(), host.nowNanos());
+    enter(move, Stage.YIELDING, PAUSE_NANOS);
+    shard.open(
+        move.lease, slot -> !host.isAwaited(slot.pid()) && !move.stragglers.admit(slot.name()));
+  }
+
+  private void pauseAgain(Move move) {
+    Shard shard = node.find(move.lease.shard()).orElseThrow();
+    enter(move, Stage.PAUSING, PAUSE_NANOS);
+    shard.pause();
+    onChanged(shard);
+  }
+
   private void offer(Move move, Shard shard, List<ProcessName> workers) {
     move.workers = workers;
     enter(move, Stage.OFFERED, OFFER_NANOS);
@@ -178,7 +227,7 @@ final class Handovers {
   private void onTaken(Move move, ShardMessage.Taken taken) {
     Shard shard = node.find(move.lease.shard()).orElseThrow();
     retries.remove(move.lease.shard());
-    enter(move, Stage.FORWARDING, FORWARD_NANOS);
+    enter(move, Stage.FORWARDING, PAUSE_NANOS);
     shard.moveTo(move.workers, taken.serials().stream().map(it -> new Pid(move.peer, it)).toList());
     node.learn(move.lease.openedBy(move.peer, taken.term()));
     onChanged(shard);
@@ -192,7 +241,7 @@ final class Handovers {
     end(move);
     host.onMoveEnded(describe(move), Optional.of(reason));
     Shard shard = node.find(id).orElseThrow();
-    if (move.stage == Stage.PAUSING) {
+    if (move.stage == Stage.PAUSING || move.stage == Stage.YIELDING) {
       shard.open(shard.lease());
     } else {
       node.open(move.lease);
@@ -204,7 +253,7 @@ final class Handovers {
     if (leaving.remove(id, move)) {
       moving -= move.weight;
       boolean wasQuick = host.nowNanos() - move.startNanos < QUICK_NANOS;
-      if (move.stage == Stage.SETTLING && !wasQuick) {
+      if (move.stage == Stage.SETTLING && !wasQuick && move.weight > 0) {
         window = Math.max(1, window / 2);
       } else {
         window = Math.min(WORKERS_MAX, window + move.weight);
@@ -259,7 +308,7 @@ final class Handovers {
       return true;
     }
     Shard shard = opened.get();
-    enter(move, Stage.ARRIVING, FORWARD_NANOS);
+    enter(move, Stage.ARRIVING, ARRIVE_NANOS);
     long term = shard.lease().term();
     Optional<ShardMessage> taken =
         shard
@@ -316,8 +365,20 @@ final class Handovers {
         var _ = host.send(move.peer, new ShardMessage.Settled(move.lease));
         end(move);
       } else if (host.nowNanos() - move.deadlineNanos >= 0) {
-        giveUp(move);
+        onDeadline(move);
       }
+    }
+  }
+
+  private void onDeadline(Move move) {
+    if (move.stage == Stage.PAUSING && isDraining()) {
+      yieldToWorkers(move);
+    } else if (move.stage == Stage.YIELDING && isDraining()) {
+      pauseAgain(move);
+    } else if (move.stage == Stage.FORWARDING && isDraining()) {
+      leaveWindow(move);
+    } else {
+      giveUp(move);
     }
   }
 
@@ -329,7 +390,7 @@ final class Handovers {
 
   private void giveUp(Move move) {
     switch (move.stage) {
-      case PAUSING -> abort(move, "its workers did not come to rest");
+      case PAUSING, YIELDING -> abort(move, "its workers did not come to rest");
       case OFFERED -> abort(move, "node " + move.peer.name() + " did not reply");
       case ARRIVING -> arrive(move);
       case SETTLING, STARTING -> end(move);

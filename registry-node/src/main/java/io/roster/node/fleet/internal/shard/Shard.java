@@ -32,6 +32,11 @@ public final class Shard {
     /** Why a worker must not start now. */
     Optional<String> refusal(ProcessName worker);
 
+    /** Whether a handler of this node seems to wait for a reply of this process. */
+    default boolean isAwaited(Pid process) {
+      return false;
+    }
+
     /** Whether writes would only wait. */
     boolean isStoreAway();
 
