@@ -17,6 +17,7 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
+import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.quorum.Quorum;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerRef;
@@ -294,11 +295,11 @@ public final class TestCluster implements AutoCloseable {
       crash(node);
       return;
     }
-    Set<Pid> callers = services.callers();
+    Set<?> callers = services.callers();
     StopThread.run(node.name().value(), () -> moveWorkersAndLeave(node, services, callers));
   }
 
-  private void moveWorkersAndLeave(TestNode node, NodeServices services, Set<Pid> callers) {
+  private void moveWorkersAndLeave(TestNode node, NodeServices services, Set<?> callers) {
     idle.awaitFirst();
     var drained = services.fleet().drainToLeave();
     runProtocols(
@@ -309,13 +310,14 @@ public final class TestCluster implements AutoCloseable {
                 : Optional.of(
                     "node %s to move its workers, got: %s"
                         .formatted(node.name(), services.fleet().moves())));
-    services.stopProcesses(node.options.stopTimeout(), callers);
+    services.stopProcesses(node.options.drainTimeout().plus(node.options.stopTimeout()), callers);
     idle.await();
     remove(node, State.LEFT);
     runProtocols();
   }
 
   private void remove(TestNode node, State state) {
+    LockHolders.of(node.system).close();
     topology.remove(node, state);
     node.stop();
   }

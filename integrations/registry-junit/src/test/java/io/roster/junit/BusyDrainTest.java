@@ -3,6 +3,8 @@ package io.roster.junit;
 import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.roster.core.server.CallResult;
 import io.roster.junit.Scripted.Gate;
 import io.roster.junit.Scripted.Script;
@@ -17,7 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** A drain of workers whose handlers run for long. */
 class BusyDrainTest {
@@ -32,9 +36,19 @@ class BusyDrainTest {
   private final Fleet draining = cluster.node("a").fleet();
   private final List<CompletableFuture<CallResult<List<String>>>> calls = new ArrayList<>();
 
+  /** Reports each long handler with its stack. */
+  private final Logger reports =
+      (Logger) LoggerFactory.getLogger("io.roster.node.fleet.internal.UserCodeRuns");
+
+  @BeforeEach
+  void silenceReports() {
+    reports.setLevel(Level.OFF);
+  }
+
   @AfterEach
   void close() {
     cluster.close();
+    reports.setLevel(null);
   }
 
   @Test

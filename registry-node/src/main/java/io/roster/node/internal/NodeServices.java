@@ -1,5 +1,7 @@
 package io.roster.node.internal;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Sets;
 import io.roster.core.identity.Pid;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
@@ -21,11 +23,11 @@ import io.roster.node.fleet.internal.ShardSetup;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.locks.Locks;
+import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.quorum.internal.Leases;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Set;
 
 /** What applications use of a node. It is the same in production and in a test cluster. */
@@ -101,18 +103,27 @@ public record NodeServices(
         .withMessageBytesMax(options.messageBytesMax());
   }
 
-  /** The top-level processes that wait for the current thread. */
-  public Set<Pid> callers() {
-    return OrderlyStop.callers(ports.system());
+  /** The current process or thread, and the top-level processes that wait for it. */
+  public Set<?> callers() {
+    return Sets.<Object>union(
+        OrderlyStop.callers(ports.system()), Set.of(LockHolders.of(ports.system()).currentOwner()));
   }
 
   /**
-   * Stops the application's processes, except {@code callers}. Blocks for at most {@code timeout}.
+   * Stops the application's processes and ends its locks, without waiting for {@code callers}.
+   * Blocks for at most {@code timeout}.
    */
-  public void stopProcesses(Duration timeout, Set<Pid> callers) {
-    var spared = new HashSet<>(toolbox.locks().holders());
-    spared.addAll(callers);
-    spared.add(Part.supervisor(ports.system()));
-    OrderlyStop.stopRoots(ports.system(), timeout, spared);
+  public void stopProcesses(Duration timeout, Set<?> callers) {
+    var spent = Stopwatch.createStarted();
+    try (var locks = LockHolders.of(ports.system())) {
+      // First, because code under a lock may need the servers.
+      locks.awaitBusy(OrderlyStop.mostOf(timeout), callers);
+      Pid parts = Part.supervisor(ports.system());
+      OrderlyStop.stopRoots(
+          ports.system(),
+          timeout.minus(spent.elapsed()),
+          root -> root.equals(parts) || callers.contains(root) || locks.isHolder(root));
+      locks.awaitAll(timeout.minus(spent.elapsed()), callers);
+    }
   }
 }

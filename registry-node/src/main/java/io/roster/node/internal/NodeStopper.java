@@ -1,8 +1,10 @@
 package io.roster.node.internal;
 
-import io.roster.core.identity.Pid;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.quorum.internal.Leases;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,31 +30,35 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   public void drainAndLeave() {
     run(
         callers -> {
+          var spent = Stopwatch.createStarted();
           try {
             drain();
           } finally {
-            stop(callers, this::announceLeave);
+            Duration unspent = options.drainTimeout().minus(spent.elapsed());
+            stop(callers, Comparators.max(Duration.ZERO, unspent), this::announceLeave);
           }
         });
   }
 
   /** Leaves the cluster without moving workers. */
   public void leave() {
-    run(callers -> stop(callers, this::announceLeave));
+    run(callers -> stop(callers, Duration.ZERO, this::announceLeave));
   }
 
   /** Stops without notifying other nodes, which see a crash. */
   public void stopSilently() {
-    run(callers -> stop(callers, () -> {}));
+    LockHolders.of(parts.system()).close();
+    run(callers -> stop(callers, Duration.ZERO, () -> {}));
   }
 
   /** Like {@link #stopSilently}, but kills the processes. */
   public void crash() {
+    LockHolders.of(parts.system()).close();
     run(_ -> stops.stopAll());
   }
 
-  private void run(Consumer<Set<Pid>> steps) {
-    Set<Pid> callers = parts.services().callers();
+  private void run(Consumer<Set<?>> steps) {
+    Set<?> callers = parts.services().callers();
     StopThread.run(options.name().value(), () -> steps.accept(callers));
   }
 
@@ -80,14 +86,19 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
     return true;
   }
 
-  /** Processes get half of the timeout, which leaves time for the parts. */
-  private void stop(Set<Pid> callers, Runnable afterProcesses) {
+  /**
+   * Processes get the unspent time of the drain and half of the timeout, which leaves time for the
+   * parts.
+   */
+  private void stop(Set<?> callers, Duration unspent, Runnable afterProcesses) {
     var timeout = options.stopTimeout();
     long startNanos = System.nanoTime();
     var rest = timeout.dividedBy(2);
     try {
-      parts.services().stopProcesses(timeout.dividedBy(2), callers);
-      rest = timeout.minusNanos(System.nanoTime() - startNanos);
+      parts.services().stopProcesses(unspent.plus(timeout.dividedBy(2)), callers);
+      rest =
+          Comparators.min(
+              timeout, timeout.plus(unspent).minusNanos(System.nanoTime() - startNanos));
       afterProcesses.run(); // has its own limits, and may take longer than the timeout
     } finally {
       stopParts(rest);

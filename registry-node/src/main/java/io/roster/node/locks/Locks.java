@@ -1,7 +1,6 @@
 package io.roster.node.locks;
 
 import com.google.common.base.Ascii;
-import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
@@ -10,6 +9,9 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
+import io.roster.node.locks.internal.LockHolder;
+import io.roster.node.locks.internal.LockHolders;
+import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.quorum.Quorum;
@@ -20,12 +22,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With a {@link Quorum}, a lock has one holder in the whole cluster. A node without the quorum
  * refuses locks, and its processes that hold one exit with {@code QuorumLost}.
+ *
+ * <p>A leaving node waits for its holders, within the time of its stop.
  *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/global.html#trans/2">global:trans</a>
  */
@@ -52,8 +55,7 @@ public final class Locks {
   private static final String OWNER = "owner";
   private static final int OWNER_CHARS_MAX = 200;
 
-  /** This node sees its own release first. Without a delay it would always win. */
-  private static final Duration HEAD_START = Duration.ofMillis(2);
+  private static final String STOPPING = "this node is stopping";
 
   /** The delay between attempts while this node does not know the holder. */
   private static final Duration RETRY = Duration.ofMillis(20);
@@ -61,16 +63,12 @@ public final class Locks {
   private final ProcessSystem system;
   private final GlobalNames names;
   private final Leases leases;
-  private final Map<Owned, LockHolder> held = new ConcurrentHashMap<>();
+  private final LockHolders held;
+  private final HeadStarts headStarts = new HeadStarts();
 
   /** Callers of this node queue here, so that only one of them competes with other nodes. */
   private final LoadingCache<ProcessName, Semaphore> queues =
       CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new Semaphore(1, true)));
-
-  private final Cache<ProcessName, Boolean> justReleased =
-      CacheBuilder.newBuilder().expireAfterWrite(HEAD_START).build();
-
-  private record Owned(ProcessName name, Object owner) {}
 
   /** A held lock. {@code owner} describes the process or thread. */
   public record Info(String name, NodeName node, String owner, long token) {}
@@ -85,6 +83,7 @@ public final class Locks {
     this.system = system;
     this.names = names;
     leases = Leases.of(system);
+    held = LockHolders.of(system);
   }
 
   /** Takes the lock if it is free. Waits for the name store, but not for another holder. */
@@ -101,14 +100,22 @@ public final class Locks {
     if (!leases.isHeld()) {
       return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
     }
-    LockHolder holder = held.get(wanted);
-    if (holder != null && holder.isAlive()) {
-      return new LockResult.Acquired<>(holder.acquire());
+    LockHolder holder = held.find(wanted);
+    if (holder != null && !held.isClosed() && holder.reenter()) {
+      return new LockResult.Acquired<>(new Acquisition(holder));
     }
+    if (held.refuses(wanted)) {
+      return new LockResult.Unavailable<>(STOPPING);
+    }
+    long nanos =
+        TimeUnit.NANOSECONDS.convert(
+            timeout.isPositive() ? timeout : names.options().registerTimeout());
+    long deadline = System.nanoTime() + nanos;
     try {
-      return timeout.isPositive()
-          ? await(wanted, System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout))
-          : attempt(wanted, names.options().registerTimeout().toNanos());
+      if (holder != null && !holder.awaitExit(nanos)) {
+        return new LockResult.Unavailable<>("the caller's last release still waits for the store");
+      }
+      return timeout.isPositive() ? await(wanted, deadline) : tryOnce(wanted, deadline);
     } catch (InterruptedException e) {
       throw system.interrupted("waiting for lock " + name);
     }
@@ -144,27 +151,38 @@ public final class Locks {
 
   /** The processes that hold locks on behalf of their owners on this node. */
   public Set<Pid> holders() {
-    return held.values().stream().map(LockHolder::pid).collect(Collectors.toUnmodifiableSet());
+    return held.pids();
+  }
+
+  private LockResult<HeldLock> tryOnce(Owned wanted, long deadline) throws InterruptedException {
+    if (headStarts.isOverdue(wanted.name())) {
+      if (queues.getUnchecked(wanted.name()).availablePermits() == 0) {
+        return new LockResult.Busy<>();
+      }
+      headStarts.give(wanted.name(), deadline);
+    }
+    return attempt(wanted, deadline - System.nanoTime());
   }
 
   private LockResult<HeldLock> await(Owned wanted, long deadline) throws InterruptedException {
     LockResult<HeldLock> result = new LockResult.Busy<>();
-    Semaphore queue = queues.getUnchecked(wanted.name);
+    Semaphore queue = queues.getUnchecked(wanted.name());
     if (!queue.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
       return result;
     }
     var changes = new Semaphore(0);
-    try (var _ = names.watch(wanted.name, _ -> changes.release());
+    try (var _ = names.watch(wanted.name(), _ -> changes.release());
         Quorum.Subscription _ = leases.onChange(changes::release)::run) {
       do {
         changes.drainPermits();
         if (!leases.isHeld()) {
           return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
         }
-        if (justReleased.getIfPresent(wanted.name) != null) {
-          Thread.sleep(HEAD_START);
+        if (held.refuses(wanted)) {
+          return new LockResult.Unavailable<>(STOPPING);
         }
-        boolean isTaken = names.whereis(wanted.name).isPresent();
+        headStarts.give(wanted.name(), deadline);
+        boolean isTaken = names.whereis(wanted.name()).isPresent();
         result = isTaken ? new LockResult.Busy<>() : attempt(wanted, deadline - System.nanoTime());
         if (result instanceof LockResult.Acquired) {
           break;
@@ -181,20 +199,21 @@ public final class Locks {
   }
 
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
-    var holder = LockHolder.start(system, wanted.owner);
+    Runnable onRelease = headStarts.onAttempt(wanted.name());
+    var holder = LockHolder.start(system, wanted.owner());
     LockResult<HeldLock> result =
         new LockResult.Unavailable<>("no reply from the name store in time");
     try {
-      var metadata = Map.of(OWNER, Ascii.truncate(wanted.owner.toString(), OWNER_CHARS_MAX, "…"));
+      var metadata = Map.of(OWNER, Ascii.truncate(wanted.owner().toString(), OWNER_CHARS_MAX, "…"));
       result =
           switch (names
-              .registerAsync(wanted.name, holder.pid(), metadata)
+              .registerAsync(wanted.name(), holder.pid(), metadata)
               .get(nanos, TimeUnit.NANOSECONDS)) {
-            case Registration.Registered _ -> granted(wanted, holder);
+            case Registration.Registered _ -> granted(wanted, holder, onRelease);
             case Registration.AlreadyRegistered _ -> new LockResult.Busy<>();
             case Registration.Refused(var _, String reason) -> new LockResult.Unavailable<>(reason);
             case Registration.Unknown(var _, String reason) -> new LockResult.Unavailable<>(reason);
-            case Registration.NotAlive _ -> new LockResult.Unavailable<>("this node is stopping");
+            case Registration.NotAlive _ -> new LockResult.Unavailable<>(STOPPING);
           };
       return result;
     } catch (TimeoutException | ExecutionException _) {
@@ -206,19 +225,49 @@ public final class Locks {
     }
   }
 
-  private LockResult<HeldLock> granted(Owned wanted, LockHolder holder) {
-    var claim = names.claim(wanted.name).filter(known -> known.owner().equals(holder.pid()));
+  private LockResult<HeldLock> granted(Owned wanted, LockHolder holder, Runnable onRelease) {
+    var claim = names.claim(wanted.name()).filter(known -> known.owner().equals(holder.pid()));
     if (claim.isEmpty()) {
       return new LockResult.Busy<>();
     }
-    holder.granted(claim.get().epoch());
-    held.put(wanted, holder);
-    system.whenExited(
-        holder.pid(),
-        _ -> {
-          held.remove(wanted, holder);
-          justReleased.put(wanted.name, true);
-        });
-    return holder.isAlive() ? new LockResult.Acquired<>(holder.acquire()) : new LockResult.Busy<>();
+    holder.granted(claim.get().epoch(), onRelease);
+    held.add(wanted, holder);
+    if (held.refuses(wanted)) {
+      return new LockResult.Unavailable<>(STOPPING);
+    }
+    return holder.isAlive()
+        ? new LockResult.Acquired<>(new Acquisition(holder))
+        : new LockResult.Busy<>();
+  }
+
+  private final class Acquisition implements HeldLock {
+    private final LockHolder holder;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    Acquisition(LockHolder holder) {
+      this.holder = holder;
+    }
+
+    @Override
+    public long token() {
+      return holder.token();
+    }
+
+    @Override
+    public boolean isHeld() {
+      return !isClosed.get() && holder.isAlive() && leases.isHeld() && !held.isClosed();
+    }
+
+    @Override
+    public void close() {
+      if (!isClosed.getAndSet(true)) {
+        holder.close();
+      }
+    }
+
+    @Override
+    public String toString() {
+      return "lock with token " + token();
+    }
   }
 }

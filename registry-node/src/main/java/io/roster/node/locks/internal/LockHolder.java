@@ -1,8 +1,9 @@
-package io.roster.node.locks;
+package io.roster.node.locks.internal;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.Labelled;
 import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.internal.process.SteppedOutput;
 import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
@@ -10,21 +11,27 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.node.quorum.internal.Leases;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The process that registers a lock's name for the lock's owner. Its exit releases the lock or
  * cancels the pending registration. Thread-safe.
  */
-final class LockHolder {
+public final class LockHolder {
 
   private final ProcessSystem system;
   private final Leases leases;
   private final Pid pid;
-  private final AtomicInteger acquisitions = new AtomicInteger();
+  private final CountDownLatch exited = new CountDownLatch(1);
   private volatile boolean isReleased;
   private volatile long token;
+  private volatile Runnable beforeRelease = () -> {};
+
+  // Guarded by this. An acquisition that is closed may still wait for its owner's output.
+  private int unclosed;
+  private int unreleased;
+  private long closedInStep;
 
   private LockHolder(ProcessSystem system, Pid pid) {
     this.system = system;
@@ -49,8 +56,9 @@ final class LockHolder {
   }
 
   /** Starts a holder that exits with {@code owner}, a {@link Pid} or a {@link Thread}. */
-  static LockHolder start(ProcessSystem system, Object owner) {
+  public static LockHolder start(ProcessSystem system, Object owner) {
     var holder = new LockHolder(system, system.spawn(new Waiting(owner)));
+    system.whenExited(holder.pid, _ -> holder.exited.countDown());
     if (owner instanceof Pid process) {
       holder.tieTo(process);
     }
@@ -77,55 +85,77 @@ final class LockHolder {
         });
   }
 
-  Pid pid() {
+  public Pid pid() {
     return pid;
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return !isReleased && system.isAlive(pid);
   }
 
-  void granted(long token) {
+  public long token() {
+    return token;
+  }
+
+  /** Counts the first acquisition. */
+  public synchronized void granted(long token, Runnable beforeRelease) {
+    this.beforeRelease = beforeRelease;
     this.token = token;
+    unclosed = 1;
+    unreleased = 1;
   }
 
-  /** Counts one more acquisition by the owner. */
-  HeldLock acquire() {
-    acquisitions.incrementAndGet();
-    var closed = new AtomicBoolean();
-    return new HeldLock() {
-      @Override
-      public long token() {
-        return token;
-      }
-
-      @Override
-      public String toString() {
-        return "lock with token " + token;
-      }
-
-      @Override
-      public boolean isHeld() {
-        return !closed.get() && isAlive() && leases.isHeld();
-      }
-
-      @Override
-      public void close() {
-        if (!closed.getAndSet(true) && isAlive()) {
-          // The messages that a worker sent under the lock go out before the release.
-          system.sendsThrough().orElse(Runnable::run).execute(LockHolder.this::releaseOne);
-        }
-      }
-    };
+  /**
+   * Counts one more acquisition, unless the owner has given the lock up. A worker can enter again
+   * until the end of its handler, because the release waits for that.
+   */
+  public boolean reenter() {
+    return reenter(currentStep()); // outside this lock, because a release can hold the output's
   }
 
-  private void releaseOne() {
-    if (acquisitions.decrementAndGet() == 0) {
-      release();
+  private synchronized boolean reenter(long step) {
+    if (!isAlive() || unreleased == 0 || (unclosed == 0 && closedInStep < step)) {
+      return false;
+    }
+    unclosed++;
+    unreleased++;
+    return true;
+  }
+
+  private long currentStep() {
+    return system.sendsThrough().orElse(null) instanceof SteppedOutput output
+        ? output.current()
+        : 0;
+  }
+
+  /** Ends one acquisition. The messages that a worker sent under the lock go out first. */
+  public void close() {
+    if (isAlive()) {
+      long step = currentStep();
+      synchronized (this) {
+        unclosed--;
+        closedInStep = Math.max(closedInStep, step);
+      }
+      SteppedOutput.Cleanup release = this::releaseOne;
+      system.sendsThrough().orElse(Runnable::run).execute(release);
     }
   }
 
-  void release() {
+  private void releaseOne() {
+    synchronized (this) {
+      if (--unreleased > 0) {
+        return;
+      }
+    }
+    release();
+  }
+
+  public boolean awaitExit(long nanos) throws InterruptedException {
+    return exited.await(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  public void release() {
+    beforeRelease.run();
     isReleased = true;
     signal(pid, ExitReason.shutdown());
   }
