@@ -30,6 +30,7 @@ import io.roster.node.internal.links.Admission;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.names.internal.StartGate;
 import io.roster.node.quorum.Quorum;
 import io.roster.worker.RosterModule;
 import io.roster.worker.TopicSubscription;
@@ -42,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -214,8 +216,13 @@ public final class RosterNode implements Workers, AutoCloseable {
         if (leavesOnShutdown) {
           node.addShutdownHook();
         }
-        for (var module : nodeModules()) {
-          module.start(node);
+        // Nodes that all wait in their modules could not link without the address.
+        try (var _ =
+            StartGate.of(node.system())
+                .whileStarting(node::publishLinkAddress, node::namesObstacle)) {
+          for (var module : nodeModules()) {
+            module.start(node);
+          }
         }
         node.publishLinkAddress();
         node.stopOnFatalEvents();
@@ -458,6 +465,13 @@ public final class RosterNode implements Workers, AutoCloseable {
     Runtime.getRuntime().addShutdownHook(hook);
     // The removal fails harmlessly if the JVM is already shutting down.
     var _ = stopped.thenRun(() -> Runtime.getRuntime().removeShutdownHook(hook));
+  }
+
+  /** The failing readiness checks that registrations depend on. */
+  private String namesObstacle() {
+    var needed = Set.of("joined", "linked", "arbiter", "names", "quorum");
+    var checks = view().readiness().checks().stream().filter(it -> needed.contains(it.name()));
+    return NodeView.Readiness.of(checks.toList()).failing();
   }
 
   /** Peers dial this node from now on. */

@@ -3,8 +3,8 @@ package io.roster.junit;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.scheduler.Activity;
-import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
+import io.roster.node.internal.listeners.ListenerQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,8 +35,8 @@ final class IdleWait {
 
   private static final long POLL_NANOS = 50_000;
 
-  /** A process that is handling its message number {@code handled}. */
-  private record Work(Pid pid, long handled) {}
+  /** A process, or the thread of listeners, that is handling its message number {@code handled}. */
+  private record Work(Object actor, long handled) {}
 
   private record Since(long handled, long nanos) {}
 
@@ -48,7 +48,7 @@ final class IdleWait {
 
   private final ClusterLoop loop;
   private final Supplier<List<ProcessSystem>> systems;
-  private final Map<Pid, Since> busySince = new HashMap<>();
+  private final Map<Object, Since> busySince = new HashMap<>();
   private boolean hasTraffic;
 
   IdleWait(ClusterLoop loop, Supplier<List<ProcessSystem>> systems) {
@@ -107,30 +107,36 @@ final class IdleWait {
       progress = 31 * progress + activity.progress();
       isExiting |= activity.isExiting();
       for (Activity.Busy busy : activity.busy()) {
-        if (!isBlocked(busy)) {
-          work.add(new Work(busy.pid(), busy.handled()));
-        }
+        addUnlessBlocked(work, new Work(busy.pid(), busy.handled()), busy.isParked());
       }
+      ListenerQueue.running(system)
+          .forEach(
+              (thread, calls) ->
+                  addUnlessBlocked(
+                      work, new Work(thread, calls), thread.getState() != Thread.State.RUNNABLE));
     }
     long submitted = loop.submitted();
     return new Snapshot(progress, submitted, isExiting || completed != submitted, work);
   }
 
-  private boolean isBlocked(Activity.Busy busy) {
+  private void addUnlessBlocked(Set<Work> work, Work busy, boolean isParked) {
     var now = new Since(busy.handled(), System.nanoTime());
     Since since =
-        busySince.merge(busy.pid(), now, (old, _) -> old.handled == now.handled ? old : now);
-    return busy.isParked() && now.nanos - since.nanos > BLOCKED_NANOS;
+        busySince.merge(busy.actor, now, (old, _) -> old.handled == now.handled ? old : now);
+    if (!isParked || now.nanos - since.nanos <= BLOCKED_NANOS) {
+      work.add(busy);
+    }
   }
 
   private List<String> describe(Set<Work> pending) {
     var texts = new ArrayList<String>();
-    for (ProcessSystem system : systems.get()) {
-      for (Work work : pending) {
-        system
-            .info(work.pid)
-            .map(ProcessInfo::label)
-            .ifPresent(it -> texts.add(it + " " + work.pid));
+    for (Work work : pending) {
+      if (work.actor instanceof Pid pid) {
+        systems
+            .get()
+            .forEach(system -> system.info(pid).ifPresent(it -> texts.add(it.label() + " " + pid)));
+      } else {
+        texts.add("a listener");
       }
     }
     return texts;

@@ -1,20 +1,25 @@
 package io.roster.junit;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.node.internal.listeners.ListenerQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Replaces gossip: the cluster tells each node what it sees. Listeners run on the loop. */
+/**
+ * Replaces gossip: the cluster tells each node what it sees. Roster's listeners run on the loop.
+ */
 final class MemberView implements Membership {
 
   private final Executor inbox;
@@ -22,6 +27,7 @@ final class MemberView implements Membership {
   private final Map<NodeName, Member> known = new ConcurrentSkipListMap<>();
   private final List<Listener> listeners = new ArrayList<>();
   private volatile Member self;
+  private volatile Supplier<Executor> threads = () -> Runnable::run;
 
   /** {@code onMetadata} runs on the loop after this node has changed its metadata. */
   MemberView(Member self, Executor inbox, Runnable onMetadata) {
@@ -71,8 +77,15 @@ final class MemberView implements Membership {
     return Optional.ofNullable(known.get(name));
   }
 
+  /** Later listeners are the application's, and get their own threads, as with gossip. */
+  void onStarted(ProcessSystem system) {
+    threads = () -> new ListenerQueue(system, "member listener");
+  }
+
   @Override
-  public void subscribe(Listener listener) {
+  public void subscribe(Listener subscriber) {
+    Executor thread = threads.get();
+    Listener listener = event -> thread.execute(() -> subscriber.on(event));
     inbox.execute(
         () -> {
           listeners.add(listener);

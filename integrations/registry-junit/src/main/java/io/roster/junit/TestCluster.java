@@ -18,6 +18,7 @@ import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
 import io.roster.node.locks.internal.LockHolders;
+import io.roster.node.names.internal.StartGate;
 import io.roster.node.quorum.Quorum;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerRef;
@@ -128,7 +129,7 @@ public final class TestCluster implements AutoCloseable {
     var voters = nodes.getFirst().quorumVoters().stream().map(NodeName::value).toList();
     var cluster = new TestCluster(List.of(modules), store, voters);
     try {
-      nodes.forEach(cluster::startNode);
+      cluster.startNodes(nodes);
       cluster.settle();
       return cluster;
     } catch (RuntimeException | Error e) {
@@ -212,12 +213,21 @@ public final class TestCluster implements AutoCloseable {
    */
   public synchronized RosterNode addNode(NodeOptions options) {
     awaitIdle();
-    RosterNode node = startNode(options);
+    RosterNode node = startModules(startNode(options));
     runProtocols();
     return node;
   }
 
-  private RosterNode startNode(NodeOptions options) {
+  /** A module that registers a name needs the other voters. */
+  private void startNodes(List<NodeOptions> all) {
+    if (voters.isEmpty()) {
+      all.forEach(options -> startModules(startNode(options)));
+    } else {
+      all.stream().map(this::startNode).toList().forEach(this::startModules);
+    }
+  }
+
+  private TestNode startNode(NodeOptions options) {
     checkArgument(
         topology.nodes().stream().noneMatch(node -> node.name().equals(options.name())),
         "expected a name that none of %s has, got: %s",
@@ -234,6 +244,16 @@ public final class TestCluster implements AutoCloseable {
       handles.put(node, handle);
       fleets.put(node, services.fleet());
       topology.add(node);
+      return node;
+    } catch (Exception e) {
+      throw cannotStart(node, e);
+    }
+  }
+
+  private RosterNode startModules(TestNode node) {
+    RosterNode handle = handle(node);
+    Supplier<String> obstacle = () -> handle.quorum().isHeld() ? "" : "it lacks the quorum";
+    try (var _ = StartGate.of(node.system).whileStarting(() -> {}, obstacle)) {
       for (RosterModule module : modules) {
         if (module instanceof NodeModule started) {
           idle.await();
@@ -242,10 +262,14 @@ public final class TestCluster implements AutoCloseable {
       }
       return handle;
     } catch (Exception e) {
-      remove(node, State.KILLED);
-      throw new IllegalStateException(
-          "node " + options.name() + " cannot start: " + e.getMessage(), e);
+      throw cannotStart(node, e);
     }
+  }
+
+  private IllegalStateException cannotStart(TestNode node, Exception cause) {
+    remove(node, State.KILLED);
+    return new IllegalStateException(
+        "node " + node.name() + " cannot start: " + cause.getMessage(), cause);
   }
 
   /**
@@ -281,7 +305,7 @@ public final class TestCluster implements AutoCloseable {
           all.forEach(node -> node.inbox.close());
           all.forEach(node -> remove(node, State.KILLED));
         });
-    all.forEach(node -> startNode(node.options));
+    startNodes(all.stream().map(node -> node.options).toList());
     runProtocols();
   }
 

@@ -95,7 +95,9 @@ final class TestNode {
             provided,
             clock,
             new NodePorts.Storage(database, stores, _ -> inbox, Optional.empty()));
-    return NodeServices.start(ports, modules, options, stops);
+    var services = NodeServices.start(ports, modules, options, stops);
+    view.onStarted(system);
+    return services;
   }
 
   /** Leaves out processes that the test has suspended, so that they stay so. */

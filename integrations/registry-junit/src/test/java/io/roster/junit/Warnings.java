@@ -8,10 +8,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
-/** Collects what the workers' engine logs. */
+/** Collects what the nodes log. */
 final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
-  private final Logger log = (Logger) LoggerFactory.getLogger("io.roster.node.fleet");
+  private final Logger log = (Logger) LoggerFactory.getLogger("io.roster.node");
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
   Warnings() {

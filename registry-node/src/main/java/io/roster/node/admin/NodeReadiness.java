@@ -8,13 +8,16 @@ import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
 import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.QuorumHealth;
+import io.roster.node.names.internal.WorkerNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Evaluates the readiness checks. A node that was ready can become not ready. Thread-safe. */
@@ -28,6 +31,7 @@ final class NodeReadiness {
   private final NodeParts parts;
   private final boolean hasSeeds;
   private final long startedNanos;
+  private volatile boolean wasReady;
 
   NodeReadiness(NodeParts parts, boolean hasSeeds) {
     this.parts = parts;
@@ -58,7 +62,30 @@ final class NodeReadiness {
     if (parts.fleet().upgrade().filter(upgrade -> !upgrade.isReady()).isPresent()) {
       checks.add(new Check("workers", false, "has not yet found the workers of its cluster"));
     }
-    return Readiness.of(checks);
+    // Only at the start: otherwise a heal would take both sides away from their load balancer.
+    List<NodeId> unheard = wasReady ? List.of() : peersWithMissingNames();
+    if (!unheard.isEmpty()) {
+      checks.add(new Check("names", false, "waiting for the names of " + unheard));
+    }
+    var readiness = Readiness.of(checks);
+    if (readiness.ready()) {
+      wasReady = true;
+    }
+    return readiness;
+  }
+
+  private List<NodeId> peersWithMissingNames() {
+    var transport = parts.transport();
+    var workers = WorkerNames.of(parts.system());
+    // Nodes without shards register their workers like other processes.
+    Predicate<NodeId> hasWorkersOf =
+        peer -> workers.hasListOf(peer) || transport.protocol(peer.name()) < Upgrade.PROTOCOL;
+    return parts.membership().members().stream()
+        .filter(Member::isUp)
+        .map(Member::id)
+        .filter(transport::isLinked)
+        .filter(peer -> !parts.names().hasClaimsOf(peer) || !hasWorkersOf.test(peer))
+        .toList();
   }
 
   /**

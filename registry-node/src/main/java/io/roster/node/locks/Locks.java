@@ -9,11 +9,14 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
+import io.roster.node.internal.listeners.Inline;
 import io.roster.node.locks.internal.LockHolder;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.StartGate;
 import io.roster.node.quorum.Quorum;
 import io.roster.node.quorum.internal.Leases;
 import io.roster.node.quorum.internal.protocol.NameGate;
@@ -63,6 +66,7 @@ public final class Locks {
   private final ProcessSystem system;
   private final GlobalNames names;
   private final Leases leases;
+  private final StartGate gate;
   private final LockHolders held;
   private final HeadStarts headStarts = new HeadStarts();
 
@@ -83,6 +87,7 @@ public final class Locks {
     this.system = system;
     this.names = names;
     leases = Leases.of(system);
+    gate = StartGate.of(system);
     held = LockHolders.of(system);
   }
 
@@ -97,6 +102,19 @@ public final class Locks {
         new Owned(
             new ProcessName(Claim.LOCK_PREFIX + new ProcessName(name)),
             system.current().isPresent() ? system.self() : Thread.currentThread());
+    try {
+      long startNanos = System.nanoTime();
+      if (!gate.await(timeout.isPositive() ? timeout : StartGate.WAIT_MAX)) {
+        return new LockResult.Unavailable<>("this node has not joined its cluster yet");
+      }
+      return acquire(wanted, timeout, timeout.isPositive() ? startNanos : System.nanoTime());
+    } catch (InterruptedException e) {
+      throw system.interrupted("waiting for lock " + name);
+    }
+  }
+
+  private LockResult<HeldLock> acquire(Owned wanted, Duration timeout, long startNanos)
+      throws InterruptedException {
     if (!leases.isHeld()) {
       return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
     }
@@ -110,15 +128,11 @@ public final class Locks {
     long nanos =
         TimeUnit.NANOSECONDS.convert(
             timeout.isPositive() ? timeout : names.options().registerTimeout());
-    long deadline = System.nanoTime() + nanos;
-    try {
-      if (holder != null && !holder.awaitExit(nanos)) {
-        return new LockResult.Unavailable<>("the caller's last release still waits for the store");
-      }
-      return timeout.isPositive() ? await(wanted, deadline) : tryOnce(wanted, deadline);
-    } catch (InterruptedException e) {
-      throw system.interrupted("waiting for lock " + name);
+    long deadline = startNanos + nanos;
+    if (holder != null && !holder.awaitExit(nanos)) {
+      return new LockResult.Unavailable<>("the caller's last release still waits for the store");
     }
+    return timeout.isPositive() ? await(wanted, deadline) : tryOnce(wanted, deadline);
   }
 
   /** Runs {@code action} under the lock and releases it, even if the action throws. */
@@ -171,7 +185,7 @@ public final class Locks {
       return result;
     }
     var changes = new Semaphore(0);
-    try (var _ = names.watch(wanted.name(), _ -> changes.release());
+    try (var _ = names.watch(wanted.name(), (NameEvent.Listener & Inline) _ -> changes.release());
         Quorum.Subscription _ = leases.onChange(changes::release)::run) {
       do {
         changes.drainPermits();

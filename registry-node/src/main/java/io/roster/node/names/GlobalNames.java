@@ -12,9 +12,12 @@ import io.roster.core.process.SendResult;
 import io.roster.core.server.ServerRef;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
+import io.roster.node.internal.listeners.Inline;
+import io.roster.node.internal.listeners.ListenerQueue;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.StartGate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -45,9 +49,15 @@ import java.util.stream.Stream;
 public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   private final NamesPart part;
+  private final StartGate gate;
+
+  /** One for all listeners, which may share state without a lock. */
+  private final ListenerQueue listeners;
 
   private GlobalNames(NamesPart part) {
     this.part = part;
+    gate = StartGate.of(part.system);
+    listeners = new ListenerQueue(part.system, "name listener");
   }
 
   /**
@@ -72,7 +82,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /**
    * Registers {@code name} for a process of any node, waiting at most {@link
    * NamesOptions#registerTimeout}. On return, lookups on this node and on the process's node see
-   * the name. Registering it again for the same process has no effect.
+   * the name. Registering it again for the same process has no effect. While the modules of this
+   * node start, it first waits up to 30 s for the node to join.
    *
    * @param metadata readable on every node through {@link #claim}
    * @return {@code Registered}; {@code AlreadyRegistered} with the current owner; {@code NotAlive};
@@ -92,7 +103,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Registers without waiting. Dependent stages may run on the names thread and must not block. */
   public CompletableFuture<Registration> registerAsync(
       ProcessName name, Pid pid, Map<String, String> metadata) {
-    return part.register(name, pid, metadata, new Mode.Unique());
+    return submit(name, pid, metadata, new Mode.Unique());
   }
 
   /** Registers many names concurrently. */
@@ -128,7 +139,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    *     re_register_name</a>
    */
   public Registration reRegister(ProcessName name, Pid pid) {
-    return await(name, part.register(name, pid, Map.of(), new Mode.Replace()));
+    return await(name, submit(name, pid, Map.of(), new Mode.Replace()));
   }
 
   /** Same as {@link #reRegister(ProcessName, Pid)}. */
@@ -164,8 +175,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** {@link #transfer} without waiting. */
   public CompletableFuture<Registration> transferAsync(ProcessName name, Pid from, Pid to) {
-    return part.register(
-        name, to, Map.of(), new Mode.Transfer(Objects.requireNonNull(from, "from")));
+    return submit(name, to, Map.of(), new Mode.Transfer(Objects.requireNonNull(from, "from")));
   }
 
   /**
@@ -177,8 +187,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   @Override
   public boolean unregister(ProcessName name, Pid pid) {
     try {
-      return part.unregister(name, pid)
-          .get(options().registerTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      return release(name, pid).get(options().registerTimeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -189,7 +198,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** {@link #unregister} without waiting for the result. */
   public void unregisterAsync(ProcessName name, Pid pid) {
-    var _ = part.unregister(name, pid);
+    var _ = release(name, pid);
   }
 
   /** Same as {@link #unregister(ProcessName, Pid)}. */
@@ -276,7 +285,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** Subscribes to future changes of {@code name}, as this node sees them. */
   public NameEvent.Subscription watch(ProcessName name, NameEvent.Listener listener) {
-    return part.watches.add(name, listener);
+    return subscribe(listener, queued -> part.watches.add(name, queued));
   }
 
   /** Same as {@link #watch(ProcessName, NameEvent.Listener)}. */
@@ -286,25 +295,42 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** Subscribes to future changes of all names. */
   public NameEvent.Subscription watchAll(NameEvent.Listener listener) {
-    return part.watches.addToAll(listener);
+    return subscribe(listener, part.watches::addToAll);
   }
 
   /** Subscribes to future changes of the names that start with {@code prefix}, except locks. */
   public NameEvent.Subscription watchPrefix(String prefix, NameEvent.Listener listener) {
     Objects.requireNonNull(prefix, "prefix");
-    return watchAll(
-        event -> {
-          if (event.name().value().startsWith(prefix) && !Claim.isLock(event.name())) {
-            listener.on(event);
-          }
-        });
+    return subscribe(
+        listener,
+        queued ->
+            part.watches.addToAll(
+                event -> {
+                  if (event.name().value().startsWith(prefix) && !Claim.isLock(event.name())) {
+                    queued.on(event);
+                  }
+                }));
+  }
+
+  private NameEvent.Subscription subscribe(
+      NameEvent.Listener listener, Function<NameEvent.Listener, NameEvent.Subscription> source) {
+    if (listener instanceof Inline) {
+      return source.apply(listener);
+    }
+    var queued = new QueuedListener(listeners, listener);
+    NameEvent.Subscription events = source.apply(queued);
+    return () -> {
+      events.close();
+      queued.close();
+    };
   }
 
   /** Waits until {@code name} has an owner. Returns empty on timeout or interruption. */
   public Optional<Pid> await(ProcessName name, Duration timeout) {
     var found = new CompletableFuture<Optional<Pid>>();
     try (var _ =
-        watch(name, _ -> whereis(name).ifPresent(pid -> found.complete(Optional.of(pid))))) {
+        part.watches.add(
+            name, _ -> whereis(name).ifPresent(pid -> found.complete(Optional.of(pid))))) {
       var present = whereis(name);
       return present.isPresent() ? present : found.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
@@ -325,6 +351,15 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return part.conflicts();
   }
 
+  /**
+   * Whether this node has received all registered names of a member since that came up.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public boolean hasClaimsOf(NodeId member) {
+    return part.replica.table.isComplete(member);
+  }
+
   public NodeId self() {
     return part.system.node();
   }
@@ -343,8 +378,21 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     part.close();
   }
 
+  private CompletableFuture<Registration> submit(
+      ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    // Invalid arguments must fail on the caller's thread, also if the gate holds the request.
+    Objects.requireNonNull(pid, "pid");
+    var checked = Claim.checkedMetadata(Objects.requireNonNull(name, "name"), metadata);
+    return gate.submit(() -> part.register(name, pid, checked, mode));
+  }
+
+  private CompletableFuture<Boolean> release(ProcessName name, Pid pid) {
+    return gate.follow(() -> part.unregister(name, pid));
+  }
+
   private Registration await(ProcessName name, CompletableFuture<Registration> outcome) {
     try {
+      var _ = gate.await(StartGate.WAIT_MAX);
       // The table enforces the timeout. The margin covers a delayed names thread.
       return outcome.get(options().registerTimeout().toMillis() + 2_000, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

@@ -14,7 +14,10 @@ public sealed interface NameEvent {
 
   record Unregistered(ProcessName name, Pid before) implements NameEvent {}
 
-  /** Called on the names thread, one event at a time. Must not block. */
+  /**
+   * Gets every event in order, shortly after the change. It may block and register names. The name
+   * listeners of a node run one at a time on a virtual thread, so a slow one delays the others.
+   */
   @FunctionalInterface
   interface Listener {
 
@@ -24,7 +27,10 @@ public sealed interface NameEvent {
   @FunctionalInterface
   interface Subscription extends AutoCloseable {
 
-    /** Stops the events. One that is being delivered may still arrive. */
+    /**
+     * Stops the events. Outside a listener, it waits up to a second for earlier ones to be
+     * delivered. One that is being delivered may still arrive.
+     */
     @Override
     void close();
   }

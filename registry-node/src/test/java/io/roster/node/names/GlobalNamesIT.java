@@ -11,6 +11,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.internal.listeners.Inline;
 import io.roster.node.names.NamesCluster.NamesNode;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.InMemoryNameStore;
@@ -647,9 +648,13 @@ class GlobalNamesIT {
     var blocker = new ProcessName("blocker");
     a.names().register(new ProcessName("synced"), a.spawn());
     assertThat(b.names().await(new ProcessName("synced"), TIMEOUT)).isPresent();
-    try (var _ = b.names().watch(blocker, _ -> resume.join());
+    try (var _ = b.names().watch(blocker, (NameEvent.Listener & Inline) _ -> resume.join());
         var _ =
-            b.names().watch(ORDERS, _ -> visible.complete(b.names().whereis(ORDERS).isPresent()))) {
+            b.names()
+                .watch(
+                    ORDERS,
+                    (NameEvent.Listener & Inline)
+                        _ -> visible.complete(b.names().whereis(ORDERS).isPresent()))) {
       a.names().register(blocker, a.spawn());
       a.names().register(ORDERS, a.spawn());
       cluster.declareDead(a);
@@ -670,9 +675,10 @@ class GlobalNamesIT {
         a.names()
             .watch(
                 crash,
-                _ -> {
-                  throw new AssertionError("crashes the part");
-                })) {
+                (NameEvent.Listener & Inline)
+                    _ -> {
+                      throw new AssertionError("crashes the part");
+                    })) {
       assertThat(a.names().register(crash, pid)).isInstanceOf(Registration.Registered.class);
     }
 

@@ -13,6 +13,7 @@ import io.roster.node.admin.picture.UsageFrame.Usage;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.WorkerFailures;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
@@ -124,7 +125,7 @@ public final class ClusterPicture {
 
   public void start(LoadSampler sampler, PeerChannel peers) {
     parts.membership().subscribe(_ -> observe());
-    var _ = parts.names().watchAll(this::onName);
+    var _ = parts.names().watchAll((NameEvent.Listener & Inline) this::onName);
     failures.watch((worker, last) -> chronicle.onFailure(worker, last.reason(), last.atMillis()));
     peers.onUsage(this::onUsage);
     sampleLater(sampler, peers);

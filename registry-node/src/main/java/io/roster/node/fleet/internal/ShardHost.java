@@ -36,6 +36,7 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.groups.internal.PublicationTap;
+import io.roster.node.internal.listeners.Inline;
 import io.roster.node.names.NameEvent;
 import io.roster.node.quorum.internal.Leases;
 import io.roster.worker.WorkerType;
@@ -184,7 +185,7 @@ final class ShardHost implements ShardNode.Host {
     }
     membership.subscribe(event -> execute(() -> onMember(event.member())));
     setup.beforeMonitors().subscribe(this::releaseNames);
-    var _ = runtime.ports.names().watchAll(this::onName);
+    var _ = runtime.ports.names().watchAll((NameEvent.Listener & Inline) this::onName);
     execute(
         () -> {
           onMember(membership.self());

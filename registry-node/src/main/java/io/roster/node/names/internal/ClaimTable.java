@@ -6,6 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.node.names.claim.Claim;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -31,8 +32,15 @@ public final class ClaimTable {
   /** The rows with a winner, except locks. */
   private volatile int names;
 
+  /** The members whose claims have all arrived since they came up. */
+  final Set<NodeId> complete = ConcurrentHashMap.newKeySet();
+
   ClaimTable(long seed) {
     rows = new RowMap(seed);
+  }
+
+  public boolean isComplete(NodeId member) {
+    return complete.contains(member);
   }
 
   public @Nullable Pid owner(String name) {

@@ -209,6 +209,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   }
 
   private void memberDown(NodeId node, PeerStream stream) {
+    table().complete.remove(node);
     if (stream.hasClaims()) {
       sweep.start(node);
     }

@@ -35,6 +35,12 @@ final class PeerStream {
   private boolean wanting;
   private long wantedNanos;
 
+  /** The sequence of the first digest. Under steady changes, no digest may ever match. */
+  private long firstDigest = Long.MAX_VALUE;
+
+  /** Whether a snapshot has begun, so that {@link #applied} does not show what has arrived. */
+  private boolean hasSkipped;
+
   /** Its parts take effect as they arrive, and so do the changes that follow it. */
   private static final class IncomingSnapshot {
     /** The peer's earlier names that neither a part nor a change has mentioned yet. */
@@ -86,8 +92,10 @@ final class PeerStream {
     if (digest.answer()) {
       unsentParts = Collections.emptyIterator(); // the peer has discarded the earlier parts
     }
+    firstDigest = Math.min(firstDigest, digest.sequence());
     if (digest.sequence() == applied && digest.hash() == hash) {
       incoming = null;
+      onComplete();
     } else if (digest.sequence() >= applied) {
       wantUnlessWaiting(digest.sequence() == applied ? -1 : applied);
     }
@@ -103,6 +111,13 @@ final class PeerStream {
       applied++;
     }
     wanting = incoming != null;
+    if (!hasSkipped && applied >= firstDigest) {
+      onComplete();
+    }
+  }
+
+  private void onComplete() {
+    state.index.table.complete.add(peer);
   }
 
   void snapshot(NamesMessage.Snapshot part) {
@@ -130,6 +145,7 @@ final class PeerStream {
       incoming = null;
       wanting = false;
       snapshot.stale.forEach(name -> remove(new ProcessName(name)));
+      onComplete();
     }
   }
 
@@ -143,6 +159,7 @@ final class PeerStream {
     }
     incoming = snapshot;
     applied = sequence;
+    hasSkipped = true;
   }
 
   void retract(ProcessName name, RegistrationId id) {

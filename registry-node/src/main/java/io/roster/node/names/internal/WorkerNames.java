@@ -39,6 +39,7 @@ public final class WorkerNames {
   private static final class Source {
     final NodeId node;
     volatile boolean isUp = true;
+    volatile boolean isComplete;
 
     Source(NodeId node) {
       this.node = node;
@@ -136,11 +137,19 @@ public final class WorkerNames {
     }
     Source latest = known.getLast();
     updates.forEach(update -> apply(latest, update));
+    if (isLast) {
+      latest.isComplete = true;
+    }
     if (isLast && known.size() > 1) {
       known.stream().filter(source -> source != latest).forEach(source -> source.isUp = false);
       known.removeIf(source -> !source.isUp);
       sweep(_ -> {});
     }
+  }
+
+  /** Whether a complete list of that node has arrived. */
+  public boolean hasListOf(NodeId node) {
+    return sources.getOrDefault(node, List.of()).stream().anyMatch(source -> source.isComplete);
   }
 
   /** Lookups no longer find the names of this node. Call {@link #sweep} afterwards. */

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
+  private static final int LARGE_BACKLOG = 10_000;
 
   private final Membership.Listener listener;
   private final ThreadPoolExecutor thread;
@@ -32,6 +33,10 @@ final class Subscription {
   }
 
   void send(MemberEvent event) {
+    int backlog = thread.getQueue().size() + 1;
+    if (backlog % LARGE_BACKLOG == 0) {
+      LOG.warn("a backlog of {} events waits for a slow member listener", backlog);
+    }
     thread.execute(
         () -> {
           try {

@@ -20,6 +20,7 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
+import io.roster.node.internal.listeners.Inline;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.worker.WorkerType;
@@ -145,7 +146,9 @@ public final class Upgrade {
   }
 
   public void start() {
-    var names = host.names().watchAll(event -> forwarder.onChanged(event.name()));
+    var names =
+        host.names()
+            .watchAll((NameEvent.Listener & Inline) event -> forwarder.onChanged(event.name()));
     host.part().execute(() -> tick(names));
     thread.start();
   }

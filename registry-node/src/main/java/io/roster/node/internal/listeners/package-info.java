@@ -1,0 +1,5 @@
+/** Keeps the application's listeners off the threads of the protocols. */
+@NullMarked
+package io.roster.node.internal.listeners;
+
+import org.jspecify.annotations.NullMarked;
