@@ -23,6 +23,7 @@ final class BankAudit {
 
   private final Set<Long> letters = new HashSet<>();
   private final Map<Timer, Long> timers = new HashMap<>();
+  private final Map<Timer, Long> lastTicks = new HashMap<>();
 
   BankAudit(long keysKeptMillis) {
     this.keysKeptMillis = keysKeptMillis;
@@ -71,8 +72,24 @@ final class BankAudit {
     expect(letters.remove(credit), "no dead letter applied twice", credit);
   }
 
-  void onScheduled(int account, String key, long dueMillis) {
-    timers.put(new Timer(account, key), dueMillis);
+  /** On a node with a slow clock, {@code firstMillis} can be a time that the timer has handled. */
+  void onScheduled(int account, String key, long firstMillis, long periodMillis) {
+    var timer = new Timer(account, key);
+    if (!timers.containsKey(timer)) {
+      lastTicks.remove(timer);
+    }
+    long due = firstMillis;
+    while (due <= lastTicks.getOrDefault(timer, -1L)) {
+      due += periodMillis;
+    }
+    timers.put(timer, due);
+  }
+
+  /** The timer continues after this tick. */
+  void onRepeated(int account, String key, long tickMillis, long periodMillis) {
+    var timer = new Timer(account, key);
+    lastTicks.put(timer, tickMillis);
+    timers.put(timer, tickMillis + periodMillis);
   }
 
   /** The timer has fired, or has become a dead letter. */

@@ -234,10 +234,10 @@ final class SimAccount implements MailDesk.Host {
       case Tick(String key, Order order, long last) -> {
         facts.add(() -> audit.onFired(id, key, due));
         var _ = pay(order.to(), order.amount());
-        if (due == last) {
+        if (due >= last) {
           var _ = desk.cancel(key);
         } else {
-          facts.add(() -> audit.onScheduled(id, key, due + PERIOD_MILLIS));
+          facts.add(() -> audit.onRepeated(id, key, due, PERIOD_MILLIS));
         }
       }
       default -> throw new AssertionError("unknown message " + message);
@@ -285,7 +285,7 @@ final class SimAccount implements MailDesk.Host {
 
   private void schedule(String key, long dueMillis, long periodMillis, Object message) {
     desk.schedule(key, dueMillis, periodMillis, world.pack(message));
-    facts.add(() -> audit.onScheduled(id, key, dueMillis));
+    facts.add(() -> audit.onScheduled(id, key, dueMillis, periodMillis));
   }
 
   private void reply(Alias to, Outcome outcome) {
