@@ -52,7 +52,7 @@ public interface Fleet extends Workers, AutoCloseable {
     return start(new ProcessName(name), type.alias(), args);
   }
 
-  /** Like {@link #start}, but does not wait. */
+  /** Like {@link #start}, but does not wait. Dependent stages must not block. */
   CompletableFuture<WorkerStart> startAsync(ProcessName name, String workerType, Object args);
 
   /**
@@ -135,7 +135,8 @@ public interface Fleet extends Workers, AutoCloseable {
 
   /**
    * Moves all workers of this node to other nodes and accepts no more. Workers that cannot move in
-   * time stop and restart elsewhere. Completes when no worker is left.
+   * time stop and restart elsewhere. Completes when no worker is left. The time is {@code
+   * roster.stop.drain}, and at least 30 s. Dependent stages must not block.
    */
   CompletableFuture<DrainReport> drain();
 
