@@ -19,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A comparator cannot be stored, but a state may have one if its own code restores it. */
+/** A comparator cannot be stored. Its type gets a warning, unless loading rebuilds it. */
 class RebuiltStateTest {
 
   record Add(String word, ReplyTo<List<String>> reply) {}
@@ -65,6 +65,20 @@ class RebuiltStateTest {
   }
 
   record Plain(Set<String> words) {}
+
+  record Sorted(SortedSet<String> words) {}
+
+  static final class CopyingWorker implements Worker<Set<String>, Add> {
+    @Override
+    public Set<String> initialState() {
+      return Set.of();
+    }
+
+    @Override
+    public Next<Set<String>> handle(Add add, Set<String> words) {
+      return new SetWorker().handle(add, byLength(words));
+    }
+  }
 
   static final class SortingWorker implements Worker<Sorting, Add> {
     @Override
@@ -113,8 +127,21 @@ class RebuiltStateTest {
   }
 
   @Test
-  void a_stored_form_that_loses_the_comparator_is_refused() {
-    var type = SET.withStoredForm(Plain.class, Plain::new, Plain::words);
+  void a_comparator_that_only_the_handler_rebuilds_gets_one_warning() {
+    var type = WorkerType.perId("copying", CopyingWorker.class, _ -> new CopyingWorker());
+
+    for (var variant : List.of(type, type.withStoredForm(Plain.class, Plain::new, Plain::words))) {
+      assertThat(warningsWhileSorting(variant))
+          .singleElement()
+          .asString()
+          .contains("worker type copying", "the comparator of a TreeSet will not be restored");
+    }
+  }
+
+  @Test
+  void a_sorted_declaration_that_loses_its_comparator_is_refused() {
+    var type =
+        SET.withStoredForm(Sorted.class, it -> new Sorted((SortedSet<String>) it), Sorted::words);
     try (var cluster = TestCluster.start(1, type)) {
       assertThat(failureOf(add(cluster.worker(type, "x"), "a")).toString())
           .contains("the comparator of a TreeSet cannot be restored");
@@ -122,7 +149,12 @@ class RebuiltStateTest {
   }
 
   private static void keepsItsOrder(WorkerType<?, Add, String> type) {
-    try (var cluster = TestCluster.start(1, type)) {
+    assertThat(warningsWhileSorting(type)).isEmpty();
+  }
+
+  private static List<String> warningsWhileSorting(WorkerType<?, Add, String> type) {
+    try (var log = new Warnings();
+        var cluster = TestCluster.start(1, type)) {
       var worker = cluster.worker(type, "x");
       assertThat(add(worker, "aaa").orElseThrow()).containsExactly("aaa");
       assertThat(add(worker, "bb").orElseThrow()).containsExactly("bb", "aaa");
@@ -130,6 +162,7 @@ class RebuiltStateTest {
       cluster.advance(Duration.ofMinutes(3));
 
       assertThat(add(worker, "z").orElseThrow()).containsExactly("z", "bb", "aaa");
+      return log.containing("not be restored");
     }
   }
 

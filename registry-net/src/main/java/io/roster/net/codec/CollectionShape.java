@@ -154,20 +154,24 @@ final class CollectionShape implements Shape {
 
   private CollectionTraits traitsToStore(StateWriter state, Inspection found)
       throws CodecException {
-    if (found.loss() != null && !state.onLoss(found.loss())) {
-      throw lost(found);
+    if (found.loss() != null) {
+      state.onLoss(found.loss(), found.traits().kind().type);
     }
     CollectionTraits traits = found.traits();
     Comparator<?> comparator = traits.comparator();
     if (comparator == null || traits.hasKnownComparator()) {
       return traitsToSend(found);
     }
-    if (comparator == CollectionTraits.AS_STORED || !state.onLoss(comparator.getClass())) {
+    if (comparator == CollectionTraits.AS_STORED) {
       throw unknownComparator(found);
     }
-    return declared.isAssignableFrom(traits.withoutComparator().kind().type)
-        ? traits.withoutComparator()
-        : new CollectionTraits(traits.kind(), traits.wrapper(), CollectionTraits.AS_STORED);
+    state.onLoss(
+        "the comparator of a " + traits.kind().type.getSimpleName(), comparator.getClass());
+    if (declared.isAssignableFrom(traits.withoutComparator().kind().type)) {
+      return traits.withoutComparator();
+    }
+    state.requireLoadCheck(); // no lookup works with the stand-in, so loading must replace it
+    return new CollectionTraits(traits.kind(), traits.wrapper(), CollectionTraits.AS_STORED);
   }
 
   private static CodecException lost(Inspection found) {
@@ -183,7 +187,8 @@ final class CollectionShape implements Shape {
         Kind.NOT_ENCODABLE,
         "the comparator of a "
             + found.traits().kind().type.getSimpleName()
-            + " cannot be restored; use natural order, Comparator.reverseOrder() or"
+            + " cannot be restored; declare it as Set, Map or Collection, use natural order,"
+            + " Comparator.reverseOrder() or"
             + " String.CASE_INSENSITIVE_ORDER, or rebuild the collection in a record's"
             + " constructor, with withStoredForm or with ModuleContext.codec");
   }

@@ -62,6 +62,9 @@ final class ConvertedCodec implements ValueCodec {
     }
     if (!isBuiltIn) {
       var _ = fromForm(LocalValues.copyForLoadCheck(form, converted));
+      if (!state.losses().isEmpty()) {
+        state.requireLoadCheck(); // the codec may rebuild the collection
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.roster.net.codec;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
@@ -13,7 +14,6 @@ import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.Packed;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +56,12 @@ final class LocalValues implements LocalCodec<CodecException> {
       int bytesMax,
       @Nullable Function<Object, ?> onLoad)
       throws CodecException {
-    StatePart before = previous instanceof StatePart part ? part : null;
+    StatePart before =
+        switch (previous) {
+          case StatePart part -> part;
+          case LossyState lossy -> lossy.encoded();
+          case null, default -> null;
+        };
     if (before != null
         && before.origin != null
         && before.origin.value() == state
@@ -67,53 +72,44 @@ final class LocalValues implements LocalCodec<CodecException> {
     var shared = new SharedParts();
     var writer = new StateWriter(bytesMax, before, shared);
     StatePart snapshot = writer.write(body, Shape.requireValue(state, "a state"));
-    shared.requireNoViewOfOwnMap();
     if (!shared.isEmpty()) {
       // The first occurrence of a shared object needs a mark too.
       snapshot = new StateWriter(bytesMax, snapshot, shared).write(body, state);
     }
-    if ((onLoad != null || writer.needsLoadCheck()) && !isSame(snapshot, before)) {
+    boolean needsLoadCheck = onLoad != null || writer.needsLoadCheck();
+    if (!writer.losses().isEmpty()) {
+      return new LossyState(snapshot, writer.losses(), needsLoadCheck);
+    }
+    if (needsLoadCheck && !isSame(snapshot, before)) {
       checkLoad(body, state, snapshot.origin != null, onLoad);
     }
     return snapshot;
   }
 
   @Override
-  public Optional<Snapshot> snapshotIfRebuilt(
+  public List<String> checkLosses(
       Type type,
-      Object state,
-      int bytesMax,
+      Snapshot snapshot,
       Function<Alias, ReplyTo<?>> replies,
       UnaryOperator<Object> onLoad)
       throws CodecException {
-    MessageBody body = table.codecOf(type).body();
-    var lost = new ArrayList<Object>();
-    var rebuilt = new ArrayList<Object>();
-    StatePart snapshot = writeWithLosses(body, state, bytesMax, lost);
-    try {
-      Object loaded = onLoad.apply(loadState(type, snapshot.bytes(), replies));
-      int bytes = writeWithLosses(body, loaded, Integer.MAX_VALUE, rebuilt).size();
-      return lost.equals(rebuilt) && bytes == snapshot.size()
-          ? Optional.of(snapshot)
-          : Optional.empty();
-    } catch (CodecException | RuntimeException e) {
-      return Optional.empty();
+    if (!(snapshot instanceof LossyState lossy)) {
+      return List.of();
     }
-  }
-
-  private static StatePart writeWithLosses(
-      MessageBody body, Object state, int bytesMax, List<Object> losses) throws CodecException {
-    var shared = new SharedParts();
-    var writer = new StateWriter(bytesMax, null, shared);
-    writer.allowLosses(losses);
-    StatePart snapshot = writer.write(body, state);
-    shared.requireNoViewOfOwnMap();
-    if (shared.isEmpty()) {
-      return snapshot;
+    var lost = LinkedHashMultiset.create(lossy.losses());
+    if (lossy.needsLoadCheck()) {
+      Object loaded;
+      try {
+        loaded = onLoad.apply(loadState(type, lossy.bytes(), replies));
+      } catch (Throwable e) {
+        throw UserCode.failure("loading it again", Kind.NOT_ENCODABLE, e);
+      }
+      if (snapshot(type, loaded, null, Integer.MAX_VALUE, null) instanceof LossyState rebuilt
+          && rebuilt.size() == lossy.size()) {
+        rebuilt.losses().forEach(lost::remove);
+      }
     }
-    var marking = new StateWriter(bytesMax, null, shared);
-    marking.allowLosses(new ArrayList<>());
-    return marking.write(body, state);
+    return lost.stream().map(LossyState.Loss::description).distinct().toList();
   }
 
   private static boolean isSame(StatePart snapshot, @Nullable StatePart before) {

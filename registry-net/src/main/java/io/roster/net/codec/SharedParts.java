@@ -1,7 +1,6 @@
 package io.roster.net.codec;
 
 import com.google.common.collect.Sets;
-import io.roster.net.codec.CodecException.Kind;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -53,18 +52,16 @@ final class SharedParts {
 
   /** A restored key set would no longer follow its map. */
   @SuppressWarnings("CollectionUndefinedEquality") // the set compares by identity
-  void requireNoViewOfOwnMap() throws CodecException {
+  boolean hasViewOfOwnMap() {
     if (views == null || seen == null) {
-      return;
+      return false;
     }
     for (Object mutable : seen) {
       if (mutable instanceof Map<?, ?> map
           && (views.contains(map.keySet()) || views.contains(map.values()))) {
-        throw new CodecException(
-            Kind.NOT_ENCODABLE,
-            "the keySet() or values() of a map in the same state cannot be restored; store only"
-                + " the map, or a copy of the view");
+        return true;
       }
     }
+    return false;
   }
 }

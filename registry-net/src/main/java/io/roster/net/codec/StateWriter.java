@@ -1,10 +1,12 @@
 package io.roster.net.codec;
 
+import io.roster.net.codec.LossyState.Loss;
 import io.roster.net.codec.Slots.Slot;
 import io.roster.net.codec.StatePart.Child;
 import io.roster.net.codec.StatePart.Origin;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +33,7 @@ final class StateWriter {
   private boolean isInConstant;
   private boolean needsLoadCheck;
 
-  /** The behaviour that the bytes lack, in order. Null if such a state is refused. */
-  private @Nullable List<Object> losses;
+  private final List<Loss> losses = new ArrayList<>();
 
   StateWriter(int bytesMax, @Nullable StatePart previous, SharedParts shared) {
     this.previous =
@@ -42,19 +43,22 @@ final class StateWriter {
     out = new WireWriter(bytesMax, this);
   }
 
-  /** Writes collections that cannot be restored, and lists what they lose in {@code found}. */
-  void allowLosses(List<Object> found) {
-    losses = found;
+  /** Notes behaviour that the bytes lack. */
+  void onLoss(String description, Class<?> source) {
+    losses.add(new Loss(description, source));
+    mutables++; // a part that is reused would not report its loss again
   }
 
-  /** Returns whether the loss is allowed. */
-  boolean onLoss(Object behaviour) {
-    return losses != null && losses.add(behaviour);
+  List<Loss> losses() {
+    return losses;
   }
 
   StatePart write(MessageBody body, Object state) throws CodecException {
     TypeCodec.write(body, out, state);
     out.requireRoom(0);
+    if (shared.hasViewOfOwnMap()) {
+      onLoss("the link between a map and its keySet() or values()", Map.class);
+    }
     return cut(0, 0, mutables == 0 ? new Origin(null, state, 0) : null);
   }
 

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
+import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException.Kind;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
 import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
@@ -36,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is stored can be loaded, and what cannot be restored is refused. */
+/** What is stored can be loaded, and what will not be restored is named. */
 @Timeout(120)
 @SuppressWarnings({"JavaUtilDate", "IdentityHashMapUsage"}) // the cases under test
 class SnapshotTest {
@@ -53,6 +56,8 @@ class SnapshotTest {
       Optional<DayOfWeek> closed) {}
 
   record Holder(Object value) {}
+
+  record Bag(Collection<String> values) {}
 
   /** Counts how often it is encoded. */
   record Probe(String text) {
@@ -105,13 +110,11 @@ class SnapshotTest {
   }
 
   private <T> T load(Class<T> type, ByteString bytes) throws CodecException {
-    return type.cast(
-        local.loadState(
-            type,
-            bytes,
-            alias -> {
-              throw new AssertionError("expected no reply handle, got: " + alias);
-            }));
+    return type.cast(local.loadState(type, bytes, SnapshotTest::noReply));
+  }
+
+  private static ReplyTo<?> noReply(Alias alias) {
+    throw new AssertionError("expected no reply handle, got: " + alias);
   }
 
   private Object reload(Object value) throws CodecException {
@@ -234,23 +237,40 @@ class SnapshotTest {
         .isEqualTo(List.of(Set.of("a"), List.of(1)));
   }
 
-  static Stream<Arguments> unrestorable() {
+  static Stream<Arguments> lossy() {
     var map = new HashMap<String, String>();
-    var cycle = new ArrayList<Object>();
-    cycle.add(List.of(cycle));
     var byLength = Comparator.comparingInt(String::length);
     return Stream.of(
         Arguments.of("comparator", new Holder(new TreeSet<>(byLength))),
-        Arguments.of("comparator", new Holder(new PriorityQueue<>(byLength))),
+        Arguments.of("comparator", new Bag(new PriorityQueue<>(byLength))),
         Arguments.of(
             "comparator", new Holder(Collections.unmodifiableSet(new TreeSet<>(byLength)))),
         Arguments.of("Recent", new Holder(new Recent())),
         Arguments.of("Recent", new Holder(Collections.synchronizedMap(new Recent()))),
         Arguments.of("IdentityHashMap", new Holder(new IdentityHashMap<>())),
         Arguments.of("Identity", new Holder(Collections.newSetFromMap(new IdentityHashMap<>()))),
-        Arguments.of("ArrayBlockingQueue", new Holder(new ArrayBlockingQueue<>(1))),
+        Arguments.of("ArrayBlockingQueue", new Bag(new ArrayBlockingQueue<>(1))),
         Arguments.of("capacity", new Holder(new LinkedBlockingQueue<>(1))),
-        Arguments.of("keySet()", new Holder(List.of(map, map.keySet()))),
+        Arguments.of("keySet()", new Holder(List.of(map, map.keySet()))));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("lossy")
+  void behaviour_that_will_not_be_restored_is_named(String loss, Object state) throws Exception {
+    Snapshot snapshot = store(state, store(state, null));
+
+    assertThat(local.checkLosses(state.getClass(), snapshot, SnapshotTest::noReply, it -> it))
+        .singleElement()
+        .asString()
+        .contains(loss);
+    assertThat(load(state.getClass(), snapshot.bytes())).hasToString(state.toString());
+  }
+
+  static Stream<Arguments> unrestorable() {
+    var cycle = new ArrayList<Object>();
+    cycle.add(List.of(cycle));
+    return Stream.of(
+        Arguments.of("ArrayBlockingQueue", new Holder(new ArrayBlockingQueue<>(1))),
         Arguments.of("null", new Holder(Collections.singletonList(null))),
         Arguments.of("surrogate", new Holder("\ud800")),
         Arguments.of("Timestamp", new Dated(new Timestamp(1))),

@@ -5,6 +5,7 @@ import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.internal.mail.Packed;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -25,11 +26,11 @@ public interface LocalCodec<E extends Exception> {
   Object isolate(Object value);
 
   /**
-   * Encodes a state so that {@link #loadState} restores it.
+   * Encodes a state for {@link #loadState}. {@link #checkLosses} must follow.
    *
    * @param previous its immutable parts are not encoded again
    * @param onLoad user code that will receive the loaded value; it is tried on a copy
-   * @throws E if the state cannot be restored or is larger than {@code bytesMax}
+   * @throws E if the state cannot be loaded or is larger than {@code bytesMax}
    */
   Snapshot snapshot(
       Type type,
@@ -40,15 +41,15 @@ public interface LocalCodec<E extends Exception> {
       throws E;
 
   /**
-   * Encodes a state that {@link #snapshot} refuses, such as one with a comparator, if loading gives
-   * it the same behaviour again. A record's constructor or {@code onLoad} can do that.
+   * Describes what a loaded state will lack, such as a comparator. It leaves out what a record's
+   * constructor, a codec or {@code onLoad} rebuilds.
    *
    * @param onLoad converts a loaded value as its user does, and back
+   * @throws E if the state cannot be loaded without it
    */
-  Optional<Snapshot> snapshotIfRebuilt(
+  List<String> checkLosses(
       Type type,
-      Object state,
-      int bytesMax,
+      Snapshot snapshot,
       Function<Alias, ReplyTo<?>> replies,
       UnaryOperator<Object> onLoad)
       throws E;

@@ -19,6 +19,7 @@ import io.roster.node.fleet.internal.store.StoredArgs;
 import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,16 +33,18 @@ public final class MessageCodec {
   private final MessageTypes types;
   private final ReplyAddresses replies;
   private final LocalCodec<CodecException> local;
+  private final TypeWarnings warnings;
 
   @SuppressWarnings("unchecked") // it throws no other checked exception
-  private MessageCodec(MessageTypes types, ReplyAddresses replies) {
+  private MessageCodec(MessageTypes types, ProcessSystem system) {
     local = types.unwrap(LocalCodec.class);
     this.types = types;
-    this.replies = replies;
+    replies = to -> ReplyTo.of(system, to);
+    warnings = TypeWarnings.of(system);
   }
 
   public static MessageCodec of(MessageTypes types, ProcessSystem system) {
-    return new MessageCodec(types, to -> ReplyTo.of(system, to));
+    return new MessageCodec(types, system);
   }
 
   MessageTypes types() {
@@ -110,7 +113,7 @@ public final class MessageCodec {
    * Captures a state.
    *
    * @param previous the last snapshot of this worker
-   * @throws CodecException if the state cannot be restored or is larger than {@code bytesMax}
+   * @throws CodecException if the state cannot be loaded or is larger than {@code bytesMax}
    */
   @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
   <S> StateSnapshot snapshot(
@@ -126,20 +129,22 @@ public final class MessageCodec {
     }
     Snapshot before = previous == null ? null : previous.encoded;
     var onLoad = form.from() == Function.identity() ? null : form.from();
-    Snapshot now;
-    try {
-      now = local.snapshot(form.type(), stored, before, bytesMax, onLoad);
-    } catch (CodecException e) {
-      if (e.kind() != CodecException.Kind.NOT_ENCODABLE || stored == null) {
-        throw e;
-      }
-      UnaryOperator<Object> reload = loaded -> form.to().apply(form.from().apply(loaded));
-      now =
-          local
-              .snapshotIfRebuilt(form.type(), stored, bytesMax, replies::replyTo, reload)
-              .orElseThrow(() -> e);
+    Snapshot now = local.snapshot(form.type(), stored, before, bytesMax, onLoad);
+    if (previous != null && now == before) {
+      return previous;
     }
-    return previous != null && now == before ? previous : new StateSnapshot(now);
+    UnaryOperator<Object> reload = loaded -> form.to().apply(form.from().apply(loaded));
+    List<String> losses = local.checkLosses(form.type(), now, replies::replyTo, reload);
+    if (!losses.isEmpty()) {
+      warnings.warnOnce(type.alias(), "state not restored", () -> describe(losses));
+    }
+    return new StateSnapshot(now);
+  }
+
+  private static String describe(List<String> losses) {
+    return "its state is stored, but %s will not be restored after a move, a passivation or a restart"
+            .formatted(String.join(" and ", losses))
+        + "; rebuild the collection in a record's constructor or with withStoredForm";
   }
 
   /** Encodes arguments. The empty string stands for none, and needs no layout. */
