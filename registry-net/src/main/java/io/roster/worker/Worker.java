@@ -30,8 +30,8 @@ import io.roster.core.server.Init;
  * </ul>
  *
  * <p>{@code init} runs at every start and move, and the stored state replaces the one that it
- * returns. Its continuation is handled only if no state is stored. It must not send to the worker's
- * own id, because that send would wait for {@code init}.
+ * returns. Its continuation is handled only if no state is stored. It must not call the worker's
+ * own id, because that call would wait for {@code init}.
  *
  * <p>A reply from another thread leaves at once, possibly before the state is stored. Send the
  * result to the worker instead, and reply in the handler of that message.

@@ -112,7 +112,8 @@ public interface WorkerRef<M> {
   }
 
   /**
-   * Sends a message without waiting for the handler. Delivery is at most once.
+   * Sends a message without waiting for the handler. Delivery is at most once. It waits until the
+   * worker has started, unless the sender is a worker too.
    *
    * @throws io.roster.core.server.CallException if it could not be sent within five seconds
    */

@@ -325,7 +325,8 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
   /**
    * Sets how many unconfirmed {@linkplain WorkerContext#send sends} make the outbox full. A message
-   * that would send more is then undone, and its caller gets {@code NotSent}. Default: 1,000.
+   * that would send more is then undone, and its caller gets {@code NotSent}, or <i>may have
+   * run</i> if the handler had made a call before that send. Default: 1,000.
    *
    * <p>A reliable send to such a worker is refused only at ten times the limit, and then repeated.
    * Three or more workers that are so far behind and send in a circle can block each other.

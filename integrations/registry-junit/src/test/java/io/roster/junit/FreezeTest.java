@@ -162,7 +162,8 @@ class FreezeTest {
                 var _ = words.read(turn.worker().worker(type, "other"));
               });
 
-      assertRefused(result);
+      assertThat(failureOf(result).certainlyNotRun()).isFalse();
+      assertThat(failureOf(result)).asString().contains("frozen");
       assertThat(words.read(cluster.worker(type, "1"))).isEmpty();
     }
   }

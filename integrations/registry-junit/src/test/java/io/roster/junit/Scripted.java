@@ -39,6 +39,9 @@ final class Scripted {
   /** Replaces the state with the list of the message. */
   record Adopt(List<String> words) implements Message {}
 
+  /** Like {@link Adopt}, as a call. */
+  record Replace(List<String> words, ReplyTo<Boolean> reply) implements Message {}
+
   /** What a script can use. {@code reply} is that of an {@link Ask}. */
   record Turn(WorkerContext worker, List<String> words, Message message) {
     ReplyTo<List<String>> reply() {
@@ -97,9 +100,18 @@ final class Scripted {
       return switch (message) {
         case Last(Message inner) -> Next.stop(ExitReason.normal(), handle(inner, words).state());
         case Adopt(List<String> given) -> Next.proceed(given);
+        case Replace(List<String> given, var reply) -> {
+          reply.reply(true);
+          yield Next.proceed(given);
+        }
         case Ask(int script, var _) -> run(script, new Turn(worker, words, message));
         case Tell(int script) -> run(script, new Turn(worker, words, message));
       };
+    }
+
+    @Override
+    public void terminate(ExitReason reason, List<String> words) throws Exception {
+      onTerminate.run(worker, words);
     }
 
     private Next<List<String>> run(int script, Turn turn) throws Exception {
@@ -114,6 +126,7 @@ final class Scripted {
       WorkerType.of("words", Words.class, String.class, (worker, _) -> new Words(worker));
 
   volatile Start onStart = (_, _) -> {};
+  volatile Start onTerminate = (_, _) -> {};
 
   private final Map<Integer, Script> scripts = new ConcurrentHashMap<>();
   private final AtomicInteger numbers = new AtomicInteger();

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions;
@@ -138,7 +139,11 @@ public final class Rpc {
       throw new IllegalStateException(
           "expected a process to link to, got: " + Thread.currentThread());
     }
-    return spawn(node, type, argument, Optional.of(system.self()), timeout);
+    RpcResult<Pid> result = spawn(node, type, argument, Optional.of(system.self()), timeout);
+    if (result instanceof RpcResult.Returned<Pid>(Pid child)) {
+      ProcessRuntime.of(system).onSpawn(child);
+    }
+    return result;
   }
 
   private <A> RpcResult<Pid> spawn(

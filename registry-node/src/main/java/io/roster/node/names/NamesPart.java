@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
@@ -160,6 +161,7 @@ final class NamesPart {
               ? new Registration.Registered(name, pid)
               : new Registration.AlreadyRegistered(name, worker.get()));
     }
+    ProcessRuntime.of(system).onEffect();
     if (!pid.node().equals(self)) {
       return registerRemotely(name, pid, checked, mode);
     }
@@ -198,6 +200,7 @@ final class NamesPart {
   CompletableFuture<Boolean> unregister(ProcessName name, Pid pid) {
     Objects.requireNonNull(name, "name");
 
+    ProcessRuntime.of(system).onEffect();
     var call = removals.add(pid.node(), false);
     if (pid.node().equals(self)) {
       host.send(new NamesInput.Unregister(call.id, name, pid));
@@ -209,10 +212,11 @@ final class NamesPart {
 
   /**
    * A moved process keeps its names briefly, so that other nodes learn of its successor first. Its
-   * messages are forwarded meanwhile.
+   * messages are forwarded meanwhile. A worker does not, because its successor registers them
+   * again.
    */
   private void processExited(Pid pid, ExitReason reason) {
-    if (reason instanceof ExitReason.Moved && !closed) {
+    if (reason instanceof ExitReason.Moved && !closed && !ProcessRuntime.of(system).isWorker(pid)) {
       var _ = part.timers().after(MOVE_DELAY, () -> release(pid));
     } else {
       release(pid);

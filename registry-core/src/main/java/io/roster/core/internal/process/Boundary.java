@@ -32,8 +32,14 @@ public interface Boundary {
   /** The process replies to a caller that it knows only by its address, such as a remote one. */
   void beforeReply(Alias call, Object reply);
 
-  /** The process is about to send a call, on its own thread. */
-  void beforeCall();
+  /** The process is about to send a call, on its own thread. Returns why it must not. */
+  Optional<String> beforeCall();
+
+  /** The process does something that is neither held back nor undone. Thread-safe. */
+  void onEffect();
+
+  /** The process has started another one, on any node. Thread-safe. */
+  void onSpawn(Pid child);
 
   /** How long the process waits for a reply before the first {@link #whileWaiting}. */
   long firstWaitNanos();

@@ -27,11 +27,18 @@ public final class HeldKeys<K> {
 
   /** Adds a key if it is absent. Returns false if {@code pid} is not a live local process. */
   public boolean add(K key, Pid pid) {
+    system.onEffect();
+    return attach(key, pid);
+  }
+
+  /** Like {@link #add}, for a key that a worker's host can undo. */
+  boolean attach(K key, Pid pid) {
     ProcessCell cell = system.find(pid).orElse(null);
     return cell != null && cell.update(it -> it.addKey(this, key));
   }
 
   public void remove(K key, Pid pid) {
+    system.onEffect();
     system.find(pid).ifPresent(cell -> cell.withRelations(it -> it.removeKey(this, key)));
   }
 

@@ -5,6 +5,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * What the host of a worker can do with its process, beyond {@link ProcessContext}. Confined to the
- * process, except for {@link #stack} and {@link #fail}.
+ * process, except for {@link #stack}, {@link #fail}, {@link #unlink} and {@link #abandon}.
  */
 public final class HostedProcess {
 
@@ -26,8 +27,22 @@ public final class HostedProcess {
     system = cell.system();
   }
 
-  public void setBoundary(Boundary boundary) {
-    cell.setBoundary(boundary);
+  /** Call it before any sender knows the pid, or its first messages are not copied. */
+  public static void setBoundary(ProcessSystem system, Pid pid, Boundary boundary) {
+    ProcessRuntime.of(system).find(pid).ifPresent(cell -> cell.setBoundary(boundary));
+  }
+
+  /** Removes a link at once. Returns whether there was one. */
+  public boolean unlink(Pid other) {
+    boolean wasLinked = cell.isLinkedTo(other);
+    system.linker.unlink(cell, other);
+    return wasLinked;
+  }
+
+  /** Ends the process, but does not interrupt the code that it runs. */
+  public void abandon(ExitReason reason) {
+    cell.leave();
+    system.exits.terminate(cell, reason);
   }
 
   /** The stack of the process's code; empty if none runs. */

@@ -76,6 +76,7 @@ final class Linker {
   }
 
   private void monitor(ProcessCell watcher, Ref ref, Destination object, Destination at) {
+    system.onEffect();
     var target = new MonitorTarget(object, resolve(at).orElse(null));
     watcher.update(it -> it.addMonitor(ref, target));
     watch(watcher, ref, target, at);

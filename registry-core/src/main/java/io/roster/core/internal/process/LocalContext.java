@@ -163,6 +163,7 @@ record LocalContext(ProcessCell cell) implements ProcessContext {
   @Override
   public boolean demonitor(Ref monitor) {
     cell.requireAlive();
+    system().onEffect();
     Optional<Relations.MonitorTarget> target =
         cell.withRelations(it -> Optional.ofNullable(it.monitors().remove(monitor)));
     target.ifPresent(known -> system().exits.stopWatching(monitor, known, pid()));

@@ -22,6 +22,7 @@ final class LocalNames implements NameRegistry {
 
   @Override
   public Registration register(ProcessName name, Pid pid) {
+    system.onEffect();
     system.requireHere(pid);
     ProcessCell cell = system.find(pid).orElse(null);
     // Store the name with the process first, so that its exit always finds it.
@@ -52,6 +53,7 @@ final class LocalNames implements NameRegistry {
 
   @Override
   public boolean unregister(ProcessName name, Pid pid) {
+    system.onEffect();
     ProcessCell holder = holders.get(name);
     if (holder == null || !holder.pid().equals(pid) || !holders.remove(name, holder)) {
       return false;

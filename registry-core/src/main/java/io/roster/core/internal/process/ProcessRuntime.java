@@ -199,6 +199,7 @@ public final class ProcessRuntime implements ProcessSystem {
     }
     if (starter != null) {
       linker.attachChild(starter, cell.pid(), relations);
+      onSpawn(cell.pid());
     }
     if (relations.partner().isPresent()) {
       linker.link(cell, relations.partner().get());
@@ -216,7 +217,8 @@ public final class ProcessRuntime implements ProcessSystem {
 
   @Override
   public void inform(Pid to, Object event) {
-    find(to).ifPresent(cell -> cell.offerSystem(event));
+    onEffect();
+    find(to).ifPresent(cell -> cell.offerSystem(SignalSender.isolate(cell.boundary(), event)));
   }
 
   @Override
@@ -267,6 +269,7 @@ public final class ProcessRuntime implements ProcessSystem {
       throw new IllegalStateException(
           "expected no stop of a process that waits for the caller to start, got: " + to);
     }
+    onEffect();
     var stop = new Signal.Stop(self, reason);
     Request end = Request.of(this).watch(local.<Destination>map(ProcessCell::pid).orElse(to));
     if (isHere(to)) {
@@ -487,6 +490,32 @@ public final class ProcessRuntime implements ProcessSystem {
     return ThreadContext.currentProcess() instanceof ProcessCell cell && equals(cell.system())
         ? cell
         : null;
+  }
+
+  /** Whether the calling process is a worker's. */
+  public boolean isInWorker() {
+    return SignalSender.boundaryOf(currentCell()) != null;
+  }
+
+  /** Whether this local process is a worker's. Its exit hooks may still ask. */
+  public boolean isWorker(Pid pid) {
+    return SignalSender.boundaryOf(receiver(pid)) != null;
+  }
+
+  /** Calls {@link Boundary#onEffect} if the calling process is a worker's. */
+  public void onEffect() {
+    Boundary boundary = SignalSender.boundaryOf(currentCell());
+    if (boundary != null) {
+      boundary.onEffect();
+    }
+  }
+
+  /** Calls {@link Boundary#onSpawn} if the calling process is a worker's. */
+  public void onSpawn(Pid child) {
+    Boundary boundary = SignalSender.boundaryOf(currentCell());
+    if (boundary != null) {
+      boundary.onSpawn(child);
+    }
   }
 
   /** Like {@link #currentCell}, but throws if the process is dead. */

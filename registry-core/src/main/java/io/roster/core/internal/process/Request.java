@@ -72,6 +72,11 @@ public final class Request {
     record Cancelled() implements Outcome {}
   }
 
+  /** A reply that stands for a failure of the call. */
+  public interface FailureReply {
+    boolean hasRun();
+  }
+
   private static final VarHandle OUTCOME =
       fieldVarHandle(lookup(), "outcome", VarHandle.class, Request.class, Outcome.class);
   private static final VarHandle LISTENER =
@@ -205,15 +210,20 @@ public final class Request {
 
   /** Sends the request. Call it only once. */
   public Request send(Destination to, Object body) {
-    beforeCall();
-    return resend(to, body);
+    return mayLeave() ? resend(to, body) : this;
   }
 
-  private void beforeCall() {
+  private boolean mayLeave() {
     Boundary own = callerBoundary();
-    if (own != null && requireNonNull(caller).runsOn(Thread.currentThread())) {
-      own.beforeCall();
+    if (own == null) {
+      return true;
     }
+    if (requireNonNull(caller).runsOn(Thread.currentThread())) {
+      own.beforeCall().ifPresent(reason -> complete(new Outcome.NotSent(reason)));
+    } else {
+      own.onEffect();
+    }
+    return !isDone();
   }
 
   /**
@@ -221,13 +231,13 @@ public final class Request {
    * {@link #transmit}, and again after each {@link #recall}.
    *
    * @param finder the process that probably has the request
+   * @return false if the request has failed, and must not be sent
    */
-  public Request prepare(Object body, Supplier<Pid> finder) {
-    beforeCall();
+  public boolean prepare(Object body, Supplier<Pid> finder) {
     this.body = body;
     this.finder = finder;
     boundary = callerBoundary();
-    return this;
+    return mayLeave();
   }
 
   /** Puts the request into the mailbox of a local process. */
@@ -271,6 +281,7 @@ public final class Request {
     boolean saysNotRun =
         switch (result) {
           case Outcome.NotSent _ -> true;
+          case Outcome.Replied(FailureReply failure) -> !failure.hasRun();
           case Outcome.Refused(SendResult why) -> !(why instanceof SendResult.ConnectionLost);
           case Outcome.ServerEnded(_, ExitReason.NoProcess _),
               Outcome.ServerEnded(_, ExitReason.StateUnreachable _) ->

@@ -56,14 +56,17 @@ final class SignalSender {
     if (boundary != null && message != null && to.equals(from.pid())) {
       return boundary.wrapOwn(boundary.isolate(message), isTimer);
     }
+    if (boundary != null && !(to instanceof Pid) && executor(from, to) == null) {
+      boundary.onEffect(); // a message to its own name or alias is neither held nor marked
+    }
     return isolate(boundary == null ? boundaryOf(system.receiver(to)) : boundary, message);
   }
 
-  private static @Nullable Boundary boundaryOf(@Nullable ProcessCell cell) {
+  static @Nullable Boundary boundaryOf(@Nullable ProcessCell cell) {
     return cell == null ? null : cell.boundary();
   }
 
-  private static Object isolate(@Nullable Boundary boundary, Object message) {
+  static Object isolate(@Nullable Boundary boundary, Object message) {
     return boundary == null || message == null ? message : boundary.isolate(message);
   }
 

@@ -72,7 +72,7 @@ final class TimedSends {
     }
 
     private boolean attachToTarget() {
-      while (to instanceof Pid target && system.isHere(target) && !byTarget.add(this, target)) {
+      while (to instanceof Pid target && system.isHere(target) && !byTarget.attach(this, target)) {
         Optional<Pid> moved = system.movedTo(target);
         if (moved.isEmpty()) {
           return false;

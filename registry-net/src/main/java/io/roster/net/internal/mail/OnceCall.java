@@ -2,6 +2,7 @@ package io.roster.net.internal.mail;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.roster.core.internal.process.Request;
 import io.roster.core.server.ReplyTo;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +43,7 @@ public record OnceCall(
   }
 
   /** Takes the place of a reply. Unlike an exit of the worker's process, it ends the repeats. */
-  public record Failed(boolean hasRun, String detail) {
+  public record Failed(boolean hasRun, String detail) implements Request.FailureReply {
     public static final String ALIAS = "OnceFailure";
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.worker.WorkerType;
@@ -49,18 +50,33 @@ final class IdLimits {
     synchronized (this) {
       long unstored = acquired.getOrDefault(alias, 0L) - reading.released.getOrDefault(alias, 0L);
       if (reading.stored.getOrDefault(alias, 0L) + unstored >= type.idsMax()) {
-        return Optional.of(
-            "expected at most %s ids of %s (withIdsMax), got: one more"
-                .formatted(type.idsMax(), type));
+        return excess(type);
       }
       acquired.merge(alias, 1L, Long::sum);
       return Optional.empty();
     }
   }
 
+  /** Why a message would not start this id now. Blocks. */
+  Optional<String> refusal(WorkerType<?, ?, ?> type, ProcessName id) {
+    var isRefused =
+        store.ask(
+            it ->
+                it.counts().getOrDefault(type.alias(), 0L) >= type.idsMax()
+                    && !it.exists(type.alias(), id));
+    return Waits.await(isRefused.exceptionally(_ -> false), TIMEOUT, false)
+        ? excess(type)
+        : Optional.empty();
+  }
+
   /** The id is in the store now, or never will be. */
   synchronized void release(WorkerType<?, ?, ?> type) {
     released.merge(type.alias(), 1L, Long::sum);
+  }
+
+  private static Optional<String> excess(WorkerType<?, ?, ?> type) {
+    return Optional.of(
+        "expected at most %s ids of %s (withIdsMax), got: one more".formatted(type.idsMax(), type));
   }
 
   private synchronized CompletableFuture<Reading> nextReading() {

@@ -7,6 +7,7 @@ import static java.time.temporal.ChronoUnit.MILLIS;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.ServerRef;
 import io.roster.core.time.Timers;
@@ -226,6 +227,7 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
 
   @Override
   public Timers timers() {
+    ProcessRuntime.of(fleet().system).onEffect();
     return fleet().system.timers();
   }
 

@@ -88,8 +88,9 @@ final class Parcels implements Router.Host {
 
   /** The request has its deadline. An {@link Encoded} body is a client's. */
   void call(Address to, Parcel.Kind kind, Request request, Object body) {
-    var _ = request.prepare(body, () -> host.addresses.processOf(to.worker));
-    dispatch(to.shard, new Outgoing(to, kind, request, request.message()));
+    if (request.prepare(body, () -> host.addresses.processOf(to.worker))) {
+      dispatch(to.shard, new Outgoing(to, kind, request, request.message()));
+    }
   }
 
   /** Returns the failure, if there is one at once. An {@link Encoded} body is a client's. */

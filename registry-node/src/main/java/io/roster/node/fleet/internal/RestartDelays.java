@@ -13,6 +13,9 @@ final class RestartDelays {
   private static final long FIRST_NANOS = Duration.ofMillis(200).toNanos();
   private static final long NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
+  /** Delays by 1.6 s, in which a declarer that gets the failure removes the worker. */
+  private static final int FAILURES_OF_FIRST_START = 5;
+
   private record Delay(int failures, long sinceNanos, String reason) {
     long nanos() {
       return failures == 1 ? 0 : Math.min(NANOS_MAX, FIRST_NANOS << Math.min(failures - 2, 20));
@@ -24,9 +27,18 @@ final class RestartDelays {
 
   /** Counts a failure. Returns whether the worker has to wait. */
   boolean add(ProcessName worker, String reason, long nowNanos) {
+    return add(worker, reason, nowNanos, 1);
+  }
+
+  /** Counts a failure of a declared worker that has never run. */
+  void addFirstStart(ProcessName worker, String reason, long nowNanos) {
+    var _ = add(worker, reason, nowNanos, FAILURES_OF_FIRST_START);
+  }
+
+  private boolean add(ProcessName worker, String reason, long nowNanos, int first) {
     Delay last = delays.getIfPresent(worker);
     boolean isRecent = last != null && nowNanos - last.sinceNanos < last.nanos() + NANOS_MAX;
-    int failures = last != null && isRecent ? last.failures + 1 : 1;
+    int failures = last != null && isRecent ? last.failures + 1 : first;
     delays.put(worker, new Delay(failures, nowNanos, reason));
     return isRecent;
   }

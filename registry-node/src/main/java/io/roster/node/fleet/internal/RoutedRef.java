@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal;
 
 import com.google.common.collect.Comparators;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.Request.Outcome;
 import io.roster.core.process.ProcessSystem;
@@ -15,6 +16,8 @@ import io.roster.net.codec.Encoded;
 import io.roster.net.internal.call.CallerFuture;
 import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.internal.shard.Parcel.Kind;
+import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.internal.text.Words;
 import io.roster.worker.WorkerRef;
 import java.time.Duration;
@@ -29,7 +32,8 @@ import java.util.function.Function;
  * Sends to a worker on a shard, for this node and for its clients. Thread-safe.
  *
  * <p>A call is sent again only if a process was killed before the call reached it. A cast first
- * waits until its worker runs, so that its sender learns if the worker cannot start.
+ * waits until its worker runs, so that its sender learns if the worker cannot start. A worker's
+ * cast does not, because its receiver's start may be waiting for that worker.
  */
 record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>, WorkerRoute {
 
@@ -154,9 +158,9 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
   @Override
   public CallResult<SendResult.Delivered> cast(M message, Duration timeout) {
     if (runningProcess().isEmpty()) {
-      CallResult<Pid> woken = await(wake(timeout));
-      if (woken instanceof CallResult.Failed<Pid>(CallFailure failure)) {
-        return CallResult.failed(failure);
+      Optional<CallFailure> refusal = mayCastUnstarted() ? refusalOfStart() : awaitStart(timeout);
+      if (refusal.isPresent()) {
+        return CallResult.failed(refusal.get());
       }
     }
     MessageCodec codec = host.runtime.ports.messages();
@@ -168,7 +172,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
     } else {
       // The sender does not learn the result of a delayed send, so this predicts it.
       failure =
-          host.addresses.processOf(to.worker()).node().equals(system().node())
+          isHere()
               ? Optional.empty()
               : codec
                   .refusalOf(message, host.runtime.messageBytesMax, _ -> true)
@@ -180,6 +184,39 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
     return failure.isPresent()
         ? CallResult.failed(failure.get())
         : new CallResult.Replied<>(new SendResult.Delivered());
+  }
+
+  /** Without a node or a declaration there is no start to wait for, and a wake finds the reason. */
+  private boolean mayCastUnstarted() {
+    return ProcessRuntime.of(system()).isInWorker()
+        && host.unplaced(to.shard()).isEmpty()
+        && (!to.shard().isDeclared()
+            || host.node.directory.find(to.shard()).filter(this::hasType).isPresent());
+  }
+
+  private boolean hasType(Header shard) {
+    return to.type().isEmpty() || to.type().equals(shard.type());
+  }
+
+  /** What is known to keep the worker from starting, without running its code. */
+  private Optional<CallFailure> refusalOfStart() {
+    return host.refusal(to.worker())
+        .or(
+            () ->
+                Optional.ofNullable(host.runtime.types.get(to.shard().name()))
+                    .filter(type -> type.hasIdsMax() && !to.shard().isDeclared())
+                    .flatMap(type -> host.idLimits.refusal(type, to.worker())))
+        .map(reason -> Shard.cannotStart(to.worker(), reason));
+  }
+
+  private Optional<CallFailure> awaitStart(Duration timeout) {
+    return await(wake(timeout)) instanceof CallResult.Failed<Pid>(CallFailure failure)
+        ? Optional.of(failure)
+        : Optional.empty();
+  }
+
+  private boolean isHere() {
+    return host.router.target(to.shard()).filter(it -> !it.isOwnedBy(system().node())).isEmpty();
   }
 
   static CallResult<Pid> await(CompletableFuture<CallResult<Pid>> located) {
@@ -197,7 +234,7 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
   Optional<Pid> runningProcess() {
     return host.router
         .target(to.shard())
-        .filter(lease -> to.type().isEmpty() || to.type().equals(lease.type()))
+        .filter(this::hasType)
         .flatMap(
             lease ->
                 host.names.table.whereis(to.worker()).filter(pid -> lease.isOwnedBy(pid.node())))

@@ -73,8 +73,11 @@ final class RunningWorkers {
     }
   }
 
-  /** A worker that has never run is not kept, so there is nothing to delay. */
+  /** An id that has never run is not kept, so there is nothing to delay. */
   void onFailedStart(Slot slot, String reason, boolean hasNeverRun) {
+    if (hasNeverRun && slot.lease().shard().isDeclared()) {
+      delays.addFirstStart(slot.name(), reason, runtime.now());
+    }
     boolean isDelayed = hasNeverRun || delays.add(slot.name(), reason, runtime.now());
     report(slot, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
   }

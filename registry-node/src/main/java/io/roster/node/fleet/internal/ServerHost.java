@@ -15,6 +15,7 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessExit;
 import io.roster.core.process.ProcessReport;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions;
 import io.roster.core.server.Follow;
 import io.roster.core.server.GenServer;
@@ -23,6 +24,9 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import io.roster.net.codec.CodecException;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.OnceCall;
 import io.roster.node.fleet.internal.WorkerBoundary.OwnMessage;
 import io.roster.node.internal.metrics.MessageMeter;
 import io.roster.worker.WorkerType;
@@ -109,8 +113,8 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   /** Whether {@code init}, {@code onStart} or the factory runs. */
   private boolean isStarting;
 
-  /** The number of the last message whose handler failed. */
-  private long failedNumber;
+  /** Null unless the start of this process has begun others. */
+  volatile @Nullable StartChildren children;
 
   /** The exit reason of the previous process. */
   private @Nullable ExitReason lastCrash;
@@ -179,7 +183,9 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   // The process
 
   final synchronized void start() {
-    runAs(spawn());
+    Pid first = spawn();
+    HostedProcess.setBoundary(system, first, boundary);
+    runAs(first);
   }
 
   private Pid spawn() {
@@ -246,9 +252,8 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     if (isInheriting) {
       postponed = 0;
       repeats = 0;
-      return Init.ok(name);
+      children = null;
     }
-    hosted.setBoundary(boundary);
     return Init.ok(name);
   }
 
@@ -264,8 +269,10 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
       }
       case Repeat _ -> next();
       case OwnMessage own when isVoid(own) -> {
-        ExitReason reason = requireNonNullElseGet(lastCrash, ExitReason::killed);
-        calls.lostWith(own.body()).ifPresent(call -> calls.fail(hosted, call, reason));
+        if (!own.from().equals(pid)) {
+          ExitReason reason = requireNonNullElseGet(lastCrash, ExitReason::killed);
+          calls.lostWith(own.body()).ifPresent(call -> calls.fail(hosted, call, reason));
+        }
         yield next();
       }
       case OwnMessage own -> receive(self.envelope(own.body()), own.origin());
@@ -273,10 +280,9 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     };
   }
 
-  /** Whether it has ended with an earlier process, or a failed handler has sent it. */
+  /** Whether it has ended with an earlier process, or the handler that sent it was undone. */
   private boolean isVoid(OwnMessage own) {
-    return !own.from().equals(pid)
-        && (own.origin() == Origin.PROCESS || own.number() == failedNumber);
+    return own.isUndone().get() || (own.origin() == Origin.PROCESS && !own.from().equals(pid));
   }
 
   @Override
@@ -350,23 +356,30 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
     output.begin(handled + 1);
     isPartlyDone = false;
+    boundary.beginRun();
     WorkerMail mail = row.mailIfAny();
     Object opened;
     Next<S> next;
     try {
       opened = mail == null ? item : mail.open(item);
+      warnOfNull(opened);
       next = runHandler(item, opened, isFresh);
+      if (boundary.refusal().isPresent()) {
+        throw new ChangeGate.Refused(boundary.refusal().get());
+      }
       if (next instanceof Next.Stop<S>(ExitReason reason, S _) && isFinal(reason)) {
         gate().checkDeletion();
       }
       // Not inside the run: a write must not contain a message that the machine has not counted.
-      accept(next.state(), next instanceof Next.Stop);
+      accept(item, next.state(), next instanceof Next.Stop);
     } catch (ChangeGate.Refused refused) {
-      onRefused(item, refused);
+      onRefused(item, refused.reason());
       return;
     } catch (Throwable thrown) {
       var _ = boundary.takeExcess();
-      onFailure(item, thrown);
+      boundary
+          .refusal()
+          .ifPresentOrElse(reason -> onRefused(item, reason), () -> onFailure(item, thrown));
       return;
     }
     meter.end(item, startNanos, output);
@@ -412,7 +425,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
         if (type.durability().holdsAnswers() || mayRefuse()) {
           server.continueWith(after);
         } else {
-          accept(after, false);
+          accept(item, after, false);
           isPartlyDone = true;
           output.flush();
         }
@@ -425,7 +438,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     }
   }
 
-  private void accept(S state, boolean isStopping) {
+  private void accept(Object item, S state, boolean isStopping) {
     Optional<String> excess = boundary.takeExcess();
     if (excess.isPresent()) {
       throw new IllegalStateException("the reply cannot be sent: " + excess.get());
@@ -433,7 +446,8 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     StateSnapshot before = server.good();
     server.accept(state, gate());
     try {
-      row.onHandled(before, isStopping, gate());
+      // Each repeat of a stored message would repeat its effects, so it may overfill the outbox.
+      row.onHandled(before, isStopping, gate(), isStored(item) && boundary.hasEffects());
     } catch (RuntimeException | Error e) {
       server.revertTo(before);
       throw e;
@@ -446,7 +460,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   }
 
   /** Undoes a message. The process continues, and the message counts as handled. */
-  private void onRefused(Object item, ChangeGate.Refused refused) {
+  private void onRefused(Object item, String reason) {
     var _ = boundary.takeExcess();
     output.dropCurrent();
     try {
@@ -455,7 +469,73 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
       onFailure(item, e);
       return;
     }
-    refuse(item, refused.reason());
+    if (boundary.hasEffects() && !isRepeated(item)) {
+      failAfterEffects(item, reason);
+    } else {
+      boundary.undoOwnMessages();
+      refuse(item, reason);
+    }
+  }
+
+  /** Whether Roster itself tries this item again after a refusal. */
+  private boolean isRepeated(Object item) {
+    return origin == Origin.PROCESS || isStored(item);
+  }
+
+  private static boolean isStored(Object item) {
+    return item instanceof Signal.Message message
+        && (message.body() instanceof MailMessage.Post || message.body() instanceof WorkerMail.Due);
+  }
+
+  /** Tells the sender that the message may have run. It counts as handled. */
+  private void failAfterEffects(Object item, String refusal) {
+    String reason = "refused after its handler had made a call or had another effect: " + refusal;
+    WorkerMail mail = row.mailIfAny();
+    if (mail != null && mail.desk.undo() instanceof OnceCall call) {
+      mail.answer(call.replyTo().alias(), new OnceCall.Failed(true, reason));
+    } else {
+      calls
+          .callerOf(item)
+          .ifPresentOrElse(
+              call -> calls.fail(hosted, call, new ExitReason.Shutdown(reason)),
+              () -> fleet.refusedCasts.report(name, reason));
+    }
+    handled++;
+    onHandled(null);
+  }
+
+  /** Why the running handler is refused, whatever else it does. Confined to the process. */
+  @SuppressWarnings("ReferenceEquality")
+  Optional<String> certainRefusal() {
+    return current == null || gate() == OPEN ? Optional.empty() : row.refusalOfSends(this);
+  }
+
+  void onSpawn(Pid child) {
+    if (isStarting) {
+      StartChildren known =
+          requireNonNullElseGet(children, () -> new StartChildren(system, hosted));
+      known.add(child);
+      children = known;
+    }
+  }
+
+  private void warnOfNull(Object item) {
+    String topic = "null in a message";
+    if (item instanceof Signal.Message message
+        && NullSearch.findsNull(message.body())
+        && !fleet.warnings.hasWarned(type.alias(), topic)
+        && fleet
+                .ports
+                .messages()
+                .refusalOf(
+                    message.body(), Integer.MAX_VALUE, CodecException.Kind.NOT_ENCODABLE::equals)
+                .orElse(null)
+            instanceof SendResult.NotEncodable(String detail)) {
+      fleet.warnings.warnOnce(
+          type.alias(),
+          topic,
+          () -> "a message with null works only on the worker's own node: " + detail);
+    }
   }
 
   /** Tells the sender that the message has not run. It counts as handled. */
@@ -538,7 +618,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     boolean isLoop =
         origin == Origin.PROCESS
             && !hasServed
-            && failedNumber > 0
+            && lastCrash != null
             && system.ticker().nowNanos() - restartNanos < START_NANOS;
     hasFailedToStart = !reason.isExpected() && (origin == Origin.INIT || isLoop);
     boolean continues =
@@ -567,7 +647,8 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     crash = null;
     HostedProcess exiting = hosted;
     ExitReason reason = terminateServer(exiting.reasonFor(cause.thrown));
-    failedNumber = ++handled;
+    boundary.undoOwnMessages();
+    handled++;
     onHandled(null);
     lastCrash = reason;
     List<Alias> failed = failedCalls(cause);
@@ -632,6 +713,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     Init<S> init;
     runs.enter(hosted);
     isStarting = true;
+    boundary.beginRun();
     try {
       self.setLabel(name.value());
       init = server.start(new NodeWorkerContext(this, self), args, stored, output);

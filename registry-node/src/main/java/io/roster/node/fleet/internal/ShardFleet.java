@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Part;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.CallFailure;
@@ -212,7 +213,9 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public WorkerStart start(ProcessName name, String workerType, Object args) {
     var noReply = new WorkerStart.Pending("interrupted, or this node did not reply");
-    return Waits.await(startAsync(name, workerType, args), startTimeout.multipliedBy(2), noReply);
+    CompletableFuture<WorkerStart> result = startAsync(name, workerType, args);
+    result.complete(Waits.await(result, startTimeout.multipliedBy(2), noReply));
+    return result.join();
   }
 
   @Override
@@ -227,6 +230,7 @@ public final class ShardFleet implements NodeFleet {
     try {
       ByteString encoded = runtime.encodeArgs(type, args);
       if (type.idOf(name).isPresent()) {
+        ProcessRuntime.of(runtime.system).onEffect();
         startId(type, name, result);
       } else {
         host.starts.submit(new FleetRequest.Start(name, workerType, encoded, result));

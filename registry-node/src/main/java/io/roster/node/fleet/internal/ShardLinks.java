@@ -154,6 +154,7 @@ final class ShardLinks {
       }
       case ShardTraffic.FirstStart start ->
           host.execute(() -> host.starts.onFirstStart(from, start));
+      case ShardTraffic.StartFailed failed -> host.execute(() -> host.starts.onStartFailed(failed));
       case ShardTraffic.NewKept(var worker) -> host.addresses.slotOf(worker).ifPresent(Slot::load);
       case ShardTraffic.Frozen frozen -> host.freeze.onFrozen(from, frozen);
       case ShardMessage.Resend message ->
@@ -179,6 +180,11 @@ final class ShardLinks {
   void announceKept(ProcessName worker) {
     var notice = new ShardTraffic.NewKept(worker);
     notices.add(notice);
+    announce(notice);
+  }
+
+  /** Tells all nodes, including this one. */
+  void announce(ShardTraffic notice) {
     peers.forEach(peer -> send(peer, notice));
     onTraffic(runtime.system.node(), notice);
   }

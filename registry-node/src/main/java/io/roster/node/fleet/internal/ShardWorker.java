@@ -51,6 +51,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(1);
 
+  /** How long a move waits for the old process. A call with the default timeout outlasts it. */
+  private static final Duration MOVE_EXIT_MAX = Duration.ofSeconds(3);
+
   private enum Control {
     NUDGE,
     /** The idle timeout may have passed. */
@@ -84,6 +87,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   /** Whether the slot knows that it runs. That waits for the continuation of {@code init}. */
   private boolean isStarted;
+
+  /** Whether it was loaded only to expire. Its server starts if a message comes first. */
+  private boolean isExpiring;
 
   private Set<String> mergedIds = Set.of();
   private @Nullable ExitReason stopRequest;
@@ -266,7 +272,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   /** Takes steps until the slot says wait. Returns whether that is why it has returned. */
   private boolean work(Object item) {
     while (!hasCrashed() && !isExited) {
-      boolean needsRestart = isStarted && !server.isStarted() && !row.isDeleted;
+      boolean needsRestart = isStarted && !server.isStarted() && !row.isDeleted && !isExpiring;
       WorkerMail mail = isStarted ? row.mailIfAny() : null;
       if (stopRequest != null && held.size() == 0 && !needsRestart) {
         stopOnRequest(stopRequest);
@@ -318,7 +324,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       onHandled(null);
     } else if (WorkerMail.isMail(next) && !admit((Signal.Message) next)) {
       onHandled(null);
-    } else if (row.isDeleted) {
+    } else if (row.isDeleted || isExpiring) {
       revive(next, due != null);
     } else {
       usedNanos = system.ticker().nowNanos();
@@ -338,17 +344,19 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     return verdict == WorkerMail.Verdict.RUN;
   }
 
-  /** A message to a deleted id creates it again, and is then the first that the server gets. */
+  /** A message starts the server of a deleted or expiring id, and is then its first. */
   private void revive(Object item, boolean isDue) {
     Optional<String> refusal =
-        isDeclared() ? Optional.of("worker " + name + " has ended") : refuseNewId();
+        isDeclared()
+            ? Optional.of("worker " + name + " has ended")
+            : isExpiring ? Optional.empty() : refuseNewId();
     output.begin(handled + 1);
     if (refusal.isEmpty()) {
       var _ = row.mail().desk.undo();
       if (!isDue) {
         held.putBack(item);
       }
-      launch(Optional.empty());
+      launch(Optional.ofNullable(isExpiring ? server.good() : null));
     } else if (isDeclared() && item instanceof Signal.Message(MailMessage.Post post, _, _, _)) {
       var _ = row.mail().desk.undo();
       row.mail().answer(post.replyTo().alias(), MailMessage.Answer.MISSING);
@@ -363,7 +371,8 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   private void endIfOver(WorkerMail mail) {
     boolean hasEnded =
         isDeclared() ? row.isDeleted && !mail.desk.mail().hasMessages() : mail.hasEnded();
-    boolean isDone = hasEnded || (row.isDeleted && !isDeclared() && !mail.isDueSoon());
+    boolean isDone =
+        hasEnded || ((row.isDeleted || isExpiring) && !isDeclared() && !mail.isDueSoon());
     if (isDone && (isFrozen() || !end(hasEnded))) {
       mail.poll();
     }
@@ -464,12 +473,30 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       onHandled(null);
       return;
     }
+    if (stored.isPresent() && isOnlyDueToExpire()) {
+      isExpiring = true;
+      server.revertTo(stored.get());
+      if (!isFrozen()) {
+        row.mail().desk.touch(false); // a deploy may have changed the expiry
+      }
+      onHandled(null);
+      return;
+    }
     Optional<String> excess = isNew && !isDeclared() ? refuseNewId() : Optional.empty();
     if (excess.isPresent()) {
       refuseStart(new ExitReason.Shutdown(excess.get()), excess.get(), false);
     } else {
       launch(stored);
     }
+  }
+
+  private boolean isOnlyDueToExpire() {
+    WorkerMail mail = row.mailIfAny();
+    return mail != null
+        && !mail.desk.mail().hasMessages()
+        && mail.isDueSoon()
+        && !isDeclared()
+        && !slot.hasWake();
   }
 
   /** Mail creates an id only once its desk has admitted it: it may be a late copy. */
@@ -491,6 +518,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   private void launch(Optional<StateSnapshot> stored) {
     row.isDeleted = false;
+    isExpiring = false;
     Init<S> init = startServer(args, stored);
     if (!system.isAlive(pid())) {
       isExited = true; // killed meanwhile
@@ -542,7 +570,11 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     startFailure = reason.toString();
     LOG.warn("worker {}: cannot start: {}", name, why);
     host.running.onFailedStart(slot, why, hasNeverRun);
-    refuseStart(reason, why, isDeclared() && (hasNeverRun || type.restart() == Restart.TEMPORARY));
+    if (hasNeverRun && isDeclared()) {
+      var failed = new ShardTraffic.StartFailed(name, generation(), reason.toString());
+      host.links.announce(failed);
+    }
+    refuseStart(reason, why, isDeclared() && !hasNeverRun && type.restart() == Restart.TEMPORARY);
   }
 
   private void refuseStart(ExitReason reason, String why, boolean isFinal) {
@@ -570,6 +602,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   /** If this worker has not changed since, the other state simply continues it. */
   private void merge(List<Kept> states) {
+    if (isExpiring) {
+      launch(Optional.ofNullable(server.good()));
+    }
     var merged = new ArrayList<String>();
     for (Kept other : states) {
       if (mergedIds.contains(other.id())) {
@@ -679,7 +714,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     if (end instanceof Cue.Move(Pid to)) {
       held.drain().forEach(message -> host.parcels.forward(slot.lease(), to, message));
       exitReason = new ExitReason.Moved(to);
-      slot.exited(exitReason, false, List.of());
+      awaitExit(new ExitReason.Moved(to));
     } else if (end instanceof Cue.Exit exit) {
       output.forget(exit.uncertain()).forEach(call -> self.refuse(call, WRITE_UNCERTAIN));
       var parcels = new ArrayList<Parcel>();
@@ -695,6 +730,49 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
       held.drain().forEach(message -> passOn(message, exit, false).ifPresent(parcels::add));
       unhandled = parcels;
       exitReason = exit.reason();
+    }
+  }
+
+  /** The successor starts when the slot ends. A watch fires after the names are released. */
+  private void awaitExit(ExitReason.Moved reason) {
+    Timers.Scheduled limit = fleet.part.after(MOVE_EXIT_MAX, () -> abandon(reason));
+    system
+        .watchExit(pid())
+        .whenExited(
+            _ -> {
+              var _ = limit.cancel();
+              killChildren();
+              slot.exited(reason, false, List.of());
+            });
+  }
+
+  private void abandon(ExitReason.Moved reason) {
+    fleet.warnings.warnOnce(
+        type.alias(),
+        "slow exit",
+        () ->
+            "worker %s moved, and its terminate or its children took more than %d s. Its successor starts meanwhile"
+                .formatted(name, MOVE_EXIT_MAX.toSeconds()));
+    killChildren();
+    hosted.abandon(reason);
+  }
+
+  private void killChildren() {
+    StartChildren begun = children;
+    if (begun != null) {
+      begun.kill();
+    }
+  }
+
+  @Override
+  public void terminate(ExitReason reason, Object unused) throws Exception {
+    try {
+      super.terminate(reason, unused);
+    } finally {
+      StartChildren begun = children;
+      if (begun != null && last instanceof Cue.Move) {
+        begun.stop(MOVE_EXIT_MAX);
+      }
     }
   }
 
@@ -741,6 +819,8 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     if (!hasFailedToStart) {
       host.running.onExited(slot, reason, hasServed);
     }
-    slot.exited(reason, isFinal(reason), unhandled);
+    if (!(exitReason instanceof ExitReason.Moved && last instanceof Cue.Move)) {
+      slot.exited(reason, isFinal(reason), unhandled);
+    }
   }
 }

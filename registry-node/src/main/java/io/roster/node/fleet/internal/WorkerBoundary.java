@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
@@ -7,6 +9,7 @@ import io.roster.core.internal.process.Boundary;
 import io.roster.core.process.SendResult;
 import io.roster.net.codec.CodecException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** What a worker's process does when its code sends, calls and waits. */
@@ -16,9 +19,9 @@ final class WorkerBoundary implements Boundary {
    * A message of a worker to itself.
    *
    * @param from the process that sent it
-   * @param number the message whose handler sent it, or zero
+   * @param isUndone set if the handler that sent it has failed or was refused
    */
-  record OwnMessage(Object body, Pid from, long number, Origin origin) implements Own {}
+  record OwnMessage(Object body, Pid from, AtomicBoolean isUndone, Origin origin) implements Own {}
 
   private final WorkerRuntime fleet;
   private final ServerHost<?, ?, ?> process;
@@ -30,6 +33,14 @@ final class WorkerBoundary implements Boundary {
   // Confined to the process.
   private CallProbes.@Nullable Wait wait;
   private @Nullable String excess;
+
+  /** Shared by the messages that the running handler has sent to its own process. */
+  private @Nullable AtomicBoolean isUndone;
+
+  /** Why a call of the running handler was kept from leaving. */
+  private @Nullable String refusal;
+
+  private volatile boolean hasEffects;
 
   WorkerBoundary(
       WorkerRuntime fleet, ServerHost<?, ?, ?> process, HeldOutput output, boolean holdsBriefly) {
@@ -49,11 +60,52 @@ final class WorkerBoundary implements Boundary {
     Pid pid = process.pid();
     boolean isHandler = fleet.system.self().equals(pid);
     boolean endsWithProcess = isTimer || (isHandler && process.origin() != Origin.OTHERS);
+    if (isHandler && isUndone == null) {
+      isUndone = new AtomicBoolean();
+    }
     return new OwnMessage(
         message,
         pid,
-        isHandler ? output.current() : 0,
+        isHandler ? requireNonNull(isUndone) : new AtomicBoolean(),
         endsWithProcess ? Origin.PROCESS : Origin.OTHERS);
+  }
+
+  /** Forgets what earlier code of the server has done. */
+  void beginRun() {
+    isUndone = null;
+    refusal = null;
+    if (hasEffects) {
+      hasEffects = false;
+    }
+  }
+
+  /** Makes the process drop the messages and timers that the last handler has sent to it. */
+  void undoOwnMessages() {
+    if (isUndone != null) {
+      isUndone.set(true);
+      isUndone = null;
+    }
+  }
+
+  /** Whether the last handler has done something through Roster that cannot be undone. */
+  boolean hasEffects() {
+    return hasEffects;
+  }
+
+  /** If present, the last handler must be refused, whatever it has made of its failed call. */
+  Optional<String> refusal() {
+    return Optional.ofNullable(refusal);
+  }
+
+  @Override
+  public void onEffect() {
+    hasEffects = true;
+  }
+
+  @Override
+  public void onSpawn(Pid child) {
+    onEffect();
+    process.onSpawn(child);
   }
 
   @Override
@@ -93,10 +145,17 @@ final class WorkerBoundary implements Boundary {
 
   /** The call must not overtake an earlier cast to the same server. */
   @Override
-  public void beforeCall() {
-    if (holdsBriefly && !process.mayRefuse()) {
-      output.flush();
+  public Optional<String> beforeCall() {
+    if (refusal == null && !hasEffects) {
+      refusal = process.certainRefusal().orElse(null);
     }
+    if (refusal == null) {
+      onEffect();
+      if (holdsBriefly && !process.mayRefuse()) {
+        output.flush();
+      }
+    }
+    return refusal();
   }
 
   @Override

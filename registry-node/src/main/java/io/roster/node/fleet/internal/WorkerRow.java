@@ -90,9 +90,11 @@ final class WorkerRow<S> {
    * Completes a handler whose state the server has accepted.
    *
    * @param before the last good state before that handler
+   * @param mayOverfill whether only bytes limit its sends
    * @throws ChangeGate.Refused if its mail has no room now
    */
-  void onHandled(@Nullable StateSnapshot before, boolean isStopping, ChangeGate gate) {
+  void onHandled(
+      @Nullable StateSnapshot before, boolean isStopping, ChangeGate gate, boolean mayOverfill) {
     List<String> next = labelsNow();
     if (mail != null) {
       MailDesk desk = mail.desk;
@@ -102,12 +104,29 @@ final class WorkerRow<S> {
           change == MailDesk.Change.NONE || gate == ChangeGate.OPEN
               ? Optional.empty()
               : gate.refuseChange(0, change == MailDesk.Change.GROWTH ? 1 : 0)
-                  .or(() -> desk.excess().map(why -> "worker " + worker.name + ": " + why));
+                  .or(
+                      () ->
+                          desk.fullOutbox()
+                              .filter(_ -> !mayOverfill)
+                              .or(desk::excess)
+                              .map(this::named));
       if (refusal.isPresent()) {
         throw new ChangeGate.Refused(refusal.get());
       }
     }
     commit(next, true);
+  }
+
+  /** Why the reliable sends that the running handler has made so far cannot be stored. */
+  Optional<String> refusalOfSends(ChangeGate gate) {
+    MailDesk desk = mail == null ? null : mail.desk;
+    return desk == null || !desk.isSending()
+        ? Optional.empty()
+        : gate.refuseChange(0, 1).or(() -> desk.fullOutbox().map(this::named));
+  }
+
+  private String named(String refusal) {
+    return "worker " + worker.name + ": " + refusal;
   }
 
   private boolean differsFrom(@Nullable StateSnapshot other) {

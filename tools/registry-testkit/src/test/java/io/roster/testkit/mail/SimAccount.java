@@ -198,7 +198,7 @@ final class SimAccount implements MailDesk.Host {
     Optional<String> excess = Optional.empty();
     if (!throwsNow) {
       var _ = desk.prepare(() -> stops || balance != before);
-      excess = desk.excess();
+      excess = desk.fullOutbox().or(desk::excess);
     }
     if (!throwsNow && excess.isEmpty()) {
       desk.commit();

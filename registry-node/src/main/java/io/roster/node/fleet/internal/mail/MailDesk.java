@@ -409,11 +409,15 @@ public final class MailDesk {
     return new StoredOutbox(origin, number, outbox.stampMillis(), List.copyOf(all));
   }
 
-  /** Why the prepared changes have no room now. */
-  @SuppressWarnings("ReferenceEquality")
-  public Optional<String> excess() {
+  /** Whether the running handler has made a reliable send. */
+  public boolean isSending() {
+    return step != null && !step.sends.isEmpty();
+  }
+
+  /** Why the outbox has no room for the sends of this step. */
+  public Optional<String> fullOutbox() {
     Step current = step;
-    if (current == null || current.draft == mail) {
+    if (current == null || current.sends.isEmpty()) {
       return Optional.empty();
     }
     int max =
@@ -421,10 +425,17 @@ public final class MailDesk {
     int waiting = mail.outbox().entries().size();
     // Sends to the sender do not count: it may be refusing them for the same reason.
     String sender = current.subject instanceof Post post ? post.sender() : "";
-    if (!current.sends.isEmpty()
-        && waiting >= max
-        && courier().unconfirmed(mail.outbox(), sender) >= max) {
-      return Optional.of("its outbox is full: %d sends are not confirmed".formatted(waiting));
+    return waiting >= max && courier().unconfirmed(mail.outbox(), sender) >= max
+        ? Optional.of("its outbox is full: %d sends are not confirmed".formatted(waiting))
+        : Optional.empty();
+  }
+
+  /** Why the prepared changes would make the row too large. */
+  @SuppressWarnings("ReferenceEquality")
+  public Optional<String> excess() {
+    Step current = step;
+    if (current == null || current.draft == mail) {
+      return Optional.empty();
     }
     if (current.draft.calls().calls().size() > RememberedCalls.COUNT_MAX) {
       return Optional.of("it remembers %d calls and keys".formatted(RememberedCalls.COUNT_MAX));

@@ -17,6 +17,7 @@ public sealed interface ShardTraffic
         ShardTraffic.Marker,
         ShardTraffic.Names,
         ShardTraffic.FirstStart,
+        ShardTraffic.StartFailed,
         ShardTraffic.Frozen,
         ShardTraffic.NewKept {
 
@@ -66,6 +67,11 @@ public sealed interface ShardTraffic
    */
   record FirstStart(ProcessName worker, long generation, long serial, String failure)
       implements ShardTraffic {}
+
+  /**
+   * A declared worker has failed its first start. It is retried, unless its declarer removes it.
+   */
+  record StartFailed(ProcessName worker, long generation, String failure) implements ShardTraffic {}
 
   /**
    * Whether the cluster refuses all changes of state, as far as the sender knows.

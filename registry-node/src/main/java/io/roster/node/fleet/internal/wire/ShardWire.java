@@ -54,6 +54,12 @@ public final class ShardWire {
               .setGeneration(generation)
               .setSerial(serial)
               .setFailure(failure);
+      case ShardTraffic.StartFailed(var worker, long generation, String failure) ->
+          frame
+              .getStartBuilder()
+              .setWorker(worker.value())
+              .setRetriedGeneration(generation)
+              .setFailure(failure);
       case ShardTraffic.NewKept(var worker) -> frame.setKept(worker.value());
       case ShardTraffic.Frozen(String store, long stamp, boolean isOn, boolean isSaved) ->
           frame.getFreezeBuilder().setStore(store).setStamp(stamp).setOn(isOn).setSaved(isSaved);
@@ -101,6 +107,10 @@ public final class ShardWire {
       case NAMES -> read(frame.getNames());
       case START -> {
         var start = frame.getStart();
+        if (start.getRetriedGeneration() != 0) {
+          yield new ShardTraffic.StartFailed(
+              processName(start.getWorker()), start.getRetriedGeneration(), start.getFailure());
+        }
         yield new ShardTraffic.FirstStart(
             processName(start.getWorker()),
             start.getGeneration(),

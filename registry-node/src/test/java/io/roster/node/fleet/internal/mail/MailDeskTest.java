@@ -68,7 +68,7 @@ class MailDeskTest {
   /** Ends a handler. Returns why it was refused. */
   private Optional<String> finish() {
     var _ = desk.prepare(() -> true);
-    Optional<String> excess = desk.excess();
+    Optional<String> excess = desk.fullOutbox().or(desk::excess);
     excess.ifPresentOrElse(desk::refuse, desk::commit);
     return excess;
   }

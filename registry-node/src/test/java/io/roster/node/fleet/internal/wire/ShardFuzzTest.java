@@ -49,6 +49,7 @@ class ShardFuzzTest {
           new ShardTraffic.Marker(LEASE, true),
           new ShardTraffic.Names(true, false, List.of(new WorkerNames.Update(CART, 5, 12, 99))),
           new ShardTraffic.FirstStart(JOB, 3, 0, "failed"),
+          new ShardTraffic.StartFailed(JOB, 3, "failed"),
           new ShardTraffic.NewKept(CART),
           new ShardTraffic.Refusal(CART, 9, Shard.unreachable(CART)),
           new ShardMessage.Resend(),

@@ -1,0 +1,88 @@
+package io.roster.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** In a planned move, the old process and what it has begun end before the new one starts. */
+class PlannedMoveTest {
+  private final Scripted words = new Scripted();
+  private final Queue<String> events = new ConcurrentLinkedQueue<>();
+
+  /** Starts the worker, and returns its node. */
+  private String start(TestCluster cluster) {
+    words.write(cluster.worker(words.perId, "1"), "before");
+    return cluster.nodeOf(words.perId, "1");
+  }
+
+  @Test
+  void the_successor_gets_the_names_of_the_old_process_and_of_its_children() {
+    words.onStart =
+        (worker, _) -> {
+          Pid child = worker.self().spawnLink(self -> self.receive(Void.class));
+          var _ = worker.names().register(new ProcessName("child"), child);
+          var _ = worker.names().register(new ProcessName("second"), worker.self().pid());
+        };
+    try (var cluster = TestCluster.start(2, words.perId)) {
+      String source = start(cluster);
+
+      var _ = cluster.node(source).fleet().drain();
+      cluster.settle();
+
+      assertThat(Stream.of("words/1", "second", "child").map(cluster::nodeOf))
+          .doesNotContain(source);
+    }
+  }
+
+  @Test
+  void a_linked_child_of_a_handler_keeps_running() {
+    var child = new CompletableFuture<Pid>();
+    try (var cluster = TestCluster.start(2, words.perId)) {
+      var source = cluster.node(start(cluster));
+      cluster
+          .worker(words.perId, "1")
+          .cast(
+              words.tell(
+                  turn ->
+                      child.complete(
+                          turn.worker().self().spawnLink(self -> self.receive(Void.class)))));
+      Pid running = child.join();
+
+      var _ = source.fleet().drain();
+      cluster.settle();
+
+      assertThat(source.fleet().stats().running()).isZero();
+      assertThat(source.system().isAlive(running)).isTrue();
+    }
+  }
+
+  @Test
+  void a_terminate_that_hangs_loses_its_process_before_the_successor_starts() throws Exception {
+    var gate = new Scripted.Gate();
+    try (var cluster = TestCluster.start(2, words.perId)) {
+      var source = cluster.node(start(cluster));
+      Pid old = source.names().whereis("words/1").orElseThrow();
+      words.onTerminate =
+          (_, _) -> {
+            gate.pass();
+            events.add("terminate has returned");
+          };
+      words.onStart = (_, _) -> events.add(source.system().isAlive(old) ? "overlap" : "started");
+
+      var _ = source.fleet().drain();
+      gate.awaitEntered();
+      assertThat(words.read(cluster.worker(words.perId, "1"))).containsExactly("before");
+      gate.open();
+
+      await().atMost(Scripted.TIMEOUT).until(() -> events.size() == 2);
+      assertThat(events).containsExactly("started", "terminate has returned");
+    }
+  }
+}
