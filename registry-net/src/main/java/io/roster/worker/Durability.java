@@ -7,8 +7,9 @@ import java.time.Duration;
  *
  * <p>Unless replies wait for the write, a handler's output leaves when the handler ends. It leaves
  * earlier only if the handler makes a call, sends 10,000 signals or runs for two to three seconds.
- * In all cases, a send to another node returns {@code Delivered} before it is tried, unless the
- * message is too large or cannot be encoded.
+ * With {@link WorkerType#withoutRollback}, it leaves at once. In all cases, a send to another node
+ * returns {@code Delivered} before it is tried, unless the message is too large or cannot be
+ * encoded.
  */
 public sealed interface Durability {
 
@@ -19,8 +20,9 @@ public sealed interface Durability {
   record EachAnswer() implements Durability {}
 
   /**
-   * Periodically, and when the worker moves. Replies are sent at once. A crash loses the work since
-   * the last write. After a pause, the old process can reply until it detects its replacement.
+   * Periodically, and when the worker moves. A reply waits for the end of its handler, but not for
+   * a write. A crash loses the work since the last write. After a pause, the old process can reply
+   * until it detects its replacement.
    */
   record Interval(Duration interval) implements Durability {
     public Interval {

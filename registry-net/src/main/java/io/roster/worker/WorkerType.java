@@ -65,6 +65,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Optional<Function<S, ? extends Collection<String>>> topics = Optional.empty();
     Optional<Duration> expiry = Optional.empty();
     boolean storesOnChange;
+    boolean rollsBack = true;
     int version = 1;
     Map<Integer, Traits.Migration<S>> migrations = Map.of();
 
@@ -90,6 +91,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
       copy.topics = topics;
       copy.expiry = expiry;
       copy.storesOnChange = storesOnChange;
+      copy.rollsBack = rollsBack;
       copy.version = version;
       copy.migrations = migrations;
       return copy;
@@ -105,6 +107,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
           topics,
           expiry,
           storesOnChange,
+          rollsBack,
           version,
           migrations);
     }
@@ -223,6 +226,19 @@ public final class WorkerType<S, M, A> implements RosterModule {
   /** Sets when the state is stored. Default: {@link Durability.EachAnswer}. */
   public WorkerType<S, M, A> withDurability(Durability durability) {
     return with(next -> next.durability = durability);
+  }
+
+  /**
+   * Lets a type with a weaker {@link Durability} send its output at once, and encode its state only
+   * when that is stored. It has no effect with the default durability.
+   *
+   * <p>A handler that throws is then not undone: what it has sent has left, and what it has changed
+   * in place stays. A state that cannot be stored fails no message: it is logged, and the store
+   * keeps the last one. While the cluster is frozen or its store is full, handlers are still
+   * undone.
+   */
+  public WorkerType<S, M, A> withoutRollback() {
+    return with(next -> next.rollsBack = false);
   }
 
   /**

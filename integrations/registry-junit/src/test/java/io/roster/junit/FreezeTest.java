@@ -121,6 +121,25 @@ class FreezeTest {
   }
 
   @Test
+  void a_type_without_rollback_is_exported_and_refuses_changes() throws Exception {
+    var type = words.perId.withDurability(new Durability.OnMove()).withoutRollback();
+    try (var from = start(1, type);
+        var to = start(1, type)) {
+      var worker = from.worker(type, "1");
+      words.write(worker, "one");
+      from.settle();
+      words.write(worker, "two");
+
+      setFrozen(from, true);
+      copy(exporter(from), to);
+
+      assertRefused(write(worker, "during"));
+      assertThat(words.read(worker)).containsExactly("one", "two");
+      assertThat(words.read(to.worker(type, "1"))).containsExactly("one", "two");
+    }
+  }
+
+  @Test
   void a_write_whose_reply_has_left_before_the_freeze_is_exported() throws Exception {
     var type = words.perId.withDurability(new Durability.OnMove());
     var gate = new Scripted.Gate();

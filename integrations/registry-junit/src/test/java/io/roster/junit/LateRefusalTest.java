@@ -30,7 +30,10 @@ class LateRefusalTest {
       WorkerType.perId("absent", Scripted.Words.class, worker -> words.new Words(worker))
           .withRole("none");
 
-  @AutoClose private final TestCluster cluster = TestCluster.start(1, it -> it.message("script", Message.class), type, absent);
+  @AutoClose
+  private final TestCluster cluster =
+      TestCluster.start(1, it -> it.message("script", Message.class), type, absent);
+
   private final WorkerRef<Message> shop = cluster.worker(type, "shop");
 
   private void send(Scripted.Turn turn) {

@@ -22,6 +22,7 @@ public record Traits<S>(
     Optional<Function<S, ? extends Collection<String>>> topics,
     Optional<Duration> expiry,
     boolean storesOnChange,
+    boolean rollsBack,
     int version,
     Map<Integer, Migration<S>> migrations) {
 

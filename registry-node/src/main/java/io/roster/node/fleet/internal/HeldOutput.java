@@ -51,6 +51,10 @@ public final class HeldOutput implements SteppedOutput {
     return current;
   }
 
+  synchronized boolean isHolding() {
+    return !sends.isEmpty();
+  }
+
   /** Whether the current message has sent more than a reply. */
   synchronized boolean hasSeveralSends() {
     return sends.reversed().stream().limit(2).filter(it -> it.number == current).count() == 2;

@@ -35,6 +35,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
@@ -51,6 +53,17 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
   static final ExitReason WRITE_UNCERTAIN =
       new ExitReason.Shutdown("replaced during a write that may have been stored");
+
+  private static final Logger LOG = LoggerFactory.getLogger(ServerHost.class);
+
+  /** Output that waits for no write must still reach a caller with the default timeout. */
+  private static final Duration HOLD_MAX = Duration.ofMillis(1_500);
+
+  /** Encoding is worth a warning if it is slow so often in a row. Small states are not timed. */
+  private static final int SLOW_ENCODINGS = 5;
+
+  private static final long SLOW_ENCODING_NANOS = 500_000;
+  private static final int TIMED_BYTES = 16 << 10;
 
   private static final String MDC_KEY = "worker";
 
@@ -110,6 +123,11 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
   private @Nullable Crash crash;
 
+  /** Without rollback: whether handlers have run since the state was encoded. */
+  boolean isUnencoded;
+
+  private byte slowEncodings;
+
   /** Whether {@code init}, {@code onStart} or the factory runs. */
   private boolean isStarting;
 
@@ -145,7 +163,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
     this.name = name;
     this.type = type;
     system = fleet.system;
-    runs = new UserCodeRuns(fleet, name, this::stopHolding);
+    runs = new UserCodeRuns(fleet, name, this::onLongRun);
     calls = new OpenCalls(fleet);
     server = new UserServer<>(fleet, type, calls);
     held = new HeldMessages(system);
@@ -170,6 +188,10 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
   /** {@link #handled} has grown. {@code stop} is the reason if the handler wants to exit. */
   abstract void onHandled(@Nullable ExitReason stop);
+
+  abstract void onUnencoded();
+
+  abstract void onEncoded();
 
   /** A handler has failed, and no heir continues. */
   abstract void onStop(ExitReason reason);
@@ -356,6 +378,9 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
 
     output.begin(handled + 1);
     isPartlyDone = false;
+    if (!type.traits().rollsBack() && !type.durability().holdsAnswers()) {
+      skipRollback();
+    }
     boundary.beginRun();
     WorkerMail mail = row.mailIfAny();
     Object opened;
@@ -444,13 +469,67 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
       throw new IllegalStateException("the reply cannot be sent: " + excess.get());
     }
     StateSnapshot before = server.good();
-    server.accept(state, gate());
+    if (isUnencoded) {
+      server.continueWith(state);
+    } else if (before == null || type.durability().holdsAnswers() || before.size() < TIMED_BYTES) {
+      server.accept(state, gate());
+    } else {
+      acceptTimed(state);
+    }
     try {
       // Each repeat of a stored message would repeat its effects, so it may overfill the outbox.
       row.onHandled(before, isStopping, gate(), isStored(item) && boundary.hasEffects());
     } catch (RuntimeException | Error e) {
       server.revertTo(before);
       throw e;
+    }
+  }
+
+  private void acceptTimed(S state) {
+    long startNanos = System.nanoTime();
+    server.accept(state, gate());
+    if (System.nanoTime() - startNanos < SLOW_ENCODING_NANOS) {
+      slowEncodings = 0;
+    } else if (++slowEncodings == SLOW_ENCODINGS) {
+      adviseNoRollback("its large state is encoded after every message");
+    }
+  }
+
+  private void adviseNoRollback(String cost) {
+    if (type.traits().rollsBack()) {
+      fleet.warnings.warnOnce(
+          type.alias(),
+          "cost of the rollback",
+          () ->
+              cost
+                  + ", so that a handler that throws can be undone. withoutRollback() turns that off");
+    }
+  }
+
+  /** A message that may be refused needs a state to return to. */
+  private void skipRollback() {
+    if (mayRefuse()) {
+      encodeState();
+      return;
+    }
+    output.stopHolding();
+    if (!isUnencoded && type.isMovable() && origin != Origin.INIT) {
+      isUnencoded = true;
+      onUnencoded();
+    }
+  }
+
+  /** Makes the state of the handlers that ran without rollback the last good one. */
+  final void encodeState() {
+    if (isUnencoded) {
+      isUnencoded = false;
+      try {
+        server.accept(server.state().orElseThrow());
+        row.onEncoded();
+      } catch (RuntimeException e) {
+        LOG.warn("worker {}: the store keeps an earlier state: {}", name, e.getMessage());
+      }
+      onEncoded();
     }
   }
 
@@ -565,6 +644,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   /** Whether the handler of this call runs, and its changes can be discarded. */
   boolean canUndo(Alias call) {
     return type.isMovable()
+        && !isUnencoded
         && current instanceof Signal.Message message
         && new Ref(call.node(), call.id()).equals(message.monitor());
   }
@@ -610,6 +690,7 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   // Failed handlers
 
   private void onFailure(Object item, Throwable thrown) {
+    encodeState();
     output.dropCurrent();
     ExitReason reason =
         thrown instanceof ProcessExit exit
@@ -734,9 +815,14 @@ abstract class ServerHost<S, M, A> implements GenServer<Object, Object>, Labelle
   }
 
   /** Sends the output that waits only for the end of the handler. Runs beside user code. */
-  private void stopHolding() {
+  private void onLongRun(Duration duration) {
     if (!type.durability().holdsAnswers() && !mayRefuse()) {
-      output.stopHolding();
+      if (output.isHolding()) {
+        adviseNoRollback("its replies and other output wait for the end of a slow handler");
+      }
+      if (duration.compareTo(HOLD_MAX) >= 0) {
+        output.stopHolding();
+      }
     }
   }
 }

@@ -272,6 +272,9 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   /** Takes steps until the slot says wait. Returns whether that is why it has returned. */
   private boolean work(Object item) {
     while (!hasCrashed() && !isExited) {
+      if (isUnencoded && slot.wantsState()) {
+        encodeState();
+      }
       boolean needsRestart = isStarted && !server.isStarted() && !row.isDeleted && !isExpiring;
       WorkerMail mail = isStarted ? row.mailIfAny() : null;
       if (stopRequest != null && held.size() == 0 && !needsRestart) {
@@ -423,6 +426,16 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
                     slot.flush();
                   });
     }
+  }
+
+  @Override
+  void onUnencoded() {
+    slot.fallBehind();
+  }
+
+  @Override
+  void onEncoded() {
+    slot.caughtUp(state());
   }
 
   @Override
@@ -602,6 +615,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   /** If this worker has not changed since, the other state simply continues it. */
   private void merge(List<Kept> states) {
+    encodeState();
     if (isExpiring) {
       launch(Optional.ofNullable(server.good()));
     }

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.HostedProcess;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,12 +13,9 @@ final class UserCodeRuns implements HandlerWatch.Watched {
 
   private static final Logger LOG = LoggerFactory.getLogger(UserCodeRuns.class);
 
-  /** Output that waits for no write must still reach a caller with the default timeout. */
-  private static final Duration HOLD_MAX = Duration.ofMillis(1_500);
-
   private final WorkerRuntime fleet;
   private final ProcessName name;
-  private final Runnable stopHolding;
+  private final Consumer<Duration> onLongRun;
 
   // Guarded by this.
   private long runs;
@@ -27,11 +25,11 @@ final class UserCodeRuns implements HandlerWatch.Watched {
   /** The number of the current run, or zero. */
   private long run;
 
-  /** {@code stopHolding} runs on the fleet's part, while code that takes long is still running. */
-  UserCodeRuns(WorkerRuntime fleet, ProcessName name, Runnable stopHolding) {
+  /** {@code onLongRun} runs on the fleet's part, while code that takes long is still running. */
+  UserCodeRuns(WorkerRuntime fleet, ProcessName name, Consumer<Duration> onLongRun) {
     this.fleet = fleet;
     this.name = name;
-    this.stopHolding = stopHolding;
+    this.onLongRun = onLongRun;
   }
 
   synchronized void enter(HostedProcess in) {
@@ -60,8 +58,8 @@ final class UserCodeRuns implements HandlerWatch.Watched {
       return;
     }
 
-    if (duration.compareTo(HOLD_MAX) >= 0) {
-      stopHolding.run();
+    if (duration.isPositive()) {
+      onLongRun.accept(duration);
     }
     if (isReportDue) {
       var stack = new Throwable("the stack of worker " + name);

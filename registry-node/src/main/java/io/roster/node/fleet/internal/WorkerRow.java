@@ -86,6 +86,11 @@ final class WorkerRow<S> {
     commit(labelsNow(), isNew);
   }
 
+  /** The server has encoded the state of earlier handlers. */
+  void onEncoded() {
+    commit(labelsNow(), blank != null);
+  }
+
   /**
    * Completes a handler whose state the server has accepted.
    *

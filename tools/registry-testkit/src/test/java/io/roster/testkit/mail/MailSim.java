@@ -104,6 +104,7 @@ final class MailSim {
             Optional.empty(),
             Optional.empty(),
             false,
+            true,
             1,
             Map.of());
     audit = new BankAudit(kept.toMillis());

@@ -135,6 +135,9 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   private boolean isFlushDue;
   private boolean isCheckDue;
 
+  /** Whether the process has a later state than {@code latest}, which it encodes on demand. */
+  private boolean isBehind;
+
   /** Why the process exits, once the store is up to date. */
   private @Nullable ExitReason ending;
 
@@ -448,6 +451,30 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     }
   }
 
+  /** The running handler's state is not encoded until the slot {@link #wantsState}. */
+  public void fallBehind() {
+    synchronized (shard) {
+      isBehind = true;
+    }
+  }
+
+  /** Whether the process must encode its state, and call {@link #caughtUp}. */
+  public boolean wantsState() {
+    synchronized (shard) {
+      return isBehind
+          && !isExited
+          && (isFlushDue || isCheckDue || ending != null || row != null || !shard.isRunning());
+    }
+  }
+
+  public void caughtUp(Snapshot state) {
+    synchronized (shard) {
+      isBehind = false;
+      latest = state;
+      advance();
+    }
+  }
+
   /** The state contains the kept states with these ids. */
   public void merged(List<String> ids, Snapshot state) {
     synchronized (shard) {
@@ -563,7 +590,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     synchronized (shard) {
       flush();
       boolean isWriting = write != null && write.kind() != Change.Kind.CONFIRM;
-      boolean isStored = !isWriting && (latest == null || latest == stored);
+      boolean isStored = !isWriting && !isBehind && (latest == null || latest == stored);
       return isRemoved
           || ((!isBusy || handled >= count) && isStored && ending == null && stop == null);
     }
@@ -597,6 +624,11 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
   void advance() {
     if (isRemoved) {
+      return;
+    }
+    if (isBehind && wantsState()) {
+      body.nudge();
+      shard.onAdvanced(this, false);
       return;
     }
     if (write == null && !isCutOff && isLoaded && !isDeleted) {

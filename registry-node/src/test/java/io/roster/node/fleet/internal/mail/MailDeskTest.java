@@ -310,6 +310,7 @@ class MailDeskTest {
           Optional.empty(),
           Optional.empty(),
           false,
+          true,
           1,
           Map.of());
     }
