@@ -54,9 +54,9 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Restart restart = Restart.TRANSIENT;
     int mailboxMax;
     OptionalInt idsMax = OptionalInt.empty();
-    
-// A state is copied several times on its way to the store.
-int stateBytesMax = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 64 << 20);
+
+    // A state is copied several times on its way to the store.
+    int stateBytesMax = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 64 << 20);
 
     Optional<String> role = Optional.empty();
     Optional<Duration> idleTimeout = Optional.empty();
@@ -303,7 +303,8 @@ int stateBytesMax = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 
 
   /**
    * Limits the size of an encoded state. A message that would exceed it fails, and the previous
-   * state stays. A larger state that is already stored can be read and can shrink. Default: 64 MiB; with a heap below 1 GiB, a sixteenth of it, but at least 16 MiB.
+   * state stays. A larger state that is already stored can be read and can shrink. Default: 64 MiB;
+   * with a heap below 1 GiB, a sixteenth of it, but at least 16 MiB.
    */
   public WorkerType<S, M, A> withStateBytesMax(int bytesMax) {
     checkArgument(bytesMax > 0, "expected a limit of one byte or more, got: %s", bytesMax);

@@ -296,7 +296,11 @@ record RoutedRef<M>(ShardHost host, Parcels.Address to) implements WorkerRef<M>,
       request.whenDone(done::complete);
       host.parcels.call(to, kind, request, Parcels.NO_BODY);
       Duration rest = isOwn ? Duration.ZERO : patience.minusNanos(System.nanoTime() - startNanos);
-      Outcome outcome = Waits.await(done, rest, kind == Kind.PURGE ? new Outcome.TimedOut(patience) : new Outcome.Replied(null));
+      Outcome outcome =
+          Waits.await(
+              done,
+              rest,
+              kind == Kind.PURGE ? new Outcome.TimedOut(patience) : new Outcome.Replied(null));
       if (!(outcome instanceof Outcome.Refused(SendResult.ConnectionLost _))) {
         if (CallResult.of(outcome) instanceof CallResult.Failed<?>(CallFailure failure)) {
           throw new IllegalStateException("cannot stop " + this + ": " + Words.of(failure));
